@@ -8,7 +8,7 @@ struct ClockWatch: Sendable {
         /// Too few clocks are known to say what is right.
         case unknown
         case right
-        /// So many milliseconds ahead of the median; negative: behind.
+        /// The clock is this many milliseconds ahead of the median, or behind it if negative.
         case off(Int64)
     }
 
@@ -19,19 +19,19 @@ struct ClockWatch: Sendable {
     private static let timeoutMilliseconds: Int64 = 5_000
 
     /// The largest disagreement that is then settled by a guess, in milliseconds. A wrong guess about a larger one
-    /// would leave stamps far ahead, so no node gets a lease until another clock is known or one is set.
+    /// would leave timestamps far ahead, so no node gets a lease until another clock is known or one is corrected.
     private static let guessMillisecondsMax: Int64 = 60_000
 
     /// Reported times are clamped to this, so that sums cannot overflow.
     private static let wallMost: Int64 = 1 << 60
 
     private struct Clock {
-        /// The member's wall clock minus this node's clock of the boot.
+        /// The member's wall clock minus this node's boot clock.
         var milliseconds: Int64
         var seenAt: Int64
         var isProven: Bool
         var offset: Int64 = 0
-        /// Since when it is off; nil while it is right.
+        /// When the clock was first judged to be off; nil while it is right.
         var offSince: Int64?
     }
 
@@ -95,7 +95,7 @@ struct ClockWatch: Sendable {
         }
         let spread = (sorted.last?.value.milliseconds ?? 0) - (sorted.first?.value.milliseconds ?? 0)
         let mayGuess = hasTimedOut(now) && spread <= Self.guessMillisecondsMax
-        // Among others that disagree, this node's own clock may make the majority, so it is waited for.
+        // This node's own clock may decide the majority, so wait for it before relying on proven clocks.
         let isProven = best.proven > 0 && (clocks[me] != nil || hasTimedOut(now))
         guard isProven || best.count * 2 > sorted.count || mayGuess else { return nil }
         return sorted[best.first + best.count / 2].value.milliseconds

@@ -5,15 +5,15 @@ package import Wire
 package enum ClusterCommand: Hashable, Sendable {
     /// A new member; it gets the next number. Nothing happens when it is known already.
     case enrol(Member)
-    /// A member goes for good.
+    /// Removes a member permanently.
     case remove(NodeID)
-    /// A member runs in a new generation: the epochs of all shards that it owns grow.
+    /// A member has restarted with this generation, which raises the epochs of all shards that it owns.
     case generation(NodeID, UInt64)
-    /// A member describes itself anew.
+    /// Replaces a member's description.
     case describe(Member)
-    /// Entries of the placement; those whose epoch does not grow are left out.
+    /// Replaces placement entries. Those whose epoch does not increase are ignored.
     case place([PlacedShard])
-    /// The owners serve these epochs: `former` is empty from now on.
+    /// Clears `former` for these shards, because their owners serve these epochs.
     case confirm([Progress.ShardEpoch])
     /// A row of the catalogue of channels; nil deletes it.
     case channel(key: [UInt8], value: [UInt8]?)
@@ -24,7 +24,7 @@ package enum ClusterCommand: Hashable, Sendable {
     /// An admin pauses or resumes rebalancing. Only after `upgrade`.
     case pause(Bool)
 
-    /// Most commands in one log entry that are read.
+    /// Most commands in one log entry.
     static let countMax = 8192
     /// Longest key of a channel row in bytes.
     package static let keyBytesMax = 2048
@@ -43,7 +43,7 @@ package enum ClusterCommand: Hashable, Sendable {
         case override = 9
         case pause = 10
 
-        /// The command that reading fills in.
+        /// A placeholder command for the decoder to fill in.
         var blank: ClusterCommand {
             switch self {
             case .enrol: .enrol(.blank)

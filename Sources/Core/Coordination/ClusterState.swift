@@ -1,8 +1,13 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// What the commands of the coordinator's log have built: members, placement, catalogue. The same on every node that
-/// has applied the same entries.
+/// The state that Raft replicates: the members, the placement and the channel catalogue.
+///
+/// Invariants:
+/// - Nodes that have applied the same entries have equal states, because invalid commands are ignored alike everywhere.
+/// - Members have distinct numbers, and those that were not removed have distinct names.
+/// - A removed member stays removed for as long as it is remembered. It is never added to a shard's replicas.
+/// - A member's generation, a shard's epoch and `featureLevel` never decrease.
 package struct ClusterState: Hashable, Sendable {
     /// Most members at a time.
     package static let membersMax = 1024
@@ -13,7 +18,7 @@ package struct ClusterState: Hashable, Sendable {
     /// Most bytes that the rows of the catalogue take, so that the state always fits into a snapshot of the log.
     package static let channelBytesMax = 48 << 20
 
-    /// Everybody who was ever enrolled, removed ones among them.
+    /// All enrolled members, including up to `removedMax` removed ones.
     package private(set) var members: [NodeID: EnrolledMember] = [:]
     /// The owner and replicas of each shard.
     package private(set) var placement = Placement()
@@ -37,7 +42,7 @@ package struct ClusterState: Hashable, Sendable {
         members.values.filter { !$0.isRemoved }.sorted { $0.number < $1.number }
     }
 
-    /// The member of that name that was not removed.
+    /// The member with this name, unless it was removed.
     package func member(named name: String) -> EnrolledMember? {
         present.first { $0.member.name == name }
     }
@@ -180,7 +185,7 @@ package struct ClusterState: Hashable, Sendable {
         return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
     }
 
-    /// Reads what `encode` gave; nil when the bytes are malformed.
+    /// Decodes the result of `encode`; nil if the bytes are malformed.
     package init?(bytes: [UInt8]) {
         var stored = Stored(placement: placement)
         guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }

@@ -10,7 +10,7 @@ extension Coordinator {
     /// How long a clock is off before it is reported, in milliseconds.
     private static let clockUncertaintyMilliseconds: Int64 = 500
 
-    /// Answers a node's lease request.
+    /// Responds to a node's lease request.
     func requested(
         _ request: UInt64, _ member: Member, _ demand: BudgetDemand, _ state: ClusterState, lastIndex: UInt64,
         _ clock: ClockWatch.Judgement, _ now: Int64
@@ -51,7 +51,7 @@ extension Coordinator {
                 to: member.id))
     }
 
-    /// Counts the clock of a member whose request is not answered.
+    /// Records the clock of a member whose lease request gets no response.
     package func noteClock(of node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Moment) {
         guard isActive else { return }
         clocks.note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)

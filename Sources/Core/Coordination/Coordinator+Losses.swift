@@ -2,7 +2,7 @@ package import CarillonCoreTypes
 package import CarillonPrimitives
 package import Wire
 
-/// An operator's acceptance that the missing copies of one shard are lost.
+/// An operator's acceptance that the missing replicas of one shard are lost.
 struct AcceptedLoss: Hashable, Sendable {
     /// When the acceptance expires, in milliseconds since boot.
     let until: Int64
@@ -12,7 +12,7 @@ struct AcceptedLoss: Hashable, Sendable {
     let missing: [NodeID]
 }
 
-/// Finds stuck shards, and reopens them when an operator accepts the loss of their missing copies.
+/// Finds stuck shards, and reopens them when an operator accepts the loss of their missing replicas.
 extension Coordinator {
     /// How long an acceptance is valid, in milliseconds.
     static let acceptedMilliseconds: Int64 = 60_000
@@ -20,14 +20,14 @@ extension Coordinator {
     /// The shards that no node can serve now, in ascending order. Many are stuck for a few seconds while nodes start or
     /// take over. Empty while this node is not the coordinator or has no placement plan yet.
     ///
-    /// `shards`: looks only at these.
+    /// If `shards` is not nil, only those are examined.
     package func stuckShards(
         among shards: Set<UInt16>? = nil, state: ClusterState, view: [MemberRow], now: Moment
     ) -> [StuckShard] {
         guard isActive, let plan else { return [] }
         let situation = situation(state, view, now.bootMilliseconds)
         var judge = ShardJudge(situation: situation, settings: settings, replicas: planReplicas, owned: [:])
-        // The status asks every second, and the last scan usually still says that no shard is closed.
+        // Status requests call this every second, so reuse the last scan if it is current and found no closed shard.
         let mayBeClosed = closedShards > 0 || scanned != scanKey(situation)
         return state.placement.entries.enumerated().compactMap { index, entry in
             let shard = UInt16(index)
@@ -40,7 +40,7 @@ extension Coordinator {
         }
     }
 
-    /// Accepts the loss of the missing members' copies of `shards`, or of all stuck shards when nil. Returns the shards
+    /// Accepts the loss of the missing replicas of `shards`, or of all stuck shards when nil. Returns the shards
     /// affected; the others are served, or about to be.
     ///
     /// The acceptance lasts a minute and covers only the nodes that are missing now. The operator must repeat it if the
@@ -62,12 +62,12 @@ extension Coordinator {
         return stuck
     }
 
-    /// Replaces a step that waits for missing copies, if an operator has accepted their loss.
+    /// Replaces a step that waits for missing replicas, if an operator has accepted their loss.
     func stepOfLoss(
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ judge: ShardJudge
     ) -> ShardStep {
         guard let word = accepted[shard] else { return step }
-        // An acceptance outlasts one restart of the owner. The entry that it leads to keeps it from then on.
+        // An acceptance survives one restart of the owner. Once it leads to a new entry, that entry records it.
         let isCurrent = entry.epoch == word.epoch || entry.epoch == word.epoch + 1 && !entry.isAfterLoss
         guard judge.situation.now < word.until, isCurrent, !facts.isActive || step == .closed,
             judge.stuck(shard, entry, facts).missing.allSatisfy(word.missing.contains)
@@ -82,7 +82,7 @@ extension Coordinator {
 }
 
 extension ShardJudge {
-    /// Whether the failover is overdue and the owner still reports that it is waiting to read copies.
+    /// Whether the failover is overdue and the owner still reports that it is waiting for a read quorum.
     func isUnread(_ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
         guard let owner = entry.owner, situation.has(owner, .mayAct), facts.epoch == entry.epoch, !facts.isActive else {
             return false
@@ -104,8 +104,8 @@ extension ShardJudge {
         entry.replicas + entry.formerNodes.filter { !entry.replicas.contains($0) }
     }
 
-    /// The step that reopens the shard without its missing copies. Nil when no living holder of a copy may act (which
-    /// must be fixed first), or when no member at all can take the shard.
+    /// The step that reopens the shard without its missing replicas. Nil when no surviving holder of its data may act
+    /// (which must be fixed first), or when no member at all can take the shard.
     func withoutMissing(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> ShardStep? {
         let living = holders(entry).filter { situation.has($0, .living) }
         let able = living.filter { situation.has($0, .mayAct) }
@@ -124,7 +124,7 @@ extension ShardJudge {
         // Without a write quorum the owner starts as the only replica. If new replicas counted before they had its
         // data, two empty ones could form the next owner's read quorum.
         let replicas = [owner] + entry.replicas.filter { canWrite && $0 != owner }
-        // A learner may have more than any replica that is left. Survivors go on as learners, and so keep their copies.
+        // A learner may be ahead of every remaining replica. Survivors continue as learners, and so keep their data.
         var next = ShardEntry(
             epoch: entry.epoch + 1, replicas: replicas,
             learners: shard == Shard.registry ? listeners(replicas) : survivors.filter { !replicas.contains($0) })
@@ -132,7 +132,7 @@ extension ShardJudge {
         return .place(next, isMove: false)
     }
 
-    /// Picks an owner for a shard with no surviving copy, spreading such shards over the eligible members.
+    /// Picks an owner for a shard with no surviving data, spreading such shards over the eligible members.
     private func newcomer(for shard: UInt16) -> NodeID? {
         let able = situation.present.map(\.member.id).filter {
             situation.has($0, [.mayAct, .takesShards]) && !situation.has($0, .draining)

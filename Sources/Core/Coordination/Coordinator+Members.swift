@@ -115,8 +115,8 @@ extension Coordinator {
         return spare.first { !situation.isAlive($0) } ?? spare.first
     }
 
-    /// Whether a voter is no member any more. One that the bootstrap configuration names and that has not asked to be
-    /// enrolled yet is only late, unless another node has its name.
+    /// Whether a voter is no longer a member. One that the bootstrap configuration names and that has not enrolled yet
+    /// is only late, unless another node has its name.
     private func isGone(_ voter: NodeID, _ situation: Situation, _ bootstrapConfig: BootstrapConfiguration) -> Bool {
         if let member = situation.state.members[voter] {
             return member.isRemoved || member.leaves && !holdsShards(voter, situation)
@@ -167,7 +167,7 @@ extension Coordinator {
 
     // MARK: Removal by an operator
 
-    /// Proposes to remove a member permanently: its copies are rebuilt elsewhere at once, and it stops being a voter.
+    /// Proposes to remove a member permanently: its replicas are rebuilt elsewhere at once, and it stops being a voter.
     /// Returns the reason for refusing, or nil.
     ///
     /// A living member is never removed. One that stuck shards are waiting for is removed only with `acceptsLoss`.

@@ -84,7 +84,7 @@ extension Coordinator {
         let movesMax: Int
         let isBraked: Bool
         var hasRoom: Bool { !isBraked && underway < movesMax }
-        /// Handoffs, by whether their owner is hindered. Others may take seconds, and must not hold those up.
+        /// Handoff counts, by whether the owner is hindered. Routine ones may take seconds, and must not delay those.
         var handoffs: [Bool: Int] = [:]
         var closed = 0
         var isQuiet = true
@@ -131,7 +131,7 @@ extension Coordinator {
             let isHindered = hindered[owner] != nil
             guard round.handoffs[isHindered, default: 0] < settings.handoffsMax else { break }
             round.handoffs[isHindered, default: 0] += 1
-            // The request may predate the owner's trouble, so the shorter of the two durations counts.
+            // The request may predate the owner's problem, so the shorter of the two durations counts.
             let asked = facts.ask(ownerOf: shard, now: now)
             if let since = hindered[owner], min(asked, now - since) >= settings.deafMilliseconds {
                 round.deaf.insert(owner)
@@ -177,8 +177,8 @@ extension Coordinator {
         min(settings.replicas, situation.present.count { $0.takesShards })
     }
 
-    /// The members that may hold copies: living ones that are settled or already candidates, and dead replicas that
-    /// have not been given up yet.
+    /// The members that may hold replicas: living ones that are stable or already candidates, and dead ones whose
+    /// replicas are not yet due to be rebuilt.
     func nextCandidates(_ situation: Situation) -> [PlacementPlan.Candidate] {
         let now = situation.now
         let before = Set(candidates.map(\.id))

@@ -7,6 +7,13 @@ package import Wire
 /// Exists on every voter and acts only while its node leads with a quorum. Every decision is recomputed periodically
 /// from the applied state, the granted leases and the members' reports, so a new leader needs nothing from the old
 /// one's memory.
+///
+/// Invariants:
+/// - Leases are granted and reconciliation runs only while consensus guarantees that no other leader exists.
+/// - A lease goes only to the run of a member that the applied state records.
+/// - Unless an operator accepts a loss, a shard gets another owner only if its owner has released it or that owner's
+///   lease has certainly expired. No lease counts as expired before `formerLeasesEnd`.
+/// - The coordinator never changes the cluster state itself. It proposes commands, and repeats them if they are lost.
 package final class Coordinator {
     /// Room for remembered lease requests of non-members, on top of `ClusterState.membersMax`.
     static let strangersMax = 256
@@ -60,11 +67,11 @@ package final class Coordinator {
     package var isAtRest: Bool { scanned != nil }
     var memory = ScanMemory()
 
-    /// Shards that nobody can take, because too few of their copies live.
+    /// The number of shards that no node can serve, because too few of their replicas are alive.
     package internal(set) var closedShards = 0
-    /// Shards that are getting new copies.
+    /// The number of shards that are getting new replicas.
     package internal(set) var movesUnderway = 0
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not returned yet.
     package internal(set) var effects: [CoordinatorEffect] = []
 
     /// A coordinator that does nothing until `begin`. `shardSeed` is the bootstrap configuration's and breaks ties of
@@ -78,7 +85,7 @@ package final class Coordinator {
         pending = PendingProposals(settings: settings)
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending effects in order, and clears them.
     package func takeEffects() -> [CoordinatorEffect] {
         defer { effects = [] }
         return effects
@@ -100,7 +107,7 @@ package final class Coordinator {
         leader = me
     }
 
-    /// Stops coordinating, when leadership is lost or about to be handed over. Safe to call at any time.
+    /// Stops coordinating, when leadership is lost or about to be transferred. Safe to call at any time.
     package func end() {
         forget()
         isActive = false
@@ -128,13 +135,13 @@ package final class Coordinator {
         movesUnderway = 0
     }
 
-    /// When `tick` wants to be called, in milliseconds since boot; nil while somebody else coordinates.
+    /// When `tick` is due, in milliseconds since boot; nil while this node is not the coordinator.
     package var nextDeadline: Int64? { isActive ? nextReconcile : nil }
 
     /// When a member's lease ends as the coordinator counts it, in milliseconds since boot; nil when it has none.
     package func leaseEnd(of node: NodeID) -> Int64? { leases[node]?.until }
 
-    /// What is known of a member's clock; nil when it has not asked for a lease lately, or this node gives none.
+    /// What is known of a member's clock; nil if it has not asked for a lease lately, or this node grants none.
     package func clock(of node: NodeID, now: Moment) -> MemberClock? {
         clocks.clock(of: node, now: now.bootMilliseconds)
     }
@@ -151,7 +158,7 @@ package final class Coordinator {
 
     // MARK: Inputs
 
-    /// Takes a message of a member, or of a node that wants to be one; its sender has been authenticated.
+    /// Handles a message from a member or a joining node. The sender must have been authenticated.
     ///
     /// `voters` is the log's latest voter set. `lastIndex` is the end of this node's log: a member must apply the log
     /// that far before its lease is valid. `hasQuorum` is the guarantee from consensus that no other leader can have

@@ -12,11 +12,11 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var reconcileMilliseconds: Int64 = 100
     /// How long a proposal or a request is believed to be under way before it is made again.
     package var proposalMilliseconds: Int64 = 1000
-    /// How long a member is dead before its copies are made elsewhere; doubled with every flap.
+    /// How long a member is dead before its replicas are rebuilt elsewhere; doubled with every flap.
     package var rebalanceAfterMilliseconds: Int64
     /// How long a member that came back is alive before it owns again; doubled with every further flap.
     package var promoteAfterMilliseconds: Int64 = 10_000
-    /// Longest of the two waits above, and how long a flap counts.
+    /// The limit to which the two waits above can double, and how long a flap is remembered.
     package var flapMilliseconds: Int64 = 600_000
     /// More than a third of the members dying within this long stops all moves of data.
     package var brakeWindowMilliseconds: Int64 = 10_000
@@ -24,23 +24,23 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var brakeMilliseconds: Int64 = 300_000
     /// How long an owner may take for its failover before the entry may be changed for other reasons than its loss.
     package var failoverMilliseconds: Int64 = 5000
-    /// How long an owner's report that it is waiting for copies is valid. The owner repeats it every second.
+    /// How long an owner's report that it is waiting for a read quorum is valid. The owner repeats it every second.
     package var waitingMilliseconds: Int64 = 3000
     /// How long a member may be unable to serve before its shards go to members that can.
     package var hinderedGraceMilliseconds: Int64 = 1000
     /// How long a member that cannot serve may take to release a shard before its lease is withheld. If its disk
     /// rejects writes, it may lack the log entries that tell it which shards it owns.
     package var deafMilliseconds: Int64 = 3000
-    /// Most shards that get new copies at a time, in the whole cluster.
+    /// Most shards that get new replicas at a time, in the whole cluster.
     package var movesMax = 64
-    /// Most shards in a planned handoff at a time. Owners that cannot serve have as many again.
+    /// Most shards in a planned handoff at a time. Owners that cannot serve have a separate allowance of this size.
     package var handoffsMax = 128
     /// Shards that are placed at all; nil: every one. For the simulation, which has few keys and no time for four
     /// thousand empty shards.
     package var placedOnly: Set<UInt16>?
-    /// Names of the members that should vote, from this node's configuration. When empty, the charter's voters apply.
+    /// Names of the members that should vote, from this node's configuration. When empty, the bootstrap voters apply.
     package var voters: [String] = []
-    /// Copies of every shard when there are members enough.
+    /// The number of replicas of each shard, if there are enough members.
     package var replicas = 3
     /// A fault that the simulation must find; nil outside of it.
     package var mutant: Mutant?

@@ -16,14 +16,14 @@ package struct EnrolledMember: Hashable, Sendable {
     /// The weight that applies unless the member is drained.
     package var weight: UInt16 { member.isLeaving ? 0 : override.weight ?? member.weight }
 
-    /// The newest run and mark that its data directory is known to have had.
+    /// The latest generation and mark that the member's data directory is known to have had. See `DirectoryCheck`.
     package var mark: Incarnation {
         max(Incarnation(generation: generation), member.directoryMark)
     }
 
     /// Whether the member may hold shards: it was neither removed nor drained, and its weight is above 0.
     package var takesShards: Bool { !isRemoved && !override.isDrained && weight > 0 }
-    /// Whether the member wants to leave for good. Its copies are replaced, and then it is removed.
+    /// Whether the member wants to leave permanently. Its replicas are rebuilt elsewhere, and then it is removed.
     package var leaves: Bool { !isRemoved && member.isLeaving }
 
     /// The stored form.

@@ -17,19 +17,24 @@ package struct LeaseSettings: Hashable, Sendable {
     }
 }
 
-/// What a lease client wants done.
+/// An action or event that `LeaseClient` passes to its caller.
 package enum LeaseEffect: Hashable, Sendable {
     /// Send it on the control plane, or to this node's own coordinator when it is addressed to this node itself.
     case send(CoordinationMessage, to: NodeID)
-    /// The lease was renewed; it ends then, in milliseconds since boot.
+    /// The lease was renewed until this time, in milliseconds since boot.
     case renewed(until: Int64)
     /// The coordinator refused a lease. The current lease stays valid until it expires.
     case refused(LeaseRefusal)
 }
 
 /// The member's side of leases: renews the lease with the coordinator, and tracks how long the node may act.
+///
+/// The lease must end here before it does for the coordinator. It is therefore counted from when the request was sent,
+/// less a margin for clock drift. A grant takes effect only once this node has applied the log up to the grant's index,
+/// so the node knows which shards it has lost before it acts. Only responses to outstanding requests of this run count,
+/// and none from a lower term than `term`. `until` decreases only through `end` and `shorten`.
 package final class LeaseClient {
-    /// Most outstanding requests whose answers are still accepted.
+    /// Most outstanding requests whose responses are still accepted.
     private static let requestsMax = 16
     /// The longest lease that a configuration can ask for, in milliseconds.
     private static let lengthMax: Int64 = 60_000
@@ -47,11 +52,11 @@ package final class LeaseClient {
     }
 
     private let settings: LeaseSettings
-    /// Waiting for the log, oldest first.
+    /// Grants that wait for the log to be applied, oldest first.
     private var grants: [Grant] = []
     private var requests: [Request] = []
     private var lastNumber: UInt64 = 0
-    /// The term of the last answer that a coordinator gave.
+    /// The highest term in a coordinator's response.
     package private(set) var term: UInt64 = 0
     private var nextRequest = Int64.min
     private var turn = 0
@@ -72,16 +77,17 @@ package final class LeaseClient {
     package var shares: HeldShares = HeldShares()
     /// The node that is believed to be the coordinator.
     package private(set) var coordinator: NodeID?
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not returned yet.
     package private(set) var effects: [LeaseEffect] = []
 
-    /// Starts without a lease. Request numbers start at a random value, so that answers to an earlier run do not match.
+    /// Starts without a lease. Request numbers start at a random value, so that responses to an earlier run do not
+    /// match.
     package init(settings: LeaseSettings, random: UInt64) {
         self.settings = settings
         lastNumber = random >> 1
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending effects in order, and clears them.
     package func takeEffects() -> [LeaseEffect] {
         defer { effects = [] }
         return effects
@@ -94,7 +100,7 @@ package final class LeaseClient {
     /// A coordinator grants by its own configuration, which differs from this node's while `lease_ms` is changed.
     package func longestLease(now: Int64) -> Int64 { longerUntil > now ? max(length, longerUntil - now) : length }
 
-    /// When `tick` wants to be called, in milliseconds since boot.
+    /// When `tick` is due, in milliseconds since boot.
     package var nextDeadline: Int64 { nextRequest }
 
     /// Records the leader that consensus reports, and makes a request due at once if it changed. Nil is ignored.
@@ -114,7 +120,7 @@ package final class LeaseClient {
         grants = []
     }
 
-    /// Drops the lease after a clock jump and asks again at the next tick. The lease's age is unknown, and answers to
+    /// Drops the lease after a clock jump and asks again at the next tick. The lease's age is unknown, and responses to
     /// earlier requests do not vouch for the new wall time.
     package func startAnew() {
         end()
@@ -166,8 +172,8 @@ package final class LeaseClient {
         coordinatorDeadline = now + settings.heartbeatMilliseconds + settings.timeoutMilliseconds
     }
 
-    /// Handles an answer. A granted lease becomes valid only through `applied`. Answers that match no request of this
-    /// run, or come from an earlier term, are ignored.
+    /// Handles a response. A granted lease becomes valid only through `applied`. Responses that match no request of
+    /// this run, or come from an earlier term, are ignored.
     package func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) {
         switch message {
         case .lease(let request, let term, let milliseconds, let index, let granted):

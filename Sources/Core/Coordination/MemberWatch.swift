@@ -72,8 +72,8 @@ struct MemberWatch: Sendable {
         brakeIfManyDied(now: now)
     }
 
-    /// Stops waiting for dead members that an operator has given up. That also releases the brake, because the
-    /// operator has made sure that the network is not to blame, and recovered shards may have a single copy.
+    /// Stops waiting for dead members that an operator has declared lost. That also lets moves resume (see `isBraked`),
+    /// because the operator has ruled out a network fault, and recovered shards may have a single replica.
     mutating func writeOff(_ nodes: Set<NodeID>) {
         for node in nodes where rows[node]?.isAlive == false {
             rows[node]?.isWrittenOff = true
@@ -100,14 +100,14 @@ struct MemberWatch: Sendable {
             !row.isAlive && !row.isWrittenOff && row.since.map { now - $0 <= settings.brakeWindowMilliseconds } ?? false
         }
         if died.count > 1, died.count * 3 > rows.count { brakeUntil = now + settings.brakeMilliseconds }
-        // Release the brake once all members are back, so that shards short of copies need not wait.
+        // Resume moves once all members are back, so that under-replicated shards need not wait.
         if rows.values.allSatisfy({ $0.isAlive || $0.isWrittenOff }) { brakeUntil = .min }
     }
 
     /// Whether moves are paused because so many members look dead that this node or the network is the likelier fault.
     func isBraked(now: Int64) -> Bool { now < brakeUntil }
 
-    /// Whether the member is dead for so long that its copies should be made elsewhere.
+    /// Whether the member has been dead for so long that its replicas should be rebuilt elsewhere.
     func isGivenUp(_ node: NodeID, now: Int64) -> Bool {
         guard let row = rows[node], !row.isAlive, let since = row.since else { return false }
         if row.isWrittenOff || settings.mutant == .givenUpAtOnce { return true }

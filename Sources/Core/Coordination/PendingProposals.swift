@@ -23,7 +23,7 @@ struct PendingProposals: Sendable {
         timeout = settings.mutant == .edgeTriggered ? Int64.max / 2 : settings.proposalMilliseconds
     }
 
-    /// Whether to propose this now; from then on it is under way.
+    /// Whether to propose this now, because it is not already pending. If so, it becomes pending.
     mutating func start(_ subject: Subject, now: Int64) -> Bool {
         if let until = subjects[subject], now < until { return false }
         if subjects.count > 4096 { subjects = subjects.filter { $0.value > now } }

@@ -16,9 +16,9 @@ struct ScanMemory: Sendable {
     private var candidates: [PlacementPlan.Candidate] = []
     private var replicas = 0
     private var isPaused: Bool = false
-    /// Epochs at which shards were as they should be; 0: not known.
+    /// For each shard, the epoch at which it needed no change; 0 if unknown.
     private var calm = [UInt64](repeating: 0, count: Placement.entryCount)
-    /// Epochs at which shards needed new copies but no further move was allowed.
+    /// For each shard, the epoch at which it needed new replicas but no further move was allowed.
     private var deferred = [UInt64](repeating: 0, count: Placement.entryCount)
 
     /// Clears the cache when the members, the number of replicas or the pause have changed.

@@ -10,14 +10,14 @@ struct ShardFacts: Sendable {
         var isActive = false
         var isReleased = false
         var synced: [NodeID] = []
-        /// When the owner last reported that it is waiting to read copies, in milliseconds since boot.
+        /// When the owner last reported that it is waiting for a read quorum, in milliseconds since boot.
         var waitingAt = Int64.min
-        /// When the owner was first asked to hand the shard over, in milliseconds since boot; nil if never.
+        /// When the owner was first asked for a handoff, in milliseconds since boot; nil if never.
         var askedAt: Int64?
     }
 
     private(set) var rows = Array(repeating: Row(), count: Placement.entryCount)
-    /// Grows with every change.
+    /// Increases when the placement changes or a progress report adds something, which makes a new scan due.
     private(set) var version: UInt64 = 0
     private var placementVersion = UInt64.max
 
@@ -31,14 +31,14 @@ struct ShardFacts: Sendable {
         }
     }
 
-    /// Records a hand-over request. Returns the milliseconds since the first one in this epoch.
+    /// Records a handoff request. Returns the milliseconds since the first one in this epoch.
     mutating func ask(ownerOf shard: UInt16, now: Int64) -> Int64 {
         let since = rows[Int(shard)].askedAt ?? now
         rows[Int(shard)].askedAt = since
         return now - since
     }
 
-    /// Records an owner's report that it is waiting for copies of these shards.
+    /// Records an owner's report that these shards are waiting for a read quorum.
     mutating func takeWaiting(_ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: Int64) {
         follow(placement, now: now)
         for item in shards where Int(item.shard) < rows.count {
@@ -47,7 +47,7 @@ struct ShardFacts: Sendable {
         }
     }
 
-    /// Takes a report; what its sender does not own at that epoch is ignored.
+    /// Records a progress report, ignoring shards that the sender does not own in the reported epoch.
     mutating func take(_ progress: Progress, from node: NodeID, placement: Placement, now: Int64) {
         follow(placement, now: now)
         func isCurrent(_ shard: UInt16, _ epoch: UInt64) -> Bool {

@@ -15,7 +15,7 @@ enum ShardStep: Hashable {
     case confirm
     /// The owner should release the shard.
     case handoff
-    /// The owner should not wait for survivors that do not answer it: an operator has accepted their loss too.
+    /// The owner should not wait for survivors that do not respond to it: an operator has accepted their loss too.
     case acceptLoss
 }
 
@@ -48,7 +48,7 @@ struct ShardJudge {
 
     private func mayAct(_ node: NodeID) -> Bool { situation.has(node, .mayAct) }
 
-    /// Places a shard for the first time. There are no copies to read.
+    /// Places a shard for the first time. There are no replicas to read.
     private func first(_ shard: UInt16, _ entry: ShardEntry, _ goal: [NodeID]) -> ShardStep {
         guard goal.count == replicas, living(goal) == goal.count, let owner = goal.first, mayAct(owner) else {
             return .wait
@@ -59,8 +59,8 @@ struct ShardJudge {
             isMove: false)
     }
 
-    /// The registry's learners: everybody else. A member that is left out even for one epoch discards its copy, and
-    /// does not hear of tokens that are unregistered while it has starts under way.
+    /// The registry's learners, which are all other members. A member that is left out for even one epoch discards its
+    /// table, and misses tokens that are unregistered while it has starts in flight.
     func listeners(_ replicas: [NodeID]) -> [NodeID] {
         situation.present.map(\.member.id).filter { !replicas.contains($0) }.sorted()
     }
@@ -172,12 +172,12 @@ struct ShardJudge {
             isMove: true)
     }
 
-    /// Moves a shard with a working owner towards the plan: copies first, then ownership.
+    /// Moves a shard with a working owner towards the plan: replicas first, then ownership.
     private func improve(
         _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> ShardStep {
         guard let owner = entry.owner else { return .wait }
-        // When all members want to leave, the copies stay where they are.
+        // When all members want to leave, the replicas stay where they are.
         guard !wanted.isEmpty else { return .none }
         let missing = wanted.filter { !entry.replicas.contains($0) }
         let isRegistry = shard == Shard.registry
@@ -198,8 +198,8 @@ struct ShardJudge {
         return wanted.first.map { $0 != owner && isWilling($0) } ?? false ? .handoff : .none
     }
 
-    /// Moves a shard off an owner that should no longer hold a copy. Only a replica can take over, so if no wanted node
-    /// is one yet, all but one of them first become replicas beside the owner.
+    /// Moves a shard off an owner that should no longer hold it. Only a replica can take over, so if no wanted node is
+    /// one yet, all but one of them first become replicas beside the owner.
     private func part(_ entry: ShardEntry, _ owner: NodeID, _ wanted: [NodeID], isRegistry: Bool) -> ShardStep {
         let known = wanted.filter(entry.replicas.contains)
         guard known.isEmpty else { return known.contains(where: mayAct) ? .handoff : .wait }

@@ -6,13 +6,13 @@ struct Situation {
     /// What a member can do.
     struct Ability: OptionSet, Hashable {
         let rawValue: UInt16
-        /// The member answers, or holds a lease.
+        /// The member responds, or holds a lease.
         static let alive = Ability(rawValue: 1)
         /// The member holds a lease, or will get one with its next request.
         static let mayAct = Ability(rawValue: 2)
-        /// The member should hand its shards over: it is draining, or it cannot serve while others can.
+        /// The member should hand off its shards: it is draining, or it cannot serve while others can.
         static let draining = Ability(rawValue: 4)
-        /// The member may hold copies.
+        /// The member may hold replicas.
         static let takesShards = Ability(rawValue: 8)
         /// The member's last lease has certainly expired, and no new one is on its way.
         static let lapsed = Ability(rawValue: 16)
@@ -26,7 +26,7 @@ struct Situation {
         static let barred = Ability(rawValue: 256)
         /// The member's disk or data port is failing, so it cannot hold replicas either.
         static let takesNoReplicas = Ability(rawValue: 512)
-        /// The member's copies count towards a quorum.
+        /// The member's replicas count towards a quorum.
         static let living: Ability = [.alive, .present]
     }
 
@@ -42,11 +42,11 @@ struct Situation {
 
     func isAlive(_ node: NodeID) -> Bool { has(node, .alive) }
 
-    /// Whether a member can be expected to catch up with a shard. One whose disk is full would hold one of the few
-    /// moves for ever.
+    /// Whether a member can be expected to catch up with a shard. One whose disk is full would occupy one of the
+    /// `movesMax` slots forever.
     func canLearn(_ node: NodeID) -> Bool { isAlive(node) && !has(node, .takesNoReplicas) }
 
-    /// Whether copies of a shard are on their way, and no learner holds the move up.
+    /// Whether a shard is being transferred to a living learner, and none of its living learners is unable to store it.
     func isMoving(_ entry: ShardEntry) -> Bool {
         entry.learners.contains(where: isAlive) && entry.learners.allSatisfy { canLearn($0) || !isAlive($0) }
     }

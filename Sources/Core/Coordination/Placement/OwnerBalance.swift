@@ -1,10 +1,10 @@
 /// Balances shard ownership across members. No data moves, because ownership only passes between a shard's replicas.
 struct OwnerBalance {
     private let sets: [[Int]]
-    /// Wanted shards, in units of 1/65536; 0: may own nothing.
+    /// Each member's target number of shards, in units of 1/65536; 0 if it may own none.
     private let shares: [Int]
     private(set) var owners: [Int]
-    /// Members that may own.
+    /// The number of members that may own shards.
     private let willingCount: Int
     private var counts: [Int]
     private var owned: [[Int]]

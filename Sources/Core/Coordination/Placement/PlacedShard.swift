@@ -3,7 +3,7 @@ import Wire
 
 /// A shard with its entry: a piece of the placement, or of a change of it.
 package struct PlacedShard: Hashable, Sendable {
-    /// 0…4096; 4096 is the registry.
+    /// The shard's number, from 0 to 4096, which is the registry.
     package var shard: UInt16
     /// The shard's epoch, replicas and learners.
     package var entry: ShardEntry

@@ -3,7 +3,9 @@ package import Wire
 
 /// The assignment of shards to members: one entry for each of the 4096 shards and one for the registry.
 ///
-/// A value that every node builds from the coordinator's log; nothing else changes it.
+/// Every node builds it from the coordinator's log, and nothing else changes it. A shard's epoch never decreases, and
+/// every change of its entry raises the epoch, except that `confirm` clears `former`. Each epoch of a shard therefore
+/// has exactly one owner and one set of replicas.
 package struct Placement: Hashable, Sendable {
     /// A recovery of the cluster raises every epoch by a multiple of this.
     package static let recoveryEpochs: UInt64 = 1_000
@@ -17,7 +19,7 @@ package struct Placement: Hashable, Sendable {
 
     /// The entries by shard number.
     package private(set) var entries: [ShardEntry]
-    /// Each entry's owner once more. Every request asks for one, and its list of replicas is rarely in the cache.
+    /// A cache of each entry's owner. Every request looks one up, and the list of replicas is rarely in the CPU cache.
     private var owners = [NodeID?](repeating: nil, count: entryCount)
     /// Grows with every change of an entry.
     package private(set) var version: UInt64
@@ -79,7 +81,7 @@ package struct Placement: Hashable, Sendable {
         shards { $0.replicas.contains(node) }
     }
 
-    /// The shards of which a node gets copies as replica, owner or learner, in ascending order.
+    /// The shards that a node holds as owner, replica or learner, in ascending order.
     package func copied(to node: NodeID) -> [UInt16] {
         shards { $0.replicas.contains(node) || $0.learners.contains(node) }
     }

@@ -1,13 +1,13 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// What the placement should be for these members: a pure function, the same on every coordinator.
+/// The target placement for a set of members. It is a pure function of its inputs, the same on every coordinator.
 ///
-/// Missing replicas go to the least loaded members (rendezvous hashing breaks ties), copies move from the fullest to
-/// the emptiest until no member holds more than its share, then owners are balanced by promotion inside the replica
-/// sets, which moves no data. Nothing else moves.
+/// Missing replicas go to the least loaded members (rendezvous hashing breaks ties). Replicas then move from the
+/// fullest to the emptiest member until none holds more than its share. Finally, owners are balanced by promotion
+/// inside the replica sets, which moves no data. Nothing else moves.
 package struct PlacementPlan: Hashable, Sendable {
-    /// A member that may hold copies.
+    /// A member that may hold replicas.
     package struct Candidate: Hashable, Sendable {
         /// The member's ID.
         package var id: NodeID
@@ -29,10 +29,11 @@ package struct PlacementPlan: Hashable, Sendable {
         var anywhere: Candidate { Candidate(id: id, weight: weight, mayOwn: mayOwn) }
     }
 
-    /// The wanted replicas by shard, the owner first; the registry's are the last. Empty lists when there is nobody.
+    /// The wanted replicas by shard, the owner first; the registry's are the last. Empty lists if there are no
+    /// candidates.
     package let replicas: [[NodeID]]
 
-    /// Makes the plan. The order of `candidates` does not matter; `seed` is the charter's.
+    /// Computes the plan. The order of `candidates` does not matter; `seed` is the cluster's shard seed.
     /// `mutant` is a fault that the simulation must find.
     package init(
         current: Placement, candidates: [Candidate], replicas count: Int, seed: (UInt64, UInt64), mutant: Mutant? = nil

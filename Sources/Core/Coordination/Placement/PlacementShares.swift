@@ -1,21 +1,21 @@
-/// Computes how many copies each member should hold: in proportion to its weight, with a cap per zone and per member.
+/// Computes how many replicas each member should hold: in proportion to its weight, with a cap per zone and per member.
 ///
-/// In units of 1/65536 copies, so that shares are whole numbers and the same everywhere.
+/// Shares are in units of 1/65536 of a replica, so that they are integers and the same everywhere.
 enum PlacementShares {
     static let unit = 1 << 16
 
-    /// Splits `total` copies over `groups` of weights. A group takes at most `groupMax`, what is left over goes to the
+    /// Splits `total` replicas over `groups` of weights. A group takes at most `groupMax`, and the excess goes to the
     /// others.
     static func split(_ total: Int, groups: [[Int]], groupMax: Int) -> [[Int]] {
         let weights = groups.map { $0.reduce(0, +) }
         let shares = fill(total * unit, weights: weights, limits: groups.map { _ in groupMax * unit })
         return groups.indices.map { group in
-            // A member cannot hold more than one copy of a shard either.
+            // A member cannot hold more than one replica of a shard either.
             fill(shares[group], weights: groups[group], limits: groups[group].map { _ in memberMax * unit })
         }
     }
 
-    /// Most copies that one member can hold: one of each shard.
+    /// Most replicas that one member can hold: one of each shard.
     private static let memberMax = 4096
 
     /// Splits `amount` in proportion to the weights. What exceeds one share's limit goes to the others.

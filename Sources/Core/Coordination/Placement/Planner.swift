@@ -11,12 +11,12 @@ struct Planner {
     private let zones: [Int]
     private let zoneCount: Int
     private let replicas: Int
-    /// Wanted copies, in units of 1/65536.
+    /// Each member's target number of replicas, in units of 1/65536.
     private let shares: [Int]
     private var numbers: [NodeID: Int] = [:]
     /// Members of each shard; the owner first once owners are chosen.
     private var sets: [[Int]] = []
-    /// The members that have a copy already.
+    /// For each shard, the members that already hold a replica.
     private var holders: [[Int]] = []
     private var loads: [Int]
     /// The members that each shard is already being copied to.
@@ -36,7 +36,7 @@ struct Planner {
         shares = Self.shares(weights: weights, zones: zones, zoneCount: zoneCount, replicas: replicas)
         loads = Array(repeating: 0, count: candidates.count)
         memberHashes = candidates.map { SipHash.hash($0.id.bytes[...], seed: seed) }
-        // The hashes only choose between members.
+        // The hashes only break ties between members, so a single member needs none.
         shardHashes = (0...Self.shardCount).map { shard in
             candidates.count < 2
                 ? 0
@@ -71,7 +71,7 @@ struct Planner {
         return shares
     }
 
-    /// The replicas that may stay: no more than wanted, no two in a zone when that is a rule; the owner before others.
+    /// The replicas that may stay, in order: no more than wanted, and no two in one zone if zones must be distinct.
     private func kept(_ set: [Int]) -> [Int] {
         var kept: [Int] = []
         for member in set where kept.count < replicas && fits(member, into: kept) { kept.append(member) }
@@ -91,7 +91,7 @@ struct Planner {
         return mixed ^ (mixed >> 31)
     }
 
-    // MARK: Copies
+    // MARK: Replicas
 
     /// Gives every shard as many replicas as wanted.
     mutating func refill() {
@@ -103,7 +103,7 @@ struct Planner {
         }
     }
 
-    /// The member that should get the next copy of a shard. Prefers a current learner, then a member in a new zone,
+    /// The member that should get the next replica of a shard. Prefers a current learner, then a member in a new zone,
     /// then the one furthest below its share, then the highest score.
     private func lightest(for shard: Int) -> Int? {
         var best: Int?
@@ -119,7 +119,7 @@ struct Planner {
         return best
     }
 
-    /// More than any excess.
+    /// A rank penalty larger than any `excess`, so that it takes precedence.
     private static let step = 1 << 40
 
     /// Whether distinct zones are only preferred and the set already has a member in this member's zone.
@@ -140,7 +140,7 @@ struct Planner {
         while moveOne(holdings, &queues) {}
     }
 
-    /// Moves one copy. `queues` keeps, for a source and a target, the shards that may move, the best one last.
+    /// Moves one replica. `queues` caches, for each source and target, the shards that may move, the best one last.
     private mutating func moveOne(_ holdings: [[Int]], _ queues: inout [Int: [Int]]) -> Bool {
         let byExcess = ids.indices.sorted { (excess($0), $0) < (excess($1), $1) }
         for source in byExcess.reversed() {
@@ -159,7 +159,7 @@ struct Planner {
     }
 
     /// The shards that may move, the best last. In order of importance: the move keeps the shard's number of zones, the
-    /// source has no copy yet, the target is already a learner, the source is not the owner, and the target's score is
+    /// source has no data yet, the target is already a learner, the source is not the owner, and the target's score is
     /// highest.
     private func movable(from source: Int, to target: Int, _ shards: [Int]) -> [Int] {
         let ranked = shards.filter { canMove($0, from: source, to: target) }.map { shard in

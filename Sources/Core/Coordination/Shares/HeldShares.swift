@@ -16,7 +16,7 @@ package struct Ceiling: Hashable, Sendable {
 
 /// The member's side of cluster ceilings: what it asks for with its lease, and the shares that it has got.
 package struct HeldShares {
-    /// A larger reduction is confirmed at once, because another node waits for it.
+    /// A reduction by more than this is confirmed at once, because another node is waiting for the freed share.
     private static let noticeableParts: Int = Int(BudgetShare.whole) / 20
 
     /// The apps that have a ceiling.

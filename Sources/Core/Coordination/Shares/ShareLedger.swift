@@ -5,9 +5,9 @@ import Wire
 /// A share counts until its lease expires or its node confirms a later one, so the shares in use never add up to more
 /// than `pool`. Times are milliseconds since boot.
 struct ShareLedger {
-    /// The part of a ceiling that is divided by demand. The members have equal parts of the rest without asking.
+    /// The part of a ceiling that is divided by demand. The remaining 5 % is split equally, without a grant.
     static let pool: Int = Int(BudgetShare.whole) / 100 * 95
-    /// The most unconfirmed grants of a node that are kept apart.
+    /// The most unconfirmed grants that are tracked separately for a node. Further ones are merged into the last.
     private static let grantsMax: Int = 16
 
     private struct Grant {
@@ -65,9 +65,9 @@ struct ShareLedger {
         return shares
     }
 
-    /// Max-min fairness against the other holders: among urgent requests, then starts, then the rest. Each rank leaves
-    /// a sixteenth to those below, as in the lanes of one node. What nobody wants is divided equally, to absorb sudden
-    /// load.
+    /// Divides by max-min fairness among all holders: first urgent requests, then starts, then the rest. Each class
+    /// leaves a sixteenth to those below, as in the lanes of one node. What no node wants is divided equally, to absorb
+    /// sudden load.
     private func fairShare(of app: String, _ own: WantedShare) -> Int {
         let all: [WantedShare] = [own] + holders.values.compactMap { $0.wanted[app] }
         let urgent: [Int] = Self.divide(Self.pool / 16 * 15, among: all.map(\.urgent))
@@ -78,7 +78,7 @@ struct ShareLedger {
         return urgent[0] + starts[0] + rest[0] + rest.reduce(left, -) / all.count
     }
 
-    /// Meets the demands up to the highest level that the parts allow.
+    /// Divides `parts` by max-min fairness: every demand is met, up to the highest common cap that fits.
     private static func divide(_ parts: Int, among demands: [Int]) -> [Int] {
         var left: Int = parts
         for (served, demand) in demands.sorted().enumerated() {

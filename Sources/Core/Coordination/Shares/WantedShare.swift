@@ -1,10 +1,10 @@
 import Wire
 
-/// The parts of a ceiling that a node could use, and how many of them for the requests that go first.
+/// A node's demand for a ceiling, in parts of `BudgetShare.whole`, and how much of it has priority.
 ///
-/// A lease request has up to three entries of one name: all parts, those that go before plain updates, and the urgent
-/// ones. A coordinator of 0.4 grants a share for each entry and counts the largest, which is the one that the node
-/// uses.
+/// A lease request has up to three entries for one app: all parts, those that go before plain updates, and the urgent
+/// ones. A coordinator of release 0.4 grants a share for each entry and counts the largest, which is the one that the
+/// node uses.
 struct WantedShare {
     let all: Int
     /// For alerts, ends and important events.
