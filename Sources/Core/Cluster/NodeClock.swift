@@ -23,7 +23,7 @@ struct NodeClock: Sendable {
     private(set) var right: Int64?
     /// The machine's wall clock minus the boot clock, in milliseconds.
     private var shown: Int64 = 0
-    /// Whether the coordinator has granted a lease since the start, the last step or refusal of this clock.
+    /// Whether a lease was granted since startup, the last clock jump and the last refusal because of this clock.
     private(set) var isProven = false
     /// A step of the wall clock that the coordinator has not accepted yet.
     private(set) var step: ClockStep?
@@ -60,7 +60,7 @@ struct NodeClock: Sendable {
         return step
     }
 
-    /// A coordinator has found the wall clock wrong, so it must not win a tie under the next one.
+    /// Records that a coordinator found the wall clock wrong, so that it does not win a tie under the next coordinator.
     mutating func disprove() { isProven = false }
 
     /// `now` with the trusted time in place of the machine's wall clock.

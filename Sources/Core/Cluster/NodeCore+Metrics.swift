@@ -40,7 +40,7 @@ extension NodeCore {
     /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
     package var gaveWayAt: Int64? { log.gaveWayAt }
 
-    /// The cluster has removed this node for good, which it learns from others: its own log may end before that.
+    /// Whether the node was removed while it was not draining. Peers report that, since its own log may end earlier.
     package var isRemoved: Bool { run?.removal.isRemoved ?? false }
 
     /// Whether the cluster has removed this node, so that nothing counts on its data directory any more.
@@ -49,7 +49,7 @@ extension NodeCore {
     /// Whether the node is kept out because its directory belongs to another history, or to another process.
     package var isKeptWaiting: Bool { run?.directory.isKeptWaiting ?? false }
 
-    /// Whether callers should be sent to this node. The answer does not depend on whether peers are up, so that their
+    /// Whether callers should be sent to this node. The result does not depend on whether peers are up, so that their
     /// failure does not take this node out of service too.
     package var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting && !isLeftBehind }
 
@@ -62,7 +62,7 @@ extension NodeCore {
     /// Whether the shard is active here, but not served until its rows have been read ahead.
     package func isReadingAhead(_ shard: UInt16) -> Bool { run?.loader.isReadingAhead(shard) ?? false }
 
-    /// The shards that nobody can serve at the moment; empty on a node that does not coordinate.
+    /// The shards that no node can serve at the moment; empty on a node that does not coordinate.
     package func stuckShards(now: Moment) -> [StuckShard] { run?.leadership.stuckShards(now: now) ?? [] }
 
     /// The voters that are joining, leaving or not alive; empty on a node that does not coordinate.
@@ -92,7 +92,7 @@ extension NodeCore {
     /// The longest time for which the devices of a key owned here have lacked its newest state, in milliseconds.
     package func ageOfNewestUnsent(now: Moment) -> Int64 { owner.status.ageOfNewestUnsent(now: now) }
 
-    /// The names owned here that have lacked their newest state for longer than this, by app.
+    /// The keys owned here whose newest state has been unsent for longer than this, by app.
     package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         owner.inspector.lateStates(longerThan: milliseconds, now: now)
     }
@@ -102,8 +102,8 @@ extension NodeCore {
         owner.status.channelProblems(now: now)
     }
 
-    /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk
-    /// counts as well.
+    /// The disk state reported to peers and when the problem began, in milliseconds since boot; nil while the disk
+    /// counts as healthy.
     package var diskProblem: (state: DiskState, since: Int64)? { run?.health.diskProblem }
 
     /// The fault on the link to a member's data port; nil while messages get through.
@@ -111,7 +111,7 @@ extension NodeCore {
 
     // MARK: Members
 
-    /// Everybody that membership knows, this node among them, by ID.
+    /// All nodes that membership knows, including this one, sorted by ID.
     package var members: [MemberRow] { membership?.rows ?? [] }
 
     /// What membership knows of a node.
@@ -126,13 +126,13 @@ extension NodeCore {
     /// A node's clock minus this node's, in milliseconds; nil until it was measured.
     package func clockOffset(of id: NodeID) -> Int64? { membership?.clockOffset(of: id) }
 
-    /// How long a ping to a node takes there and back, in milliseconds; nil until it was measured.
+    /// The round-trip time to a node, in milliseconds; nil until it was measured.
     package func roundTrip(to id: NodeID) -> Int64? { membership?.roundTrip(to: id) }
 
     /// Whether this node's stored vote or log is corrupt. It then neither votes nor stands for election.
     package var isVoteDamaged: Bool { consensus?.isDamaged ?? false }
 
-    /// The nodes that do not join because they know a newer data directory of this node than the one it is using.
+    /// The nodes that stay out of the cluster because they know a newer data directory of this node than it is using.
     package func witnessesOfOldDirectory(now: Moment) -> [NodeID] {
         run?.directory.witnessesOfOldDirectory(now: now) ?? []
     }
@@ -147,7 +147,6 @@ extension NodeCore {
     /// meanwhile.
     package var clockStep: ClockStep? { run?.lease.clock.step }
 
-    /// What membership counted.
     package var membershipCounters: MembershipCounters { membership?.counters ?? MembershipCounters() }
 
     // MARK: Coordinator
@@ -155,7 +154,7 @@ extension NodeCore {
     /// The coordinator, as far as this node knows.
     package var coordinatorID: NodeID? { log.coordinatorID }
 
-    /// Whether this node leads, and is certain that no other does. Without that it reads no requests for leases.
+    /// Whether this node leads, and is certain that no other does. Otherwise it ignores lease requests.
     package func hasQuorum(now: Moment) -> Bool { log.hasQuorum(now: now) }
 
     /// The coordinator's term; 0 before there is a cluster.
@@ -173,11 +172,10 @@ extension NodeCore {
     /// The last entry of the coordinator's log that is applied here.
     package var stateIndex: UInt64 { log.stateIndex }
 
-    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. A lease from the
-    /// coordinator of another history is none, because that has given the shards to others.
+    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. It is void once the log
+    /// is contradicted, because a coordinator with a diverged history has given the shards to other nodes.
     package var leaseUntil: Int64 { run?.lease.leaseUntil ?? .min }
 
-    /// What consensus counted.
     package var consensusCounters: ConsensusCounters { consensus?.counters ?? ConsensusCounters() }
 
     // MARK: Shards
@@ -190,19 +188,18 @@ extension NodeCore {
     /// This node's role for a shard.
     package func role(of shard: UInt16) -> ShardRole { shards?.role(shard) ?? .none }
 
-    /// Whether this node's copy of a shard counts towards a new owner's read quorum.
+    /// Whether this node's replica of a shard counts towards a new owner's read quorum.
     package func isValid(_ shard: UInt16) -> Bool { shards?.isValid(shard) ?? false }
 
-    /// Whether another member has every change of a shard that is owned here.
+    /// Whether another member is in sync for a shard that is owned here.
     package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool { shards?.isInStep(shard, node) ?? false }
 
     /// Count and hash of this node's rows of a shard; nil while it belongs to no cluster.
     package func digest(of shard: UInt16) -> ShardDigest? { shards?.digest(shard) }
 
-    /// What the shards counted.
     package var shardCounters: ShardCounters { shards?.counters ?? ShardCounters() }
 
-    /// Rows of all shards that are kept here, tombstones among them.
+    /// The number of rows in all shards held here, including tombstones.
     package var rowCount: Int { shards?.rowCount ?? 0 }
 }
 

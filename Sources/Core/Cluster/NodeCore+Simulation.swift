@@ -38,7 +38,7 @@ extension NodeCore {
 
     // MARK: Placement
 
-    /// The members that this node's plan counts on for copies; empty on a node that does not coordinate.
+    /// The members that the plan may place replicas on; empty on a node that does not coordinate.
     package var placementCandidates: [NodeID] { coordinator?.candidates.map(\.id) ?? [] }
 
     /// Whether this node coordinates and found nothing to do when it last looked at all shards.
@@ -46,13 +46,13 @@ extension NodeCore {
 
     // MARK: Shards
 
-    /// The version up to which this node's copy of a shard is complete.
+    /// The version up to which this node's replica of a shard is complete.
     package func watermark(of shard: UInt16) -> ShardVersion { shards?.watermark(shard) ?? .zero }
 
     /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
     package func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? { shards?.opened(shard) }
 
-    /// The epoch below which this node refuses a shard's copies.
+    /// The epoch below which this node refuses a shard's changes.
     package func promised(of shard: UInt16) -> UInt64 { shards?.promised(shard) ?? 0 }
 
     /// Whether this node keeps the shard while it opens the next epoch.

@@ -14,6 +14,13 @@ package import Wire
 /// One turn is any number of `handle` calls and one `endTurn`, which closes the turn's batch: all its rows become
 /// durable together. `takeEffects` says what is to be done. At startup, call `restore` for every stored row and then
 /// `finishRestore`. Docs/Internals/Cluster.md says how the parts work together.
+///
+/// Invariants:
+/// - No message goes to a peer before this run's generation is durable.
+/// - The node takes no part in consensus or replication, and asks for no lease, until its data directory is confirmed.
+/// - A request for a key is routed to this node only while it owns the shard, has finished the failover, is not handing
+///   the shard off and holds a lease.
+/// - A run that has ended ignores all further input.
 package final class NodeCore {
     private enum Lifecycle {
         /// Stored rows are being read.
@@ -62,12 +69,12 @@ package final class NodeCore {
     /// Counts since the start.
     package var counters: NodeCounters { outbox.counters }
 
-    /// Effects that wait for disk and copies.
+    /// The number of effects that wait for the disk or for replication.
     package var heldBackCount: Int { owner.heldBackCount + outbox.disk.heldCount }
 
     // MARK: Startup and settings
 
-    /// Takes one stored row; any order.
+    /// Reads one stored row. Rows may come in any order.
     package func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
         if case .loading(let store) = lifecycle { store.restore(kind: kind, key: key, value: value) }
     }
@@ -96,8 +103,8 @@ package final class NodeCore {
     /// Sets the callers' rights. Until the first call, everything is allowed.
     package func use(_ rights: any CallerRights, now: Moment) { owner.use(rights, now: now) }
 
-    /// Takes what `new` says of apps, and serves what the cluster already has of new ones. The apps known so far must
-    /// come first in it, in their order.
+    /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. The apps known so
+    /// far must come first in it, in the same order.
     package func useApps(of new: OwnerSettings, now: Moment) {
         if case .running(let run) = lifecycle { run.inputs.useApps(of: new, now: now) }
     }
@@ -110,7 +117,7 @@ package final class NodeCore {
         set { owner.lanesAreFull = newValue }
     }
 
-    /// Takes one input.
+    /// Handles one input.
     package func handle(_ input: NodeInput, now: Moment) {
         guard case .running(let run) = lifecycle else { return }
         switch input {
@@ -135,11 +142,11 @@ package final class NodeCore {
         owner.memoryRoom = memory.room
     }
 
-    /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies that are due
-    /// and closes its batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
+    /// Ends a turn: runs the timers, releases the keys that are due, sends changes to replicas and closes the turn's
+    /// batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
     package func endTurn(now: Moment) { if case .running(let run) = lifecycle { run.turns.endTurn(now: now) } }
 
-    /// Appends what is to be done, in order, and forgets it.
+    /// Appends the pending effects to `taken` in order, and clears them.
     package func takeEffects(into taken: inout [NodeEffect]) { outbox.takeEffects(into: &taken) }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
@@ -170,7 +177,8 @@ package final class NodeCore {
         run?.router.route(key, now: now) ?? RequestRouter.beforeJoining
     }
 
-    /// Where to ask for a name's document. Unlike a request it cannot wait until the name's shard has been read.
+    /// Where to send a query for a key's status. Unlike other requests, it cannot wait for the key's shard to be
+    /// loaded.
     package func routeLook(_ key: Key, now: Moment) -> Routing {
         run?.router.routeLook(key, now: now) ?? RequestRouter.beforeJoining
     }
@@ -199,8 +207,8 @@ package final class NodeCore {
         run?.router.unserved(detail, now: now) ?? Fault(.shardMoves, detail)
     }
 
-    /// Whether a request that a peer has forwarded may have been held up for so long that its caller has gone on
-    /// through another node. It would then undo a later one.
+    /// Whether a forwarded request may have been delayed for so long that its caller has since continued through
+    /// another node. It would then undo a later request.
     package func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
         run?.links.mayBeOutdated(header, now: now) ?? true
     }

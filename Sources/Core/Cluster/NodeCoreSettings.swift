@@ -29,40 +29,39 @@ package struct NodeCoreSettings: Sendable {
     package var coordinator = CoordinatorSettings()
     /// The node's side of leases.
     package var lease = LeaseSettings()
-    /// Copies and catch-up.
+    /// Replication and catch-up.
     package var shards = ShardSettings()
-    /// Log entries after which the log is folded into a snapshot.
+    /// The number of log entries above which the log is compacted into a snapshot.
     package var logEntriesKept = 1024
-    /// Rows after which a turn takes over no further shard: some 10 ms of work, or 25 with records of 4 KB.
+    /// A turn adopts no further shard after this many rows: about 10 ms of work, or 25 ms with records of 4 KB.
     package var adoptedRowsPerTurn = 1_000
     /// Most update tokens of one shard that a turn reads: some 10 ms of work.
     package var adoptedTokensPerTurn = 3_000
-    /// Most shards of a node that are on their way to others at once.
+    /// Most shards that this node hands off at once.
     package var handedShardsMax = 128
-    /// No further hand-over starts while this many keys are in transit. A key is unavailable until all that move with
+    /// No further handoff starts while this many keys are in transit. A key is unavailable until all that move with
     /// it are loaded.
     package var keysInTransitMax = 4_096
-    /// How long a node that is to stop waits for requests in flight before it lets its shards go, in milliseconds.
+    /// How long a paused shard waits for requests in flight before it is released, in milliseconds.
     package var drainMilliseconds: Int64 = 1_500
-    /// How much longer it waits for a record that APNs has put off and whose next request is out, in milliseconds.
+    /// How much longer it waits for a deferred record whose retry is in flight, in milliseconds.
     package var recallMilliseconds: Int64 = 3_000
-    /// How long it waits for the alerts that it passes on to come back and for their rows, in milliseconds.
+    /// How long it waits for unsent alerts to be recalled and stored for the next owner, in milliseconds.
     package var passOnMilliseconds: Int64 = 500
-    /// How long a shard stays in service before its hand-over while it sends alerts or important events, in
-    /// milliseconds.
+    /// How long a shard stays in service before its handoff while it sends alerts or important events, in milliseconds.
     package var lingerMilliseconds: Int64 = 8_000
-    /// How long a node that leaves for good waits for its copies to be replaced before it goes anyway, in milliseconds.
+    /// How long a node that leaves permanently waits for its replicas to be rebuilt, in milliseconds.
     package var leaveMilliseconds: Int64 = 50_000
     /// How long APNs must be unreachable before the node reports that it is cut off, in milliseconds.
     package var cutOffMilliseconds: Int64 = 2_000
-    /// How often the data directory is marked, so that older copies of it are known, in milliseconds.
+    /// How often the data directory is marked, so that older copies of it can be detected, in milliseconds.
     package var markMilliseconds: Int64 = 60_000
     /// An operator has declared all nodes' data directories to be restored from backups. Newer marks known to other
     /// restored nodes are then ignored, and the restored records are not sent again.
     package var isRestored = false
-    /// How long writes must fail before the node reports its disk as sick, in milliseconds.
+    /// How long writes must fail before the node reports its disk as degraded, in milliseconds.
     package var degradedAfterMilliseconds: Int64 = 2_000
-    /// How long a write may be under way before the disk counts as one that hangs, in milliseconds.
+    /// How long a write may take before the disk counts as hanging, in milliseconds.
     package var hangMilliseconds: Int64 = 5_000
     /// How long APNs or the disk must work again before the node reports that it can own shards, in milliseconds.
     package var foundMilliseconds: Int64 = 5_000
@@ -84,7 +83,7 @@ package struct NodeDescription: Hashable, Sendable {
     package var name: String
     /// Failure domain.
     package var zone: String
-    /// Share of the keys, in per cent.
+    /// The node's share of the shards, relative to other nodes' weights.
     package var weight: UInt16
     /// Where its control plane can be reached.
     package var control: String

@@ -1,4 +1,4 @@
-/// Counts of the cluster's part since the start, for metrics.
+/// Counts of cluster events since the node started, for metrics.
 package struct NodeCounters: Hashable, Sendable {
     /// Control messages that named another cluster, another node or an old generation.
     package var misaddressed: UInt64 = 0
@@ -10,9 +10,9 @@ package struct NodeCounters: Hashable, Sendable {
     package var unaddressable: UInt64 = 0
     /// Shards taken over from other nodes.
     package var failovers: UInt64 = 0
-    /// Unsettled events with an alert that were taken over after their release, and so ring no more.
+    /// Unsettled events that were taken over after their release, and so are resent without their alert.
     package var alertsCutShort: UInt64 = 0
-    /// Shards let go.
+    /// Shards that this node stopped serving.
     package var letGo: UInt64 = 0
     /// How often this machine's wall clock was set.
     package var clockSteps: UInt64 = 0
@@ -24,6 +24,6 @@ package struct NodeCounters: Hashable, Sendable {
     /// Log entries that could not be read.
     package var unreadableEntries: UInt64 = 0
 
-    /// All zero.
+    /// Creates counters at zero.
     package init() {}
 }

@@ -14,34 +14,34 @@ package enum MeshTarget: Hashable, Sendable {
     case duplicate(Member)
 }
 
-/// What a node's core wants done. The order of effects is the order in which they are to be carried out. Large cases
-/// are indirect, because copying any case costs as much as the largest.
+/// An action that `NodeCore` asks the shell to perform. Effects must be performed in order. Large cases are indirect,
+/// because copying any case costs as much as the largest.
 package enum NodeEffect: Hashable, Sendable {
-    /// Write these rows in one transaction and report `stored` or `storeFailed`; see `OwnerEffect.store` for the rule
-    /// about retries.
+    /// Write these rows in one transaction and report `stored` or `storeFailed`. After a failure, the store must fail
+    /// all further batches until one has `isRetry`, which contains the rows of all that failed.
     case store(batch: UInt64, writes: [StoreWrite], isRetry: Bool)
     /// Send on the control plane, now or not at all.
     indirect case sendControl(ControlMessage, to: MeshTarget)
     /// Send on the data plane, in order. A message that does not fit the queue is dropped; the receiver detects the
     /// gap.
     indirect case sendReplication(ReplicationMessage, to: Member)
-    /// Answer a request of this node's own callers or of one that was forwarded to it.
+    /// Respond to a request of this node's own callers or of one that was forwarded to it.
     case reply(origin: UInt64, Reply)
     /// Tell the event's producer what became of it; best effort.
     indirect case receipt(Receipt)
-    /// Give the item to the lanes of these destinations: its record is on W copies.
+    /// Give the item to the lanes of these destinations. Its record is committed.
     indirect case offer(PushItem, [Destination])
-    /// The lanes forget everything of these tickets; no report is awaited.
+    /// Make the lanes drop all items with these tickets. No report is expected.
     case withdraw(tickets: [UInt64])
-    /// Sending to APNs is allowed while this lease holds; one that is over stops it at once.
+    /// Sending to APNs is allowed while this lease is valid. An expired one stops sending at once.
     case lease(SendingLease)
     /// Ask APNs to manage channels.
     indirect case manage(intent: UInt64, app: UInt16, ChannelOperation)
-    /// Worth a line in the log.
+    /// Log this notice.
     indirect case notice(Notice)
-    /// Something about the cluster that is worth a line in the log.
+    /// Log this notice about the cluster.
     indirect case clusterNotice(ClusterNotice)
-    /// Where an event is on its way, for `carillon trace`.
+    /// An event has reached this stage, for `carillon trace`.
     case stage(TraceID, TraceStage)
     /// The data directory is older than the one that the cluster has seen of this node. The core has stopped: move the
     /// directory's files aside and restart empty, as after a lost disk.
@@ -49,6 +49,6 @@ package enum NodeEffect: Hashable, Sendable {
     /// Peers ignore this run because they have seen a later generation of this node. The core has stopped: restart with
     /// the same directory.
     case runIsOver
-    /// Everything that the node owned is handed over, or nobody could take it: it may stop.
+    /// The drain is over: all shards are handed off, no node could take them, or it timed out. The node may stop.
     case drained
 }

@@ -3,13 +3,13 @@ package import CarillonCards
 package import CarillonDelivery
 package import Wire
 
-/// What happens to a node's core.
+/// An input to `NodeCore`.
 package enum NodeInput: Sendable {
-    /// A request of a producer or admin that `route` said is to be answered here.
+    /// A request of a producer or admin that `route` said is to be handled here.
     case request(OwnerInput)
     /// A message on the control plane, whose sender has been authenticated.
     indirect case control(ControlMessage, MeshHeader)
-    /// A message on the data plane about copies, whose sender has been authenticated.
+    /// A replication message on the data plane, whose sender has been authenticated.
     indirect case replication(ReplicationMessage, MeshHeader)
     /// Phones' routine lists of cards, from this node's callers or another's.
     case cardLists([CardList])
@@ -19,17 +19,17 @@ package enum NodeInput: Sendable {
     case storeFailed(batch: UInt64, DiskState = .failing)
     /// Reports from lanes. All reports from one call of a lane table come in one input.
     case report([LaneReport])
-    /// A request about channels that `routeCoordinator` said is to be answered here, or what APNs said to a `manage`
+    /// A request about channels that `routeCoordinator` said is to be handled here, or what APNs said to a `manage`
     /// effect.
     indirect case channel(ChannelInput)
-    /// An operator accepts the loss of the missing copies of these shards; nil means all stuck shards. For the
+    /// An operator accepts the loss of the missing replicas of these shards; nil means all stuck shards. For the
     /// coordinator only; see `routeCoordinator`.
     case acceptLoss(origin: UInt64, of: Set<UInt16>?)
     /// An operator removes a member for good. For the coordinator only.
     case remove(origin: UInt64, name: String, acceptsLoss: Bool)
     /// A request about draining, weights or rebalancing. For the coordinator only.
     indirect case placement(origin: UInt64, PlacementRequest)
-    /// The node is to stop: hand over what it owns. `isFinal`: it leaves the cluster for good.
+    /// The node is about to stop, and must hand off its shards. With `isFinal`, it leaves the cluster permanently.
     case drain(isFinal: Bool)
     /// The sending loops report a change in whether APNs is reachable.
     case reach(Reach)

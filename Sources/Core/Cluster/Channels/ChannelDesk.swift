@@ -16,21 +16,21 @@ struct ChannelDesk {
     private var catalogue: ChannelCatalogue?
     private var held = FIFO<Held>()
     private var lastIndex: UInt64 = 0
-    /// Carried from one catalogue to the next, so that a late APNs answer is not matched to a newer request.
+    /// Carried from one catalogue to the next, so that a late APNs response is not matched to a newer request.
     private var lastIntent: UInt64 = 0
     /// Set when the log rejected a row: the catalogue is rebuilt once this index is applied.
     private var resumesAt: UInt64?
 
     init(settings: OwnerSettings) { self.settings = settings }
 
-    /// Apps were added or changed.
+    /// Applies new settings after apps were added or changed.
     mutating func use(_ new: OwnerSettings) {
         settings = new
         catalogue?.use(new)
     }
 
     @inline(__always) var nextDeadline: Int64? { catalogue?.nextDeadline }
-    /// Requests of the current catalogue to create a channel that APNs never answered.
+    /// How many of the current catalogue's requests to create a channel got no response from APNs.
     var unansweredCreates: Int { catalogue?.unansweredCreates.values.reduce(0, +) ?? 0 }
 
     /// Builds the catalogue from the log's rows and resumes their unfinished operations.
@@ -38,7 +38,7 @@ struct ChannelDesk {
         let catalogue = ChannelCatalogue(settings: settings, lastIntent: lastIntent)
         held = FIFO()
         resumesAt = nil
-        // What an earlier term proposed is applied by now or was cut from the log, so nothing may wait for it.
+        // Proposals of an earlier term have been applied or truncated by now, so nothing may wait for them.
         lastIndex = 0
         for (name, value) in rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             guard let key = Key(nameBytes: name) else { continue }
@@ -58,7 +58,7 @@ struct ChannelDesk {
 
     /// Discards the catalogue and tells waiting callers to retry with the next coordinator.
     mutating func stepDown(into effects: inout [NodeEffect]) {
-        // What the catalogue wanted before is dropped, since it may depend on rows that were never proposed.
+        // Drop the catalogue's pending effects, since they may depend on rows that were never proposed.
         _ = takeWanted()
         catalogue?.reset()
         lastIntent = catalogue?.lastIntent ?? lastIntent
@@ -92,7 +92,8 @@ struct ChannelDesk {
             .refused(Fault(.shardMoves, "the coordinator has changed"), retryMilliseconds: 500))
     }
 
-    /// Takes a request; false when this node does not coordinate.
+    /// Handles a request. Returns false if there is no catalogue, because this node does not coordinate or has paused
+    /// it.
     func handle(_ input: ChannelInput, now: Moment) -> Bool {
         guard catalogue != nil else { return false }
         catalogue?.wallMilliseconds = now.wallMilliseconds
@@ -100,7 +101,7 @@ struct ChannelDesk {
         return true
     }
 
-    /// Starts what is due.
+    /// Starts the channel operations that are due.
     @inline(__always) func advance(now: Int64, isLeading: Bool) {
         guard isLeading else { return }
         catalogue?.advance(now: now)
@@ -111,7 +112,7 @@ struct ChannelDesk {
     /// Records the log index of a proposed row; later effects are held until it is applied.
     mutating func proposed(_ index: UInt64) { lastIndex = max(lastIndex, index) }
 
-    /// Lets the effect out once everything proposed so far is applied.
+    /// Emits the effect once everything proposed so far is applied.
     mutating func after(_ effect: NodeEffect, applied: UInt64, into effects: inout [NodeEffect]) {
         if lastIndex <= applied, held.isEmpty {
             effects.append(effect)

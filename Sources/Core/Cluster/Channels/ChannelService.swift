@@ -7,7 +7,7 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Channels: the coordinator makes and removes them, every node sends to them.
+/// Connects channels to the log: the coordinator creates and deletes them, and every node learns of them to send.
 final class ChannelService {
     private let settings: NodeCoreSettings
     private let owner: OwnerCore
@@ -118,7 +118,7 @@ final class ChannelService {
 
     // MARK: On every node
 
-    /// Apps were added or changed.
+    /// Applies new settings after apps were added or changed.
     func use(_ new: OwnerSettings) { desk.use(new) }
 
     func showChannels(of apps: Set<String>, now: Moment) {
@@ -130,7 +130,7 @@ final class ChannelService {
             showChannel(name, now: now)
         }
         guard !names.isEmpty, isLeading else { return }
-        // The catalogue has left these channels out and would make them a second time, so it reads the log again.
+        // The catalogue skipped these channels and would create them again, so rebuild it from the log.
         pause(dropping: [])
     }
 
@@ -164,7 +164,7 @@ final class ChannelService {
         return true
     }
 
-    /// Answers events whose channel has not come.
+    /// Passes on the events that have timed out waiting for their channel, so that they get a response.
     func respondToOverdue(now: Moment) {
         guard let deadline = earlyEvents.nextDeadline, deadline <= now.bootMilliseconds else { return }
         serveEarlyEvents(now: now)

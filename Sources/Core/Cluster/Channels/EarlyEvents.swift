@@ -4,9 +4,9 @@ import Wire
 /// Briefly holds events for channels that are not in this node's log yet, instead of refusing them. A producer may
 /// learn from another node that a channel exists before this node has applied that entry.
 struct EarlyEvents: Sendable {
-    /// How long an event waits for its channel, in milliseconds: some heartbeats of the coordinator.
+    /// How long an event waits for its channel, in milliseconds. It spans several heartbeats of the coordinator.
     static let timeoutMilliseconds: Int64 = 1_000
-    /// Most events that wait; each has some kilobytes.
+    /// Most events that may wait. Each takes a few kilobytes.
     static let countMax = 1_000
 
     private struct Early: Sendable {
@@ -15,9 +15,9 @@ struct EarlyEvents: Sendable {
         let event: OwnerInput
     }
 
-    /// In the order in which they came.
+    /// The waiting events, in order of arrival.
     private var waiting: [Early] = []
-    /// The names of all events that wait.
+    /// The keys of all waiting events.
     private var keys: Set<Key> = []
 
     /// When the oldest event times out, in milliseconds since boot.

@@ -4,8 +4,8 @@ package import CarillonCoreTypes
 package import Codes
 import Wire
 
-/// Lets a cluster go on from the disk of one node when most voters are lost for ever: this node becomes the only voter,
-/// and the others join it again.
+/// Recovers a cluster from one node's disk after most voters are permanently lost. This node becomes the only voter,
+/// and the others rejoin it.
 ///
 /// The log restarts with a snapshot whose term and index are far beyond its old end. An earlier coordinator steps down
 /// when it sees that term, and nodes with entries that this node lacks replace them with the snapshot. No shard is
@@ -35,7 +35,7 @@ package struct ClusterRecovery: Sendable {
         package var voters: [String]
         /// Names of all members.
         package var members: [String]
-        /// Shards of which this node has a copy.
+        /// The number of shards of which this node is a replica.
         package var replicaCount: Int
         /// Rows that make this node the only voter.
         package var writes: [StoreWrite]
@@ -47,10 +47,10 @@ package struct ClusterRecovery: Sendable {
     /// Why this program must not write into the directory.
     private var obstacle: Fault?
 
-    /// Nothing is read yet.
+    /// Creates a recovery that has read no rows yet.
     package init() {}
 
-    /// Takes one stored row; in any order.
+    /// Reads one stored row. Rows may come in any order.
     package mutating func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
         guard let known = StoredKind(rawValue: kind) else {
             obstacle = StoredLayout.unknown("kind \(kind)")
@@ -95,7 +95,7 @@ package struct ClusterRecovery: Sendable {
             state.members[id]?.member.name ?? bootstrapConfig.voters.first { $0.id == id }?.name ?? "\(id)"
         }
         var writes = Self.writes(found, state, record.id)
-        // The operator has chosen this directory, although the node had been told not to trust it.
+        // The operator has chosen this directory, so trust it even if it was marked as an old copy.
         if record.kept.generation == 0 {
             record.keep()
             writes.append(record.write)

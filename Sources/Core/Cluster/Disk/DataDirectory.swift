@@ -20,8 +20,9 @@ final class DataDirectory {
     private var check: DirectoryCheck = DirectoryCheck()
     /// The batch that marks the directory with this run's generation.
     private var keptBatch: UInt64 = 0
-    /// When the directory is marked next, in milliseconds since boot, and the mark that is on its way to disk.
+    /// When the directory is marked next, in milliseconds since boot.
     private(set) var markAt: Int64 = .max
+    /// The mark that is being written, and its batch. It is announced once it is durable.
     private var marked: (batch: UInt64, mark: UInt32)?
     /// The highest generation above its own by which peers have addressed this node; 0 if none.
     private(set) var laterRun: UInt64 = 0
@@ -54,10 +55,10 @@ final class DataDirectory {
     /// Whether the node is kept out because its directory belongs to another history, or to another process.
     var isKeptWaiting: Bool { log.isContradicted || !isConfirmed && identity.kept.generation == 0 }
 
-    /// False until the directory's mark of this run is durable (`keepDirectory`).
+    /// Whether the node has joined and this run's mark is durable. See `keepDirectory`.
     var mayAskForLease: Bool { log.bootstrapConfig != nil && outbox.disk.durableBatch >= keptBatch }
 
-    /// The nodes that do not join because they know a newer data directory of this node than the one it is using.
+    /// The nodes that stay out of the cluster because they know a newer data directory of this node than it is using.
     func witnessesOfOldDirectory(now: Moment) -> [NodeID] { check.witnesses(now: now.bootMilliseconds) }
 
     /// Ends the run with the effect that tells the shell how to restart.
@@ -102,8 +103,8 @@ final class DataDirectory {
             membership.describe({ $0.mark = marked.mark }, now: now)
         }
         guard boot >= markAt else { return }
-        // While a voter is away, an old copy of this directory and that voter's would make a majority that lacks
-        // acknowledged states. So the directory is marked when it goes, and then often.
+        // While a voter is away, an old copy of this directory and that voter's would form a majority that lacks
+        // acknowledged changes. So the directory is marked when a voter goes away, and frequently until it returns.
         let isVoterAway = log.voters.contains { membership.row($0)?.state != .alive }
         markAt = boot + (isVoterAway ? min(settings.markMilliseconds, 5_000) : settings.markMilliseconds)
         identity.mark()
@@ -119,7 +120,7 @@ final class DataDirectory {
         writeIdentity()
     }
 
-    /// Answers a starting node with its mark from the local log, or with `diverged` if it is a witness.
+    /// Responds to a starting node with its mark from the local log, or with `diverged` if it is a witness.
     func respondToDirectoryQuery(_ node: NodeID, now: Moment) {
         guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node) }
         peers.send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node)

@@ -10,22 +10,22 @@ import Wire
 /// is a *witness*: its log has diverged from theirs, so it waits and keeps its data, and an operator is told.
 struct DirectoryCheck: Sendable {
     private static let askMilliseconds: Int64 = 200
-    /// How long a sole voter waits for an answer before it continues without one.
+    /// How long a sole voter waits for a response before it continues without one.
     private static let aloneMilliseconds: Int64 = 3_000
     /// A witness that has been silent for this long is assumed to have stopped.
     private static let witnessMilliseconds: Int64 = 3_000
-    /// How long after the first answer the other live voters are waited for. They may have to connect again first.
+    /// How long after the first response the other live voters are waited for. They may have to connect again first.
     private static let othersMilliseconds: Int64 = 1_500
 
     private var kept: Incarnation
     private let isRestored: Bool
-    /// How many answers confirm the directory when they come from nodes that are unconfirmed themselves: enough to make
-    /// a majority of the voters together with this node.
+    /// How many responses confirm the directory when they come from nodes that are unconfirmed themselves: enough to
+    /// make a majority of the voters together with this node.
     private let wordsNeeded: Int
     private var giveUpAt: Int64
-    /// When each witness spoke last, in milliseconds since boot.
+    /// When each witness was last heard from, in milliseconds since boot.
     private var witnessedAt: [NodeID: Int64] = [:]
-    /// The last answer of each peer, and when the first of all came, in milliseconds since boot.
+    /// The last response of each peer, and when the first of all came, in milliseconds since boot.
     private var responses: [NodeID: DirectoryStanding] = [:]
     private var firstResponseAt: Int64?
     private var askAt = Int64.min
@@ -52,7 +52,7 @@ struct DirectoryCheck: Sendable {
         isDone = decidesAlone && voters.learners.isEmpty
     }
 
-    /// When `beginRound` is to be called, in milliseconds since boot; nil: not at all.
+    /// When `beginRound` is due, in milliseconds since boot; nil once the check is done.
     var nextDeadline: Int64? { isDone ? nil : min(askAt, giveUpAt) }
 
     /// Begins a round of asking the live members if one is due, and returns whether it did. It also ends the check when
@@ -78,8 +78,8 @@ struct DirectoryCheck: Sendable {
     /// Makes the next request due at once, because a member has become reachable.
     mutating func hurry() { askAt = .min }
 
-    /// Notes an answer, and says whether answers may be acted on by now. Only a peer that runs on an old copy can tell
-    /// that histories have diverged, so all `living` voters are heard first, and none may be saying so.
+    /// Records a response, and returns whether the responses may be acted on yet. Only a peer that runs on an old copy
+    /// can tell that histories have diverged, so all `living` voters are heard first, and none may report that.
     mutating func collect(_ standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: Int64) -> Bool {
         responses[node] = standing
         let first = firstResponseAt ?? now
@@ -88,7 +88,7 @@ struct DirectoryCheck: Sendable {
         return living.allSatisfy { responses[$0] != nil } || now - first >= Self.othersMilliseconds
     }
 
-    /// Whether a peer's mark proves that this directory is old, whatever other peers may answer.
+    /// Whether a peer's mark proves that this directory is old, whatever other peers may report.
     func isOutdated(by known: Incarnation, _ standing: DirectoryStanding) -> Bool {
         // Backups are taken at different times, so a restored peer may know a newer mark than this node's backup has.
         known > kept && (isRestored ? standing != .restored : kept.generation != 0)
@@ -97,8 +97,8 @@ struct DirectoryCheck: Sendable {
     /// Handles the mark that a peer's log has for this node. Returns true if it shows that this directory is old.
     mutating func hear(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID) -> Bool {
         guard !isDone else { return false }
-        // A distrusted directory is given up only for a running cluster, whatever the mark, and never for peers that
-        // are still waiting themselves.
+        // A distrusted directory is discarded, whatever the mark, as soon as a peer belongs to a running cluster. Peers
+        // that are still unconfirmed themselves are not enough.
         if kept.generation == 0, !isRestored { return standing != .unconfirmed }
         if isOutdated(by: known, standing) { return true }
         responses[node] = standing

@@ -6,6 +6,12 @@ import CarillonPrimitives
 ///
 /// While the disk takes no writes, only the newest value of each row and a limited number of messages are kept. Further
 /// messages are dropped, since peers repeat unanswered requests.
+///
+/// Invariants:
+/// - Batch numbers only increase, and `durableBatch` is below `openBatch`. A number may be skipped but is never reused,
+///   so retried rows go into a new batch.
+/// - No row is dropped before it is durable, unless a newer value of the same row replaces it.
+/// - Held effects are released in order, and only once all rows written before them are durable.
 struct Disk: Sendable {
     private struct Held: Sendable {
         var batch: UInt64
@@ -22,7 +28,7 @@ struct Disk: Sendable {
     /// How many times the delay between retries may double.
     private static let doublingsMax = 2
 
-    /// Number of the batch that takes rows now.
+    /// The number of the batch that new rows go into.
     private(set) var openBatch: UInt64 = 1
     /// All batches up to this one are durable.
     private(set) var durableBatch: UInt64 = 0
@@ -47,7 +53,7 @@ struct Disk: Sendable {
     private(set) var isHanging = false
     private let retryMilliseconds: Int64
     private let hangMilliseconds: Int64
-    /// The fault `retryLacksRows`.
+    /// Enables the simulation's mutant `retryLacksRows`.
     private let isCareless: Bool
 
     init(retryMilliseconds: Int64, hangMilliseconds: Int64, isCareless: Bool = false) {
@@ -60,7 +66,7 @@ struct Disk: Sendable {
     var hasProblem: Bool { isHanging || !waiting.isEmpty || openHoldsWaiting || retryBatch != nil }
     /// Whether so many rows are waiting that the node should accept no more from peers.
     var isCongested: Bool { waiting.byteCount > Self.waitingBytesMax }
-    /// Effects that wait.
+    /// The number of effects that wait for the disk.
     var heldCount: Int { held.count }
     /// The last batch that holds anything written so far. It is not the number before the open batch's, which may have
     /// been skipped and would never become durable.
@@ -85,14 +91,14 @@ struct Disk: Sendable {
         if open.isEmpty { open = writes } else { open += writes }
     }
 
-    /// Notes that everything consensus saved up to `mark` lies in the open batch or before it.
+    /// Records that all saves of `Consensus` up to `mark` are in the open batch or an earlier one.
     mutating func note(mark: UInt64) {
         // All rows not yet submitted will go in one batch, so only the newest of their marks is needed.
         while let last = marks.last, last.batch > lastSubmitted { marks.removeLast() }
         marks.append((lastBatch, mark))
     }
 
-    /// Lets an effect out once everything written so far is durable.
+    /// Emits an effect once everything written so far is durable.
     mutating func after(_ effect: NodeEffect, into effects: inout [NodeEffect]) {
         let batch = lastBatch
         if batch <= durableBatch, heldCount == 0 {
@@ -102,8 +108,8 @@ struct Disk: Sendable {
         }
     }
 
-    /// Closes the open batch. A batch that waits to be written again holds older values of the same rows: nothing may
-    /// overtake it.
+    /// Closes the open batch and submits it. While a retry is pending or a write hangs, its rows join the waiting ones
+    /// instead, because they must not overtake older values of the same rows.
     mutating func close(into effects: inout [NodeEffect]) {
         guard !open.isEmpty else { return }
         let writes = open

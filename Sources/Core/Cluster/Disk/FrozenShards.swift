@@ -22,8 +22,8 @@ final class FrozenShards: UnservedReplicas {
     /// Differs between nodes and between their runs.
     private var salt: UInt64 { me.low ^ (liveMember(me)?.incarnation.generation ?? 0) << 16 }
 
-    /// The member to send the cursor to; nil if its shard is not frozen. Nothing counts as frozen in a minority, which
-    /// cannot know whether the others have gone on.
+    /// The member to send the cursor to; nil if its shard is not frozen. A node that sees only a minority of the
+    /// replicas treats nothing as frozen, because it cannot know whether the others have made progress.
     func exporter(at cursor: ExportCursor) -> Member? {
         let entry: ShardEntry = log.state.placement[cursor.shard]
         guard !log.isContradicted, isBlocked(log.voters) || isBlocked(entry.replicas) else { return nil }
@@ -40,7 +40,7 @@ final class FrozenShards: UnservedReplicas {
         let (shard, entry) = (cursor.shard, log.state.placement[cursor.shard])
         let holders: [NodeID] = holders(of: entry)
         guard exporter(at: cursor)?.id == me, let own = holders.firstIndex(of: me) else { return nil }
-        // The slots of the registry's devices do not move.
+        // The order of the registry's devices is stable, so its positions stay valid when its rows change.
         let order: UInt64 = shard == Shard.registry ? 0 : isLoaded ? entry.epoch : shards.digest(shard).hash
         let epoch: UInt64 = ReplicaPoll.epoch(of: own, revision: salt ^ order)
         if cursor.phase == .channels || isComplete(shard) || ReplicaPoll.hasChosen(own, at: cursor.position) {

@@ -9,7 +9,7 @@ package struct NodeIdentity: Hashable, Sendable {
 
     /// The node's ID, fixed for the life of the directory.
     package private(set) var id: NodeID
-    /// Distinguishes its runs: grows with every start.
+    /// Identifies the run of the process, and increases with every start.
     package private(set) var generation: UInt64
     /// The directory's mark: the generation of the last run that accepted the directory, and how often that run has
     /// marked it. A new run leaves it unchanged while its directory check is pending.
@@ -31,7 +31,7 @@ package struct NodeIdentity: Hashable, Sendable {
         guard Coder.decode(value, { code(&$0) }) else { return nil }
     }
 
-    /// Begins a new run. The generation must be durable before the node speaks to anyone.
+    /// Begins a new run. The generation must be durable before the node sends any message.
     package mutating func startRun(wallMilliseconds: Int64) {
         let next = generation < Incarnation.generationMax ? generation + 1 : 0
         generation = max(next, UInt64(max(0, wallMilliseconds)))
@@ -49,7 +49,7 @@ package struct NodeIdentity: Hashable, Sendable {
     /// The row to be stored.
     package var write: StoreWrite { write(generation: generation) }
 
-    /// The row with another generation, above which the next run begins.
+    /// The row with another generation. The next run starts above that generation.
     func write(generation: UInt64) -> StoreWrite {
         var copy = self
         copy.generation = generation

@@ -2,8 +2,8 @@ import Wire
 
 /// The search for a frozen shard's most advanced replica, which travels in the position of an export's cursor.
 ///
-/// Holders are numbered as in the placement entry. The top byte of the position's epoch has two flags, which no real
-/// epoch sets, and the number of the holder to send the cursor to.
+/// The nodes that hold the shard are numbered as in the placement entry. The top byte of the position's epoch has two
+/// flags, which no real epoch sets, and the number of the holder to send the cursor to.
 struct ReplicaPoll {
     private static let frozenFlag: UInt64 = 1 << 63
     private static let pollingFlag: UInt64 = 1 << 62
@@ -13,7 +13,7 @@ struct ReplicaPoll {
     private(set) var best: Int = 0
     private var watermark: ShardVersion = .zero
 
-    /// Continues the poll that has come to this holder, or begins one.
+    /// Resumes the poll in `position` if it is addressed to this holder, and otherwise starts a new one.
     init(at position: ExportCursor.Position, holder: Int) {
         guard Self.holder(named: position) == holder, position.epoch & Self.pollingFlag != 0 else { return }
         (responses, best) = (Int(position.epoch & 0xFF), Int(position.instance))
@@ -28,12 +28,13 @@ struct ReplicaPoll {
         Self.holder(named: position) == holder && position.epoch & pollingFlag == 0
     }
 
-    /// The epoch of positions in the chosen holder's copy. `revision` changes when they no longer hold.
+    /// The value for `Position.epoch` that routes a cursor to `holder`. A different `revision` invalidates older
+    /// positions.
     static func epoch(of holder: Int, revision: UInt64) -> UInt64 {
         frozenFlag | UInt64(holder & 0x3F) << holderShift | revision & (1 << holderShift - 1)
     }
 
-    /// Of equal copies the last wins, which saves a request.
+    /// Records a holder's watermark. The last of equal watermarks wins, since the cursor is already on that node.
     mutating func add(_ other: ShardVersion, of holder: Int) {
         responses += 1
         if other >= watermark { (watermark, best) = (other, holder) }
@@ -47,7 +48,7 @@ struct ReplicaPoll {
         return position
     }
 
-    /// The beginning of the best holder's copy.
+    /// The position that starts the export of the shard on the holder with the highest watermark.
     var result: ExportCursor.Position {
         var position = ExportCursor.Position()
         position.epoch = Self.epoch(of: best, revision: 0)

@@ -10,11 +10,11 @@ import Codes
 /// when. The store writes it into the file, and a program that knows only lower numbers refuses to start on that file.
 /// The versions inside rows let nodes read each other's rows during an upgrade.
 package enum StoredLayout {
-    /// The layout that this program writes. It adds row kinds 12 to 14 and `ClusterCommand.upgrade` to 5.
+    /// The base layout that this release writes. Layout 6 added row kinds 12 to 14 and `ClusterCommand.upgrade`.
     package static let number = 6
-    /// The highest layout that it reads. A raised `number` must exceed that of the last release.
+    /// The highest layout that this release reads. A raised `number` must exceed this value of the last release.
     package static var newest: Int { number(at: .newest) }
-    /// The lowest layout that it reads: that of the first builds of 0.2. A release must read that of the one before.
+    /// The lowest layout that this release reads, from the first builds of 0.2. It must include the previous release's.
     package static let oldest = 4
 
     /// The layout of a node whose cluster has reached a level. An older release cannot follow that cluster, and the

@@ -1,13 +1,13 @@
 import Wire
 
-/// Decides whether this node's disk is sick, in which case its shards should move to other nodes.
+/// Decides whether this node's disk is degraded, in which case its shards should move to other nodes.
 ///
 /// One failed write is not enough: the failure must last, or recur before the disk has worked for a while. A recovery
 /// must also last before it is reported.
 struct DiskWatch: Sendable {
     private let degradedAfterMilliseconds: Int64
     private let wellMilliseconds: Int64
-    /// When the current trouble began, in milliseconds since boot.
+    /// When the current problem began, in milliseconds since boot.
     private(set) var since: Int64?
     /// When the disk was last known to take no writes.
     private var lastSeen = Int64.min
@@ -16,8 +16,8 @@ struct DiskWatch: Sendable {
     /// The state reported to other nodes.
     private(set) var state = DiskState.well
 
-    /// `sick` is how long writes must fail before the disk counts as sick, and `well` how long they must succeed before
-    /// it counts as well again, both in milliseconds.
+    /// `sick` is how long writes must fail before the disk counts as degraded, and `well` how long they must succeed
+    /// before it counts as healthy again, both in milliseconds.
     init(sick: Int64, well: Int64) {
         degradedAfterMilliseconds = sick
         wellMilliseconds = well

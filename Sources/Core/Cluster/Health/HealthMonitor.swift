@@ -40,8 +40,8 @@ final class HealthMonitor {
     /// Whether the node is alive but cannot serve its shards, which should then move to other nodes if possible.
     var isHindered: Bool { reachWatch.isCutOff || diskWatch.state != .well || links.isStranded }
 
-    /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk
-    /// counts as well.
+    /// The disk state reported to peers and when the problem began, in milliseconds since boot; nil while the disk
+    /// counts as healthy.
     var diskProblem: (state: DiskState, since: Int64)? {
         guard diskWatch.state != .well, let since = diskWatch.since else { return nil }
         return (diskWatch.state, since)

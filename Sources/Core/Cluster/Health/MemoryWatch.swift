@@ -4,7 +4,7 @@ import Wire
 /// What a node uses of its memory, and what it would need in addition after a failover. All values are in bytes.
 package struct MemoryLoad: Hashable, Sendable {
     package let used: Int
-    /// What it would take to own the shards of the peer that this node holds most replicas of.
+    /// The memory needed to take over the shards of the peer with the most data on this node.
     package let failoverReserve: Int
     package let limit: Int
 
@@ -12,21 +12,21 @@ package struct MemoryLoad: Hashable, Sendable {
         (self.used, self.failoverReserve, self.limit) = (used, failoverReserve, limit)
     }
 
-    /// Whether the node needs 80% of its limit. A small one is full earlier, and so is warned earlier.
+    /// Whether the room is at most a tenth of the limit. That is at 80% use, or earlier if the limit is small.
     package var isShort: Bool { room <= limit / 10 }
     package var isFull: Bool { room < 1 << 20 }
 
     /// How much more data the node can take.
     package var room: Int { max(0, limit - headroom - used - failoverReserve) }
 
-    /// Left for what is not refused: updates, queues, and data that was admitted since the last measurement.
+    /// Memory reserved for what is never refused: updates, queues, and data admitted since the last measurement.
     private var headroom: Int { max(limit / 10, min(limit / 4, 48 << 20)) }
 }
 
-/// Follows how much room this node and its peers have, which every mesh frame tells. Times are in milliseconds since
+/// Tracks the free memory of this node and its peers, which every mesh frame reports. Times are in milliseconds since
 /// boot.
 package struct MemoryWatch: Sendable {
-    /// After so long, the report of a peer that has gone silent no longer keeps data out.
+    /// After this long, a silent peer's last report no longer limits new data.
     private static let reportMilliseconds: Int64 = 15_000
 
     /// Nil until the node has measured its memory.

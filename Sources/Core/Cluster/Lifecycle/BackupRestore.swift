@@ -17,15 +17,15 @@ final class BackupRestore {
         if isRestored { owner.retiresBefore = .max }
     }
 
-    /// Dates a restored start by the clock that the coordinator has just accepted. The earliest date counts, because
-    /// records may have been accepted under any clock that had a lease.
+    /// Computes when the restored run began, by the clock that the coordinator has just accepted. The earliest result
+    /// counts, because records may have been accepted under any clock that had a lease.
     func dateRestoredStart(clockMilliseconds: Int64?) {
         guard let restoredAt, let right = clockMilliseconds else { return }
         owner.retiresBefore = min(owner.retiresBefore, restoredAt &+ right)
     }
 
-    /// Records that were accepted while these peers were running come from no backup, so they are still sent. That
-    /// limits the harm of a `--restored` that was left in a unit file. A generation is the time at which its run began.
+    /// Exempts records accepted since these peers started, which cannot come from a backup and so are still sent. That
+    /// limits the harm of a `--restored` left in a unit file. A generation is the time at which its run began.
     func spareWhatIsNewer(than peers: [Member]) {
         guard restoredAt != nil, let latest = peers.map(\.incarnation.generation).max() else { return }
         owner.retiresBefore = min(owner.retiresBefore, Int64(clamping: latest))

@@ -24,7 +24,7 @@ final class Bootstrap {
     private var random: SplitMix64
     /// Random bytes for the cluster's ID and shard seed, in case this node bootstraps it.
     private var seedBytes: [UInt8] = []
-    /// Which clusters the nodes that were heard of belong to.
+    /// The cluster ID in the latest message from each node.
     private var clusterOf: [NodeID: NodeID] = [:]
 
     init(
@@ -87,7 +87,7 @@ final class Bootstrap {
     func greet(_ header: MeshHeader, now: Moment) {
         guard let bootstrapConfig = log.bootstrapConfig, header.cluster == .none, membership.row(header.sender) != nil
         else { return }
-        // The cluster may have been given another name since it was made.
+        // The cluster may have been renamed since it was created.
         let known = BootstrapConfiguration(
             cluster: bootstrapConfig.cluster, name: settings.clusterName, shardSeed: bootstrapConfig.shardSeed,
             voters: bootstrapConfig.voters)

@@ -23,7 +23,7 @@ final class Drain {
 
     /// Times are in milliseconds since boot.
     private struct Plan {
-        /// The node leaves for good: it stays until its copies are elsewhere, too.
+        /// Whether the node leaves permanently. It then also waits until its replicas are rebuilt elsewhere.
         let isFinal: Bool
         /// A drain releases no shard until the coordinator knows of the drain or this time has passed.
         let announceUntil: Int64
@@ -104,7 +104,7 @@ final class Drain {
         loop.settle(now: now)
     }
 
-    /// Whether anybody is there who could take over.
+    /// Whether another member is alive and could take over.
     private var hasSomeoneElse: Bool {
         log.state.present.contains { $0.member.id != me && membership.row($0.member.id)?.state == .alive }
     }
@@ -120,8 +120,8 @@ final class Drain {
         log.state.members[me].map { $0.member.isDraining || !$0.takesShards } ?? false
     }
 
-    /// Pauses the shards that nobody has taken over and whose starts APNs has put off, so that the next run sends those
-    /// starts. Returns whether that is done or has taken too long.
+    /// Pauses the remaining shards that have deferred starts, so that the next run sends those starts. Returns whether
+    /// that is done or has timed out.
     private func putStartsBack(now: Moment) -> Bool {
         let kept = self.kept ?? (owner.shardsWithStarts, now.bootMilliseconds + settings.drainMilliseconds)
         if self.kept == nil {

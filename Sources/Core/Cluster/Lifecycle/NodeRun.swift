@@ -81,7 +81,7 @@ final class NodeRun {
         turns = TurnScheduler(
             owner, shards, outbox, peers, lease, links, bridge, health, channels, handoff, failover, applier, loop,
             drain, timers)
-        // The registry's owner sends only changes, so the stored copy is loaded first.
+        // The registry's owner sends only changes, so the stored replica is loaded first.
         loader.observeRegistry()
         bridge.alignBatches()
         bootstrap.start(bootstrapConfig: store.bootstrapConfig, stored: store.log, randomBytes: randomBytes, now: now)

@@ -4,7 +4,7 @@ import CarillonCoreTypes
 final class Removal {
     private let outbox: Outbox
 
-    /// The cluster has removed this node for good, which it learns from others: its own log may end before that.
+    /// Whether the node was removed while it was not draining. Peers report that, since its own log may end earlier.
     private(set) var isRemoved: Bool = false
     /// The node was removed, during a drain or otherwise.
     private(set) var hasLeft: Bool = false

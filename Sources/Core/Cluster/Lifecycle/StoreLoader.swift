@@ -16,7 +16,7 @@ final class StoreLoader {
     /// Why this program must not start with the data directory.
     private var obstacle: Fault?
 
-    /// Takes one stored row; any order.
+    /// Reads one stored row. Rows may come in any order.
     func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
         guard let known = StoredKind(rawValue: kind) else {
             obstacle = StoredLayout.unknown("kind \(kind)")

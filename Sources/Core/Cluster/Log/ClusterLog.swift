@@ -58,15 +58,15 @@ final class ClusterLog {
     /// The coordinator, as far as this node knows.
     var coordinatorID: NodeID? { isContradicted ? nil : consensus?.leader }
 
-    /// Whether a coordinator lacks entries that this node holds as committed. The others have then gone on from old
-    /// copies of their directories. This node's rows must not be mixed with theirs, and may be the only good ones, so
-    /// it stays out for the rest of its run and an operator chooses.
+    /// Whether a coordinator lacks entries that this node holds as committed. The other nodes must then have restarted
+    /// from old copies of their directories. This node's rows must not be mixed with theirs, and may be the only good
+    /// ones, so it stays out for the rest of its run and an operator decides.
     var isContradicted: Bool { consensus?.isContradicted == true }
 
     /// Whether the log counts a node among the members.
     func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }
 
-    /// Whether this node leads, and is certain that no other does. Without that it reads no requests for leases.
+    /// Whether this node leads, and is certain that no other does. Otherwise it ignores lease requests.
     func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.bootMilliseconds) ?? false }
 
     /// The shard of a key; nil while the node belongs to no cluster.

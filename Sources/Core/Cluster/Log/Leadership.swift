@@ -21,13 +21,13 @@ final class Leadership {
     private let channels: ChannelService
     private let placement: PlacementService
 
-    /// How often a coordinator that cannot serve looks whether another voter should lead, in milliseconds.
+    /// How often a coordinator that cannot serve checks whether another voter should lead, in milliseconds.
     private static let resignMilliseconds: Int64 = 1_000
     /// Nil until the node belongs to a cluster.
     private(set) var coordinator: Coordinator?
     private(set) var coordinatesTerm: UInt64?
     private var knownCoordinator: NodeID?
-    /// When a coordinator that cannot serve looks next whether another voter should lead.
+    /// When a coordinator that cannot serve next checks whether another voter should lead.
     private var resignAt: Int64 = .min
 
     init(
@@ -94,8 +94,8 @@ final class Leadership {
     }
 
     /// Transfers leadership from a hindered coordinator to a healthy voter, once its own shards have moved away. A
-    /// coordinator needs APNs to manage channels, and one with a sick disk depends on the other voters' copies of the
-    /// log.
+    /// coordinator needs APNs to manage channels, and one with a failing disk depends on the other voters' replicas of
+    /// the log.
     private func resignIfHindered(now: Moment) {
         guard health.isHindered, now.bootMilliseconds >= resignAt, let consensus = log.consensus else { return }
         resignAt = now.bootMilliseconds + Self.resignMilliseconds
@@ -124,7 +124,7 @@ final class Leadership {
 
     // MARK: Operators
 
-    /// The shards that nobody can serve at the moment; empty on a node that does not coordinate.
+    /// The shards that no node can serve at the moment; empty on a node that does not coordinate.
     func stuckShards(now: Moment) -> [StuckShard] {
         guard coordinatesTerm != nil, let coordinator else { return [] }
         return coordinator.stuckShards(state: log.state, view: membership.rows, now: now)

@@ -42,15 +42,15 @@ final class LeaseKeeper {
 
     var nextDeadline: Int64 { client.nextDeadline }
 
-    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. A lease from the
-    /// coordinator of another history is none, because that has given the shards to others.
+    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. It is void once the log
+    /// is contradicted, because a coordinator with a diverged history has given the shards to other nodes.
     var leaseUntil: Int64 { log.isContradicted ? .min : client.until }
 
-    /// Whether versions may be given and records may go to lanes.
+    /// Whether this node may assign versions and pass records to the lanes.
     func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }
 
-    /// Looks at the clocks before anything is done, and returns the moment with the right time. A node whose wall clock
-    /// was set has no lease until the coordinator has seen the new time.
+    /// Checks for clock jumps and returns `now` with the trusted wall time. Call it before handling any input. A node
+    /// whose wall clock has jumped has no lease until the coordinator has seen the new time.
     func look(at now: Moment) -> Moment {
         switch clock.read(now) {
         case .none: break

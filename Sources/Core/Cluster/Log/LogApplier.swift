@@ -122,7 +122,7 @@ final class LogApplier {
         log.noteUnreadable()
         // A grant that waits for the log would count the skipped entries as applied.
         lease.end()
-        // The coordinator counts on the copies of every member that answers, and would never make them elsewhere.
+        // Leave, or the coordinator would keep counting on this node's replicas and never rebuild them elsewhere.
         membership.leave(now: now)
         outbox.counters.unreadableEntries += 1
         outbox.emit(.clusterNotice(.leftBehind))

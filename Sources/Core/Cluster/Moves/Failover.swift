@@ -23,9 +23,9 @@ final class Failover {
 
     /// A summary of the contents of all shards taken over since the start.
     private(set) var adopted: RecoverySummary = RecoverySummary()
-    /// Shards given to the owner since the last notice of that, and how long the slowest took.
+    /// How many shards `OwnerCore` has adopted since the last `failoverCompleted` notice, and the longest failover.
     private var unreportedFailovers: (shards: Int, milliseconds: Int64) = (0, 0)
-    /// Shards that are being taken over, and from whom.
+    /// The former owner of each shard that is being taken over.
     private var taken: [UInt16: NodeID] = [:]
     /// When shards were given to this node, for the notice.
     private var placedAt: [UInt16: Int64] = [:]
@@ -51,8 +51,9 @@ final class Failover {
     /// Whether the next turn has rows to load.
     var hasWork: Bool { !loader.activated.isEmpty && mayAdopt || loader.isReading }
 
-    /// Whether shards may be given to the owner. Adopting decides for good what is due and what comes from a backup, so
-    /// it waits until the coordinator has accepted the node's clock. The mutant could write nothing if it waited too.
+    /// Whether `OwnerCore` may adopt shards. Adoption decides irreversibly what is due and what comes from a backup, so
+    /// it waits until the coordinator has accepted the node's clock. The mutant skips the wait, or it could never
+    /// write.
     private var mayAdopt: Bool { lease.clock.isProven || settings.shards.mutant == .countReusedAfterRestart }
 
     /// The log has given this node a shard. `former` is its last owner, if that was another node.
@@ -64,8 +65,8 @@ final class Failover {
     /// The shard has stayed in service across a change of epoch, so nothing is loaded.
     func noteRenewed(_ shard: UInt16) { placedAt[shard] = nil }
 
-    /// Gives shards whose failover is done to the owner: as many in one turn as take some ten milliseconds, so that
-    /// pings are answered meanwhile.
+    /// Passes shards whose failover is done to `OwnerCore`. A turn does about 10 ms of this work, so that the node
+    /// keeps responding to pings.
     func adoptActivated(now: Moment) {
         loader.readRegistry()
         loader.readAudience()

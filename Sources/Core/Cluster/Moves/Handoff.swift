@@ -6,7 +6,7 @@ import CarillonPrimitives
 import CarillonReplication
 import Wire
 
-/// Hands shards over to other nodes, at the coordinator's request or during a drain.
+/// Hands off shards to other nodes, at the coordinator's request or during a drain.
 final class Handoff {
     private let settings: NodeCoreSettings
     private let me: NodeID
@@ -55,7 +55,7 @@ final class Handoff {
 
     func cancel(_ shard: UInt16) { tracker.forget(shard) }
 
-    /// Hands off every shard from now on, without limits shortly before `giveUpAt`.
+    /// Starts handing off every shard. The limits on concurrent handoffs are lifted shortly before `giveUpAt`.
     func beginDrain(giveUpAt: Int64, now: Int64) { tracker.drain(giveUpAt: giveUpAt, now: now) }
 
     func endDrain() { tracker.finish() }
@@ -67,7 +67,7 @@ final class Handoff {
         for item in items where isMine(item) { tracker.want(item.shard, epoch: item.epoch, now: now.bootMilliseconds) }
     }
 
-    /// Handles a new owner's confirmation that it serves shards that this node handed over.
+    /// Handles a new owner's confirmation that it serves shards that this node handed off.
     func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
         for item in items where item.epoch >= log.state.placement[item.shard].epoch {
             if log.state.placement[item.shard].owner != me {
@@ -97,10 +97,11 @@ final class Handoff {
         return released
     }
 
-    /// Whether the shard can be let go without losing anything. The writes of a renewal are not in its table yet.
+    /// Whether the shard can be released without losing anything. The writes of a renewal are not in its table yet.
     func isQuiet(_ shard: UInt16) -> Bool { owner.handoff.isQuiet(shard) && !shards.isRenewing(shard) }
 
-    /// Whether a paused shard's time is up. A node that cannot serve grants no more time for recalled records.
+    /// Whether a paused shard has waited long enough. It gets up to `recallMilliseconds` more while records recalled
+    /// from the lanes are outstanding, unless this node cannot serve.
     func hasWaited(for shard: UInt16, until: Int64, now: Moment) -> Bool {
         let overdue = now.bootMilliseconds - until
         return overdue >= 0
@@ -120,8 +121,8 @@ final class Handoff {
         log.state.placement[item.shard].owner == me && log.state.placement[item.shard].epoch == item.epoch
     }
 
-    /// Whether a paused shard is let go now. Its alerts are passed on at the last moment, because a recall holds up the
-    /// phones that this node could still reach.
+    /// Whether to release a paused shard now. Its unsent alerts are recalled for the next owner only at the last
+    /// moment, because a recall delays phones that this node could still reach.
     private func mayGo(_ shard: UInt16, _ item: HandoffTracker.Item, now: Moment) -> Bool {
         let isQuiet = isQuiet(shard)
         guard isQuiet || now.bootMilliseconds >= item.until else { return false }
@@ -137,7 +138,7 @@ final class Handoff {
             || now.bootMilliseconds >= item.passesOnUntil ?? .min && hasWaited(for: shard, until: item.until, now: now)
     }
 
-    /// Starts handing over as many shards as the limits allow.
+    /// Starts as many handoffs as the limits allow.
     private func beginHandoff(now: Moment) {
         guard tracker.isDraining else {
             for (shard, request) in tracker.wanted.sorted(by: { $0.key < $1.key }) {
@@ -156,7 +157,8 @@ final class Handoff {
         }
     }
 
-    /// Whether a shard waits for a better moment. Unlike a wait after its pause, this keeps no name from being served.
+    /// Whether to postpone a handoff while the shard sends alerts or important events. Its keys are still served
+    /// meanwhile, which they would not be once it is paused.
     private func lingers(_ shard: UInt16, since: Int64, now: Moment) -> Bool {
         now.bootMilliseconds - since < settings.lingerMilliseconds && !health.isHindered && lease.maySend(now: now)
             && owner.handoff.isSendingFragile(in: shard)
@@ -169,7 +171,7 @@ final class Handoff {
             || now.bootMilliseconds >= tracker.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
     }
 
-    /// Pauses a shard for its handoff. A node that is cut off from APNs has no answers to wait for, only the
+    /// Pauses a shard for its handoff. A node that is cut off from APNs has no responses to wait for, only the
     /// records that its lanes give back.
     private func begin(_ shard: UInt16, now: Moment) {
         let awaitsRecalled = owner.handoff.pause(shard)

@@ -1,17 +1,19 @@
 import Wire
 
-/// Tracks shards that are being handed over. The owner stops new versions and sends, waits for requests in flight and
-/// releases the shard; the coordinator then gives it to an up-to-date replica. A draining node hands over all its
-/// shards.
+/// Tracks shards that are being handed off. The owner stops new versions and sends, waits for requests in flight and
+/// releases the shard; the coordinator then gives it to an in-sync replica. A draining node hands off all its shards.
 ///
-/// The number of shards and names in transit is limited, and they count until their new owner serves them. A key is
-/// therefore unavailable only while that small group is loaded.
+/// The number of shards and keys in transit is limited, and they count until their new owner serves them or
+/// `unservedMilliseconds` pass. A key is therefore unavailable only while that small group is loaded.
+///
+/// A shard moves from `wanted` (which a drain skips) to `shards` when it is paused, and to `unserved` when it has a new
+/// owner. It is never in both `shards` and `unserved`.
 struct HandoffTracker: Sendable {
     private static let everyMilliseconds: Int64 = 10
     /// How long to wait for a new owner to confirm that it serves a shard, in milliseconds.
     private static let unservedMilliseconds: Int64 = 500
 
-    /// A shard under way.
+    /// A shard in transit.
     struct Item {
         /// The deadline, in milliseconds since boot. In `shards`, the shard is then released despite requests in
         /// flight; in `unserved`, it is then assumed to be served.
@@ -30,17 +32,17 @@ struct HandoffTracker: Sendable {
 
     /// The shards that the coordinator asked this node to release.
     private(set) var wanted: [UInt16: Request] = [:]
-    /// Shards to be let go as soon as they are quiet.
+    /// The paused shards, which are released as soon as they are quiet.
     private(set) var shards: [UInt16: Item] = [:]
     /// Shards that others own now and do not serve yet, as far as is known.
     private var unserved: [UInt16: Item] = [:]
-    /// Whether the node is handing over all its shards.
+    /// Whether the node is handing off all its shards.
     private(set) var isDraining = false
     private(set) var isDone = false
     private var lookAt: Int64 = .min
     /// When draining began.
     private(set) var drainsSince: Int64 = .max
-    /// When draining is given up.
+    /// When the drain times out.
     private(set) var giveUpAt: Int64 = .max
 
     var nextDeadline: Int64? {
@@ -50,10 +52,10 @@ struct HandoffTracker: Sendable {
 
     func contains(_ shard: UInt16) -> Bool { !shards.isEmpty && shards[shard] != nil }
 
-    /// Shards that are under way.
+    /// The number of shards in transit.
     var count: Int { shards.count + unserved.count }
 
-    /// The number of keys in the shards that are under way.
+    /// The number of keys in the shards in transit.
     var keyCount: Int {
         shards.values.reduce(0) { $0 + $1.keyCount } + unserved.values.reduce(0) { $0 + $1.keyCount }
     }
@@ -100,7 +102,7 @@ struct HandoffTracker: Sendable {
         self.giveUpAt = giveUpAt
     }
 
-    /// Begins the next look at the handoffs if one is due, and returns whether it did.
+    /// Begins the next round of handoffs if one is due, and returns whether it did.
     mutating func beginLook(now: Int64) -> Bool {
         guard nextDeadline != nil, now >= lookAt else { return false }
         waitNoLonger(now: now)

@@ -6,7 +6,7 @@ import CarillonPrimitives
 import CarillonReplication
 import Wire
 
-/// The rows of a shard with a large audience, between its take-over and its adoption.
+/// The rows of a shard with a large audience, between its failover and its adoption by `OwnerCore`.
 struct AudienceRows {
     /// Rows of update tokens that `OwnerCore` has not seen yet.
     var unread: [RowContent]
@@ -16,7 +16,7 @@ struct AudienceRows {
 
 /// Queues the shards that `OwnerCore` has yet to load, and reads the large ones ahead over many turns.
 ///
-/// A shard can have a million tokens of one activity. Reading them in one turn would cost each owner the lease.
+/// A shard can have a million tokens of one activity. Reading them in one turn would make the lease expire.
 /// Requests for such a shard are told to retry meanwhile. The registry is in every node's memory already, so only its
 /// unconfirmed rows are read.
 final class ShardLoader {
@@ -25,9 +25,9 @@ final class ShardLoader {
     private let shards: ShardSet
     private let log: ClusterLog
 
-    /// Shards whose take-over is done, not yet given to the owner.
+    /// Shards whose failover is done, and that `OwnerCore` has not adopted yet.
     private(set) var activated: ShardQueue = ShardQueue()
-    /// The tombstones of the registry's rows that are to be read ahead.
+    /// The registry's rows that are left to read ahead, each identified by its tombstone.
     private var registryRows: [RowContent] = []
     private var audienceRows: [UInt16: AudienceRows] = [:]
 
@@ -61,7 +61,8 @@ final class ShardLoader {
 
     func nextStep() -> ShardQueue.Step? { activated.next() }
 
-    /// The rows to adopt a shard with; nil if it has too many tokens for one turn, whose reading then begins.
+    /// The rows with which to adopt a shard. If it has too many tokens for one turn, starts reading ahead and returns
+    /// nil.
     func takeRows(of shard: UInt16, now: Moment) -> [RowContent]? {
         guard shard != Shard.registry else { return registryCorrections() }
         if let read = audienceRows.removeValue(forKey: shard) { return read.rest }
@@ -100,15 +101,15 @@ final class ShardLoader {
 
     // MARK: The registry
 
-    /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in, at the start. Cards can then
-    /// borrow their tokens from it.
+    /// Gives `OwnerCore` the whole local replica of the registry at startup, to look up tokens in. The rows of cards
+    /// can then share their tokens' storage with it.
     func observeRegistry() {
         owner.observe(
             registry: rows(of: Shard.registry), isWhole: true)
         shards.shareBytes(by: owner.sharing)
     }
 
-    /// Undoes the changes of a former owner that have not reached its replica.
+    /// After this node stops owning the registry, reverts the changes in memory that are not in its local replica.
     func revertRegistry() { owner.observe(registry: registryCorrections()) }
 
     /// Reads one turn's rows.
@@ -129,7 +130,7 @@ final class ShardLoader {
         activated.remove(Shard.registry)
     }
 
-    /// Whether more of its rows are unread than the adoption takes in its one turn. It is not served meanwhile.
+    /// Whether more of the registry's rows are unread than one turn can adopt. It is not served meanwhile.
     private var isReadingRegistry: Bool { registryRows.count > settings.adoptedRowsPerTurn }
 
     /// The replica's version of each row that is still unconfirmed.

@@ -1,9 +1,9 @@
 import CarillonActivityTypes
 import CarillonPrimitives
 
-/// Shards whose take-over is done and whose rows the owner has yet to read, with the requests that wait for them.
+/// Shards whose failover is done and whose rows `OwnerCore` has yet to read, with the requests that wait for them.
 ///
-/// Reading a million names takes seconds, so it is spread over many turns. Shards that callers ask for go first.
+/// Reading a million keys takes seconds, so it is spread over many turns. Shards that callers ask for go first.
 struct ShardQueue {
     /// One piece of work: shards to read, and the request that can be served then.
     struct Step {
@@ -15,7 +15,7 @@ struct ShardQueue {
     private static let requestsMax = 65_536
 
     private var unread: Set<UInt16> = []
-    /// The same in the order of their take-over. Some may have been read since, because a request needed them.
+    /// The unread shards in the order of their failover. Some may have been read since, because a request needed them.
     private var rest = FIFO<UInt16>()
     private var requests = FIFO<Step>()
     /// How many of the requests are about each shard. Later ones must not pass them, even once the shard is read.

@@ -91,7 +91,8 @@ final class ControlReceiver {
         }
     }
 
-    /// Two refusals take a node out of service or cost it its data directory, so not every node's key may send them.
+    /// Whether to trust a membership message. The refusals `removed` and `running` can take a node out of service or
+    /// cost it its data directory, so they are accepted only from trusted peers.
     private func isBelieved(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) -> Bool {
         guard case .refused(let reason, _) = message, let bootstrapConfig = log.bootstrapConfig else { return true }
         guard reason == .removed || reason == .running && !directory.isConfirmed else { return true }

@@ -90,7 +90,7 @@ final class CoordinationReceiver {
     private func channelInput(_ message: CoordinationMessage) -> ChannelInput? {
         switch message {
         case .channelLost(let name): return Key(nameBytes: name).map { .lost($0) }
-        // A name that had ended in a backup may have begun again since.
+        // A key that had ended when the backup was taken may have been started again since.
         case .channelOver(let name) where !settings.isRestored: return Key(nameBytes: name).map { .over($0) }
         case .channelUnwanted(let name) where !settings.isRestored: return Key(nameBytes: name).map { .unwanted($0) }
         case .channelWanted(let name, let storesMessage, let producer, let channelsMax):
@@ -104,13 +104,13 @@ final class CoordinationReceiver {
         }
     }
 
-    /// Opens shards with whatever copies could be read.
+    /// Opens shards with whichever replicas could be read.
     private func beginWithLoss(_ items: [Progress.ShardEpoch]) {
         for item in items where shards.epoch(item.shard) == item.epoch { shards.acceptLoss(item.shard) }
     }
 
     /// Introduces the sender of a lease request to membership. Gossip does not introduce newcomers, and an unknown node
-    /// cannot be answered.
+    /// cannot be sent a response.
     private func meet(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         guard case .leaseRequest(_, let member, _, _, _) = message, member.id == header.sender,
             membership.row(member.id) == nil
@@ -122,8 +122,8 @@ final class CoordinationReceiver {
         log.consensus?.canBe(term: term, wallMilliseconds: now.wallMilliseconds) ?? true
     }
 
-    /// Whether membership considers the sender dead although its messages arrive. A node that gets no pings would not
-    /// get its lease either, so its shards are better served by others.
+    /// Whether membership considers the sender dead although its messages arrive. A node that receives no pings would
+    /// not receive its lease either, so other nodes should serve its shards.
     private func isDeaf(_ header: MeshHeader) -> Bool {
         guard let row = membership.row(header.sender), row.state == .dead else { return false }
         return row.member.incarnation.generation == header.generation

@@ -62,8 +62,8 @@ final class DuplicateNodeDetector {
             laterRunBatch = outbox.disk.openBatch
             directory.store(laterRun: generation)
         }
-        // Peers ignore this run, so they would never answer its questions about the directory either. A duplicate first
-        // gives its member time to come back. A restored node is left to its operator, because only the first run of a
+        // Peers ignore this run, so they would never respond to its directory check either. A duplicate first gives the
+        // real member time to come back. A restored node is left to its operator, because only the first run of a
         // process counts as restored.
         let isAsking = !directory.isConfirmed && !settings.isRestored && (!directory.isKeptWaiting || isAmongMembers)
         guard outbox.disk.durableBatch >= laterRunBatch, directory.takesPart || isAsking, log.bootstrapConfig != nil,

@@ -5,7 +5,8 @@ import CarillonPrimitives
 import CarillonReplication
 import Wire
 
-/// Sends and answers the probes of `LinkWatch` on the data plane, and uses them to date peers' messages.
+/// Sends and responds to the probes of `LinkWatch` on the data plane, and uses them to bound the age of peers'
+/// messages.
 final class LinkProber {
     private let settings: NodeCoreSettings
     private let me: NodeID
@@ -16,7 +17,7 @@ final class LinkProber {
     private let peers: PeerSender
     private let lease: LeaseKeeper
 
-    /// Larger than any packet that a machine sends.
+    /// The padding of a large probe. It exceeds any MTU, so the probe needs full-sized packets.
     private static let largeBytes = 10_000
     private var linkWatch: LinkWatch = LinkWatch()
     private var messageAges: MessageAges
@@ -45,18 +46,19 @@ final class LinkProber {
     /// The fault on the link to a member's data port; nil while messages get through.
     func linkProblem(with node: NodeID) -> LinkProblem? { linkWatch.problem(with: node) }
 
-    /// Whether a request that a peer has forwarded may have been held up for so long that its caller has gone on
-    /// through another node. It would then undo a later one.
+    /// Whether a forwarded request may have been delayed for so long that its caller has since continued through
+    /// another node. It would then undo a later request.
     func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
         settings.mutant != .outdatedRequestTaken && messageAges.mayBeOutdated(header, now: now.bootMilliseconds)
     }
 
     /// The time before which the registry's changes have arrived here, in milliseconds since 1970. Its owner sends each
-    /// change before acknowledging it, in one stream with its answers to probes, so the last answer dates the copy.
+    /// change before acknowledging it, in the same stream as its probe responses. The last response therefore shows how
+    /// current the local replica is.
     func registryHeardUntil(now: Moment) -> Int64 {
         guard !shards.isActive(Shard.registry) else { return .max }
         let entry = log.state.placement[Shard.registry]
-        // A new owner answers probes before it has brought the copies into its epoch.
+        // A new owner responds to probes before it has brought the replicas into its epoch.
         guard shards.watermark(Shard.registry).epoch >= entry.epoch,
             let heard = entry.owner.flatMap(messageAges.heardUntil)
         else { return .min }
@@ -86,14 +88,14 @@ final class LinkProber {
         outbox.emit(.clusterNotice(.stranded(isStranded)))
     }
 
-    /// Answers probes and records answers as proof of a working link. Returns true if the message needs no further
-    /// handling.
+    /// Responds to probes and records responses as proof of a working link. Returns true if the message needs no
+    /// further handling.
     func hearLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
         switch message {
         case .linkAsked(let number, let padding):
             peers.replicate(
                 .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false)
-            // A run's first probe is large. If small ones counted, a slow link would keep both nodes asking.
+            // A run's first probe is large. Probing back after small ones would keep both nodes probing on a slow link.
             if !padding.isEmpty { probeIfOutdated(header, now: now) }
             return true
         case .linkHeard(let number, let padding):
@@ -107,7 +109,7 @@ final class LinkProber {
         return false
     }
 
-    /// Whether link trouble leaves a shard of which this node is a replica with too few reachable replicas to commit.
+    /// Whether failing links leave a shard of which this node is a replica with too few reachable replicas to commit.
     /// Dead nodes alone do not count, since another owner would do no better.
     private func lacksReplicas() -> Bool {
         let failing = linkWatch.failing

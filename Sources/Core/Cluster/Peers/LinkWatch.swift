@@ -2,18 +2,18 @@ import Wire
 
 /// A fault on the link to another node's data port, in either direction.
 package enum LinkProblem: Hashable, Sendable {
-    /// Nothing is answered.
+    /// No probe gets a response.
     case silent
-    /// Small messages are answered but large ones are not: the network drops full-sized packets.
+    /// Small messages get a response but large ones do not: the network drops full-sized packets.
     case smallOnly
 }
 
 /// Probes the data ports of the other members. A live member's data port may be unreachable, because membership, leases
 /// and the log use a different port.
 ///
-/// Each live member is probed regularly, now and then with a large probe. After several unanswered probes a link is in
-/// trouble until a large one is answered. A node whose changes get no second copy for that reason is *stranded* until
-/// its links have worked for a while. That wait grows with each relapse.
+/// Each live member is probed regularly, now and then with a large probe. After several unanswered probes, a link
+/// counts as failing until a large one gets a response. A node that cannot reach a write quorum for that reason is
+/// *stranded* until its links have worked for a while. That wait grows with each relapse.
 struct LinkWatch: Sendable {
     struct Question {
         let node: NodeID
@@ -22,14 +22,14 @@ struct LinkWatch: Sendable {
     }
 
     private struct Link {
-        /// Probes since the last answer. They are counted rather than timed, so that a pause of this machine does not
+        /// Probes since the last response. They are counted rather than timed, so that a pause of this machine does not
         /// make its peers look silent.
         var unanswered = 0
-        /// When the next probe counts. Hurried ones in between leave a peer no time to answer.
+        /// When the next probe counts towards `unanswered`. Extra probes before then leave the peer no time to respond.
         var countsAt = Int64.min
         /// The number of the large probe in flight.
         var large: UInt64?
-        /// Consecutive large probes that went unanswered although later probes were answered.
+        /// Consecutive large probes that went unanswered although later probes got a response.
         var largeLost = 0
         var largeAt = Int64.min
         var problem: LinkProblem?
@@ -39,20 +39,20 @@ struct LinkWatch: Sendable {
     private static let askMilliseconds: Int64 = 500
     /// Consecutive unanswered probes that make a link silent. By then membership would have noticed a dead node.
     private static let unansweredMax = 6
-    /// The interval between large probes while they are answered.
+    /// The interval between large probes while they get responses.
     private static let largeMilliseconds: Int64 = 60_000
     /// The initial interval between large probes while they get lost. Each delays the messages behind it for seconds.
     private static let lostMilliseconds: Int64 = 15_000
     private static let wellMilliseconds: Int64 = 5_000
     private static let doublingsMax = 4
-    /// After this long without trouble, the count of relapses starts over.
+    /// After this long without a failure, the count of relapses starts over.
     private static let forgivenMilliseconds: Int64 = 600_000
 
     private var links: [NodeID: Link] = [:]
     private var number: UInt64 = 0
     private(set) var nextDeadline: Int64? = .min
     private(set) var isStranded = false
-    /// When changes last lacked copies because of a link.
+    /// When a failing link last left a shard without a reachable write quorum.
     private var lackedAt = Int64.min
     private var relapses = 0
 
@@ -63,7 +63,7 @@ struct LinkWatch: Sendable {
 
     func problem(with node: NodeID) -> LinkProblem? { links[node]?.problem }
 
-    /// The members whose links are in trouble.
+    /// The members whose links are failing.
     var failing: Set<NodeID> { Set(links.filter { $0.value.problem != nil }.keys) }
 
     // MARK: Links
@@ -91,7 +91,7 @@ struct LinkWatch: Sendable {
         return Question(node: node, number: number, isLarge: isLarge)
     }
 
-    /// Records the answer to a probe. Answers arrive in the order of the probes.
+    /// Records the response to a probe. Responses arrive in the order of the probes.
     mutating func answered(_ number: UInt64, isLarge: Bool, by node: NodeID, now: Int64) {
         guard var link = links[node], number <= self.number else { return }
         link.unanswered = 0
@@ -111,12 +111,12 @@ struct LinkWatch: Sendable {
         links[node] = link
     }
 
-    /// Records an answer to a replication message, which also shows that the link works.
+    /// Records a response to a replication message, which also shows that the link works.
     mutating func heard(_ node: NodeID) { links[node]?.unanswered = 0 }
 
     // MARK: The node
 
-    /// Updates `isStranded` from whether link trouble leaves changes short of replicas. Returns true if it changed.
+    /// Updates `isStranded` from whether failing links leave changes short of replicas. Returns true if it changed.
     mutating func judge(lacksReplicas: Bool, now: Int64) -> Bool {
         guard lacksReplicas else {
             let timeout = Self.wellMilliseconds << min(relapses, Self.doublingsMax)

@@ -3,19 +3,19 @@ import Wire
 
 /// Bounds the age of the peers' data messages without trusting their clocks.
 ///
-/// A probe's number is the time at which it was sent. Its answer travels in one stream with the peer's other messages,
-/// so whatever arrives after it was sent after that time. Nothing else is proof: a peer that has only just been met may
-/// have sent its messages long before. Times are in milliseconds since boot.
+/// A probe's number is the time at which it was sent. The response travels in the same stream as the peer's other
+/// messages, so any message that arrives after the response was sent after that time. Nothing else is proof: even a
+/// newly connected peer may have sent its messages long before. Times are in milliseconds since boot.
 struct MessageAges: Sendable {
     private struct Peer {
-        /// The latest run that has answered a probe.
+        /// The latest run that has responded to a probe.
         var generation: UInt64 = 0
         /// What arrives now from that run or a later one was sent after this time.
         var sentAfter: Int64
         var probeAt = Int64.min
     }
 
-    /// The age from which a request may be outdated. Its caller may go on elsewhere after 3 s
+    /// The age from which a request may be outdated. Its caller may retry through another node after 3 s
     /// (Docs/Protocol/Producer.md 7).
     private static let outdatedMilliseconds: Int64 = 2_500
     private static let probeMilliseconds: Int64 = 20
@@ -32,7 +32,7 @@ struct MessageAges: Sendable {
         return header.generation < peer.generation || now - peer.sentAfter > Self.outdatedMilliseconds
     }
 
-    /// The time before which a node's messages have arrived or are lost; nil until it has answered.
+    /// The time before which a node's messages have arrived or are lost; nil until it has responded.
     func heardUntil(_ node: NodeID) -> Int64? { peers[node].flatMap { $0.generation > 0 ? $0.sentAfter : nil } }
 
     mutating func answered(_ number: UInt64, _ header: MeshHeader, now: Int64) {
@@ -41,14 +41,14 @@ struct MessageAges: Sendable {
         peers[header.sender] = Peer(generation: header.generation, sentAfter: max(known, Int64(number)))
     }
 
-    /// Whether to probe the sender of a message at once, so that a peer that is back has no request refused.
+    /// Whether to probe the sender of a message at once, so that a peer that has just returned has no request refused.
     mutating func claimProbe(_ header: MeshHeader, now: Int64) -> Bool {
         guard mayBeOutdated(header, now: now), now >= peers[header.sender]?.probeAt ?? .min else { return false }
         peers[header.sender, default: Peer(sentAfter: startedAt)].probeAt = now + Self.probeMilliseconds
         return true
     }
 
-    /// Forgets the peers whose answers prove nothing any more, unless they are members.
+    /// Forgets the peers whose responses prove nothing any more, unless they are members.
     mutating func keep(_ members: Set<NodeID>, now: Int64) {
         peers = peers.filter { members.contains($0.key) || now - $0.value.sentAfter <= Self.outdatedMilliseconds }
     }

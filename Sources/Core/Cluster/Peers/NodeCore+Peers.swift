@@ -11,7 +11,7 @@ package enum MemberDial: Hashable, Sendable {
     case namesake
 }
 
-/// The rules for connections to other nodes: whose messages are believed, and who is dialled at which address.
+/// The rules for connections to other nodes: whose messages are trusted, and which address is dialled for each.
 extension NodeCore {
     /// The header of this node's frames to a member; to a seed, whose identity is unknown, if `target` is nil.
     package func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {

@@ -35,7 +35,7 @@ final class PartitionPost {
         send(body, to: shard, isRelayed: false, now: now)
     }
 
-    /// The coordinator reaches every owner that has a lease.
+    /// Picks a node to relay through. The coordinator is preferred, because it reaches every owner that has a lease.
     private func third(besides target: NodeID, now: Moment) -> NodeID? {
         let others: [NodeID] = log.state.present.map(\.member.id).filter {
             $0 != me && $0 != target && membership.row($0)?.state == .alive

@@ -23,7 +23,7 @@ final class PeerTrust {
     /// Sets the names of the configured voters, when the node joins its cluster.
     func begin(voters: [String], now: Int64) { speakers = LogSpeakers(names: voters, now: now) }
 
-    /// Takes note of whether anybody leads.
+    /// Records the time if a leader is known.
     func watchLeader(now: Int64) {
         if log.consensus?.leader != nil { speakers.noteLeader(now: now) }
     }
@@ -46,7 +46,7 @@ final class PeerTrust {
         speaksForLog(node, now: now) || log.voters.count == 1 && log.state.members[node]?.isRemoved != true
     }
 
-    /// Whether the message is from a superseded run of the sender, or from a twin process that is kept waiting.
+    /// Whether the message is from a superseded run of the sender, or from a duplicate process that is kept waiting.
     func isOutdated(_ header: MeshHeader) -> Bool {
         guard let known = membership.row(header.sender)?.member.incarnation.generation else {
             return false

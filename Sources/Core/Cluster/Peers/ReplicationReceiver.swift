@@ -84,7 +84,7 @@ final class ReplicationReceiver {
 }
 
 extension ReplicationMessage {
-    /// Whether taking it means writing rows.
+    /// Whether handling the message writes rows.
     fileprivate var isToBeWritten: Bool {
         switch self {
         case .copies, .promise, .rows: true

@@ -39,7 +39,7 @@ final class RequestIntake {
         loader.hold(request, for: shards)
     }
 
-    /// Serves a request that has waited for its shard, unless the node has lost the right to meanwhile.
+    /// Serves a request that has waited for its shard, unless this node may no longer serve that shard.
     func resume(_ request: OwnerInput, now: Moment) {
         guard let (origin, first, second) = owner.subject(of: request) else { return }
         let isHere =

@@ -23,7 +23,7 @@ final class RequestRouter {
     private let loader: ShardLoader
     let frozen: FrozenShards
 
-    /// An election is over sooner than this, in milliseconds.
+    /// A normal election ends within this time, in milliseconds.
     private static let electionMillisecondsMax: Int64 = 3_000
 
     init(
@@ -71,7 +71,8 @@ final class RequestRouter {
         return route(shard: shard, now: now)
     }
 
-    /// Where to ask for a name's document. Unlike a request it cannot wait until the name's shard has been read.
+    /// Where to send a query for a key's status. Unlike other requests, it cannot wait for the key's shard to be
+    /// loaded.
     func routeLook(_ key: Key, now: Moment) -> Routing {
         let way = route(key, now: now)
         guard way == .here, let shard = log.shard(of: key), !owner.serves(shard) else { return way }

@@ -1,12 +1,12 @@
 package import Codes
 package import Wire
 
-/// Says which node answers a request.
+/// Says which node serves a request.
 package enum Routing: Hashable, Sendable {
     /// This node.
     case here
     /// Another one: one hop over the mesh.
     case node(Member)
-    /// No node can answer at the moment, for this reason. The caller should retry.
+    /// No node can serve it at the moment, for this reason. The caller should retry.
     case nowhere(Fault)
 }

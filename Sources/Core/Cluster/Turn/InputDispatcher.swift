@@ -34,7 +34,7 @@ final class InputDispatcher {
         self.replication = replication
     }
 
-    /// Takes one input.
+    /// Handles one input.
     func handle(_ input: NodeInput, now: Moment) {
         let now = lease.look(at: now)
         switch input {
@@ -57,8 +57,8 @@ final class InputDispatcher {
         loop.settle(now: now)
     }
 
-    /// Takes what `new` says of apps, and serves what the cluster already has of new ones. The apps known so far must
-    /// come first in it, in their order.
+    /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. The apps known so
+    /// far must come first in it, in the same order.
     func useApps(of new: OwnerSettings, now: Moment) {
         let now = lease.look(at: now)
         let known = owner.settings.apps.count

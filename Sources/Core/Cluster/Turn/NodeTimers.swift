@@ -44,7 +44,6 @@ final class NodeTimers {
         self.bootstrap = bootstrap
     }
 
-    /// Runs the timers of the core's parts.
     func advance(now: Moment) {
         let boot = now.bootMilliseconds
         health.watchReach(now: now)

@@ -5,7 +5,7 @@ import CarillonCoreTypes
 final class Outbox {
     var counters: NodeCounters = NodeCounters()
     private(set) var disk: Disk
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not returned yet.
     private var effects: [NodeEffect] = []
 
     init(_ settings: NodeCoreSettings) {
@@ -22,7 +22,7 @@ final class Outbox {
     /// Lets `body` append effects. It must not use the outbox itself.
     func collect(_ body: (inout [NodeEffect]) -> Void) { body(&effects) }
 
-    /// Appends what is to be done, in order, and forgets it.
+    /// Appends the pending effects to `taken` in order, and clears them.
     func takeEffects(into taken: inout [NodeEffect]) {
         guard !taken.isEmpty else { return swap(&taken, &effects) }
         taken += effects

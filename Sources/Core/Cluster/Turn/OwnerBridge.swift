@@ -34,7 +34,7 @@ final class OwnerBridge {
         self.peers = peers
     }
 
-    /// Gives the owner an input and carries out what it wants.
+    /// Passes an input to `OwnerCore` and carries out its effects.
     func tellOwner(_ input: OwnerInput, now: Moment) {
         owner.handle(input, now: now)
         translateOwner(now: now)

@@ -44,8 +44,8 @@ final class TurnScheduler {
         self.timers = timers
     }
 
-    /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies that are due
-    /// and closes its batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
+    /// Ends a turn: runs the timers, releases the keys that are due, sends changes to replicas and closes the turn's
+    /// batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
     func endTurn(now: Moment) {
         let now = lease.look(at: now)
         outbox.retryWrites(now: now.bootMilliseconds)
@@ -69,7 +69,7 @@ final class TurnScheduler {
         timers.forEachDeadline(consider)
     }
 
-    /// Lets the owner release what is due, and gives its changes of this turn to the shards' tables.
+    /// Lets `OwnerCore` release the keys that are due, and passes its changes of this turn to `ShardSet`.
     private func serve(now: Moment) {
         owner.maySend = lease.maySend(now: now)
         owner.knowsDevices = owner.owns(Shard.registry) || shards.isValid(Shard.registry)
