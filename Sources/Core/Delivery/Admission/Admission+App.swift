@@ -1,5 +1,5 @@
 extension Admission {
-    /// Keys that are due and wait for their app's budget, in the order of their turns.
+    /// Keys that are due and wait for their app's budget, in fair-queueing order (see `Turns`).
     struct Queue: Sendable {
         private var normal = SlotHeap()
         private var urgent = SlotHeap()
@@ -15,10 +15,10 @@ extension Admission {
             return Int(first.isBefore(other) ? first.slot : other.slot)
         }
 
-        /// The slot of the first key that may go out of turn.
+        /// The slot of the first urgent key, which may use the reserve to go ahead of its turn.
         var firstUrgent: Int? { urgent.first.map { Int($0.slot) } }
 
-        /// Queues a key. It keeps the turn that it has, or gets its payer's next.
+        /// Queues a key. A key that already has a turn keeps it, and any other gets its payer's next turn.
         mutating func insert(_ slot: Int, _ entry: inout Entry, positions: inout [Int32]) {
             if isEmpty { turns.rest() }
             let turn = entry.turn ?? turns.take(entry.payer, cost: entry.cost)

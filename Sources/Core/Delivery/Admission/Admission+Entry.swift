@@ -3,7 +3,7 @@ import CarillonPrimitives
 extension Admission {
     /// What `Admission` knows about one key. `clock` is milliseconds since boot, and `interval` is the key interval.
     struct Entry: Sendable {
-        /// The heap or line that holds the key.
+        /// The heap or queue that holds the key.
         enum Stage: Equatable, Sendable {
             case nowhere, due, resting, cooling
             case queued(urgent: Bool)
@@ -12,7 +12,7 @@ extension Admission {
         let ticket: UInt64
         var account: Account
         private(set) var payer: UInt32 = 0
-        /// The size of the audience, whatever it costs.
+        /// The size of the audience. It can exceed `cost`, because a large audience is charged as one request.
         var destinations: Int32 = 0
         private(set) var cost = 1
         private(set) var urgent = false
@@ -27,7 +27,7 @@ extension Admission {
         private var notBefore: Int64?
         private var releasedAt: Int64?
         var bucket: ReservedBucket?
-        /// Causes counted already for this release, one bit each.
+        /// One bit for each `Deferral` that has already been counted during this wait.
         private var counted: UInt8 = 0
         private(set) var cause: Deferral?
 
@@ -37,12 +37,12 @@ extension Admission {
             self.bucket = bucket
         }
 
-        /// Whether the key already waits in a heap on these terms, so that it can stay where it is.
+        /// Whether the key is already scheduled with this urgency and `notBefore`, so that it can stay where it is.
         func isQueued(urgent: Bool, notBefore: Int64?) -> Bool {
             waiting && self.urgent == urgent && self.notBefore == notBefore && stage != .nowhere
         }
 
-        /// Takes the terms of the key's latest request.
+        /// Stores the parameters of the key's latest request.
         mutating func ask(payer: UInt32, cost: Int, urgent: Bool, notBefore: Int64?) {
             self.payer = payer
             self.cost = max(cost, 0)
@@ -59,7 +59,7 @@ extension Admission {
             cause = nil
         }
 
-        /// Returns the earliest release that the key's interval, channel budget and `not_before` allow, and which of
+        /// Returns the earliest release that the key's interval, channel budget and `notBefore` allow, and which of
         /// them decides. It refills the channel budget first.
         mutating func ownTime(clock: Int64, interval: Int64, _ now: Moment) -> (Int64, Deferral) {
             var time = clock

@@ -1,19 +1,27 @@
 public import CarillonPrimitives
 
-/// Admit: decides when each key may send. Runs on the core thread.
+/// Decides when each key may send. Runs on the core thread.
 ///
 /// A key asks with `request` and is released at most once per key interval, when the budgets of its channel and its app
-/// allow it. Within an app the payers take turns, and each payer's keys get theirs in the order in which they became
-/// due, so none starves. Urgent keys may use the reserve out of turn, which gives the payer that turn back. This only
-/// orders the keys and lets them conflate: `SendBudget` enforces the rate of an app, and paces large audiences.
-/// Nothing is ever dropped: a key that asked is released, however late. Each operation is O(log n).
+/// allow it. Within an app the producers (*payers*) take turns, and each payer's keys go in the order in which they
+/// became due, so none starves. An urgent key may use the reserve to go early, which does not cost its payer a turn.
+/// This only orders the keys and lets them conflate: `SendBudget` enforces the rate of an app, and paces large
+/// audiences. Each operation is O(log n).
+///
+/// ### Invariants
+/// - A key whose `request` succeeded waits until it is released or withdrawn. It is never dropped, however late.
+/// - A waiting key is either in `due` or in its app's queue, as its `stage` says. `waitingCount` counts these keys.
+/// - A key that does not wait is in `resting` or `cooling`. It is forgotten only after its interval has passed and its
+///   bucket is full again, so it cannot bypass its limits by asking as a new key.
+/// - `index` has the slot of every known key, and at most `ticketsMax` of them. All other slots are in `free`.
+/// - `clock` never goes backwards.
 public struct Admission: Sendable {
     /// The size up to which an empty table keeps its memory.
     private static let slotsKept = 16_384
 
-    /// The knobs.
+    /// The budgets and limits.
     public let settings: AdmissionSettings
-    /// What happened so far.
+    /// Counts since this value was created.
     public private(set) var counters = AdmissionCounters()
     /// How many keys have something to send.
     public private(set) var waitingCount = 0
@@ -24,11 +32,11 @@ public struct Admission: Sendable {
     private var positions: [Int32] = []
     /// Keys that are not due yet.
     private var due = SlotHeap()
-    /// Idle keys, which are kept until their rate limit has reset. They set no deadline and go with the next call:
+    /// Idle keys, which are kept until their rate limit has reset. They set no deadline, and a later call removes them:
     /// waking the thread for each would add a third to the turns of a lightly loaded node.
     private var resting = SlotHeap()
-    /// The same for released keys without a bucket, whose limits reset in the order of their releases. A key that has
-    /// asked again stays in this line, and is skipped.
+    /// Like `resting`, for released keys without a bucket, whose limits reset in the order of their releases. If a key
+    /// asks again, its entry stays in this queue and is skipped.
     private var cooling = FIFO<(until: Int64, slot: Int)>()
     private var apps: [App] = []
     /// The app that the next `release` starts with: the first that the previous call skipped because of `atMost`.
@@ -38,12 +46,12 @@ public struct Admission: Sendable {
     /// The wall clock minus the boot clock at the last input.
     private var wallOffset: Int64?
 
-    /// Makes an Admit with full budgets.
+    /// Creates an instance with full budgets and no keys.
     public init(settings: AdmissionSettings = AdmissionSettings()) {
         self.settings = settings
     }
 
-    /// Keys in memory, waiting or only remembered.
+    /// The number of keys in memory, including idle ones whose limits have not reset yet.
     public var count: Int { index.count }
 
     /// How many keys of an app are due and not yet released.
@@ -166,7 +174,8 @@ public struct Admission: Sendable {
         wallOffset = now.clockMilliseconds
     }
 
-    /// Keys wait by the boot clock, so they would be late for their `not_before` after the wall clock was set forward.
+    /// Reschedules the keys that wait for their `notBefore`, after the wall clock was set forward. They wait by the
+    /// boot clock, and would otherwise be late.
     private mutating func rescheduleAfterStep(_ now: Moment) {
         for slot in entries.indices where entries[slot].stage == .due && entries[slot].cause == .notBefore {
             detach(slot)
@@ -219,7 +228,8 @@ public struct Admission: Sendable {
         apps[app].queue.insert(slot, &entries[slot], positions: &positions)
     }
 
-    /// Returns the next key of an app and debits its budget. If there is none, the first in line learn why they wait.
+    /// Returns the next key of an app and debits its budget. If the budget allows none, records that as the reason why
+    /// the first key and the first urgent key wait.
     private mutating func next(_ app: Int) -> Int? {
         if let (slot, isOutOfTurn) = apps[app].debitNext(entries) {
             if isOutOfTurn { counters.releasedFromReserve += 1 }

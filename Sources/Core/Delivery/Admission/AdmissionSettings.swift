@@ -1,4 +1,4 @@
-/// Whose budgets a key uses.
+/// Identifies the budgets that a key is charged to.
 public struct Account: Hashable, Sendable {
     /// What kind of key it is, and so which budget of its own it has.
     public enum Scope: UInt8, Hashable, Sendable {
@@ -6,7 +6,7 @@ public struct Account: Hashable, Sendable {
         case channelUnstored
         /// Channel with policy 1, Most Recent Message Stored: APNs allows less.
         case channelStored
-        /// Activity followed by token: only the key interval and the app's budget pace it here.
+        /// An activity, which is sent to tokens. Only the key interval and the app's budget pace it here.
         case activity
     }
 
@@ -22,10 +22,10 @@ public struct Account: Hashable, Sendable {
     }
 }
 
-/// The knobs of Admit. All numbers are our choice: Apple publishes none.
+/// The settings of `Admission`. All numbers are our choice: Apple publishes none.
 public struct AdmissionSettings: Hashable, Sendable {
-    /// Shortest time between two releases of one key, in milliseconds; whole seconds because stamps are
-    /// (Docs/APNs.md 4.3).
+    /// The shortest time between two releases of one key, in milliseconds. It is a whole number of seconds, because
+    /// timestamps are (Docs/APNs.md 4.3).
     public var keyIntervalMilliseconds: Int64
     /// Thousandths of every budget set aside for `end` and important events, 0 to 900.
     public var reservePermille: Int
@@ -37,7 +37,7 @@ public struct AdmissionSettings: Hashable, Sendable {
     public var channelUnstored: Budget
     /// Budget of each channel with policy 1, in broadcasts.
     public var channelStored: Budget
-    /// Most keys in memory, those that only remember their last release among them.
+    /// The most keys in memory, including idle ones whose limits have not reset yet.
     public var ticketsMax: Int
     /// How many events of priority 10 a key may send in an hour before its plain updates go at 5; nil for no limit.
     package var priority10PerHour: Int?
@@ -56,8 +56,8 @@ public struct AdmissionSettings: Hashable, Sendable {
         ticketsMax = 1_000_000
     }
 
-    /// What a release to so many destinations costs in `Admission`. A large audience costs one turn, because its lanes
-    /// wait for `SendBudget`. At its full price it would hold up other keys, and pay again for each fresh timestamp.
+    /// What a release to `count` destinations costs in `Admission`. A large audience costs 1, because its lanes wait
+    /// for `SendBudget` anyway. At its full cost it would hold up other keys, and pay again for each fresh timestamp.
     package func cost(ofAudience count: Int, app index: UInt16) -> Int {
         count > 1 && count > min(Self.prepaidMax, app(index).capacity) ? 1 : count
     }
@@ -95,7 +95,7 @@ public enum Deferral: UInt8, Hashable, Sendable {
     case notBefore
 }
 
-/// What Admit counted since it was made. A key counts once per release and cause, however often it is asked for.
+/// The counters of `Admission`. A key counts once per release and cause, however often it asks.
 public struct AdmissionCounters: Hashable, Sendable {
     /// Releases.
     public var released = 0

@@ -3,10 +3,10 @@ public enum ChannelCharge: UInt8, Hashable, Sendable {
     case broadcast
     /// A broadcast that waits until it leaves room for two more, so that an alert can follow at once.
     case routineBroadcast
-    /// Only tokens are sent to.
+    /// The release goes only to tokens, so the channel's budget is not charged.
     case free
 
-    /// What the budget must hold.
+    /// How many tokens the channel's bucket must hold before the release.
     var threshold: Int {
         switch self {
         case .broadcast: 1

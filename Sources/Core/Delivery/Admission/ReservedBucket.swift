@@ -31,19 +31,19 @@ struct ReservedBucket: Hashable, Sendable {
         _ = reserve.elapse(to: bootMilliseconds)
         filledAt = bootMilliseconds
         let missing = shared.missing + reserve.missing
-        // Within this bound the products below cannot overflow, and beyond it nothing is missing anyway.
+        // Capping the time keeps the products below from overflowing. Both buckets are full by then anyway.
         let useful = min(elapsed, TokenBucket.ceiling(missing, rate))
         let earned = useful * shared.rate + reserve.add(useful * reserve.rate)
         _ = reserve.add(shared.add(earned))
     }
 
-    /// When the whole rate will have brought `amount` millionths of a token, in milliseconds since boot.
+    /// When the combined refill rate will have added `amount` millionths of a token, in milliseconds since boot.
     func earnsAt(_ amount: Int64) -> Int64 { filledAt + TokenBucket.ceiling(amount, rate) }
 
-    /// Whether a request may go in its turn.
+    /// Whether the shared bucket can pay for a request.
     func sharedHolds(_ cost: Int) -> Bool { shared.holds(cost) }
 
-    /// Whether an urgent request may go out of turn.
+    /// Whether the reserve can pay for an urgent request.
     func reserveHolds(_ cost: Int) -> Bool { hasReserve && reserve.holds(cost) }
 
     func holds(_ cost: Int, urgent: Bool) -> Bool { sharedHolds(cost) || urgent && reserveHolds(cost) }

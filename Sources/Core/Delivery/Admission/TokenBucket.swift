@@ -30,7 +30,7 @@ public struct TokenBucket: Hashable, Sendable {
     /// Whole tokens in the bucket; negative while it works off a debt.
     public var tokens: Int64 { level / Self.unit }
 
-    /// Adds what came back since the last call. Time going backwards adds nothing, and is not given twice later.
+    /// Adds the tokens earned since the last call. If time goes backwards, nothing is added until it has caught up.
     public mutating func refill(bootMilliseconds: Int64) {
         _ = add(milliseconds: elapse(to: bootMilliseconds), ratePerMillisecond: rate)
     }
@@ -38,7 +38,7 @@ public struct TokenBucket: Hashable, Sendable {
     /// Whether `cost` tokens may be taken now, after `refill`.
     public func holds(_ cost: Int) -> Bool { level >= need(cost) }
 
-    /// Takes `cost` tokens; the caller asked `holds` before.
+    /// Takes `cost` tokens. The caller must have checked `holds`.
     public mutating func take(_ cost: Int) {
         level -= Self.micro(cost)
     }
@@ -70,7 +70,7 @@ public struct TokenBucket: Hashable, Sendable {
 
     static func micro(_ cost: Int) -> Int64 { Int64(min(max(cost, 0), costMax)) * unit }
 
-    /// How many times `rate` has to come to reach `amount`.
+    /// `amount` divided by `rate`, rounded up; 0 if `amount` is not positive.
     static func ceiling(_ amount: Int64, _ rate: Int64) -> Int64 {
         amount <= 0 ? 0 : (amount - 1) / max(rate, 1) + 1
     }

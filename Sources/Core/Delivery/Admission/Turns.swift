@@ -2,7 +2,8 @@
 /// equal share, however many keys it queues. A payer's cheap keys have a share of their own, so that a goal on its
 /// channel does not wait behind a hundred of its audiences.
 struct Turns: Sendable {
-    /// A key's place in the queue, and who was charged what for it. The key's payer and cost may change while it waits.
+    /// A key's position in the queue, with the payer and cost that were charged for it. They are recorded here because
+    /// the key's own may change while it waits.
     struct Turn: Sendable {
         fileprivate(set) var number: Int64 = 0
         fileprivate let payer: UInt32
@@ -16,7 +17,7 @@ struct Turns: Sendable {
 
     /// The latest turn that was released: the queue's virtual time.
     private var current: Int64 = 0
-    /// The next turn of each share.
+    /// The next turn of each share. A payer has two shares, one for its cheap keys and one for the others.
     private var next: [UInt64: Int64] = [:]
 
     /// Returns the payer's next turn, and moves its following turn back by `cost`.
@@ -30,8 +31,8 @@ struct Turns: Sendable {
     /// Advances to the turn of a released key, so that new keys cannot get an earlier turn.
     mutating func reached(_ turn: Turn?) { current = max(current, turn?.number ?? 0) }
 
-    /// Takes back the charge for a key that went out of turn. The queue did not advance for it, so a steady use of the
-    /// reserve would otherwise move its payer's turns back without bound. A turn that has passed is worth nothing.
+    /// Refunds the charge for a key that the reserve released early. The queue did not advance for it, so steady use of
+    /// the reserve would otherwise delay its payer's turns without bound. A turn that has passed is not refunded.
     mutating func refund(_ turn: Turn?) {
         guard let turn, turn.number >= current, let following = next[turn.share] else { return }
         next[turn.share] = max(current, following - Int64(turn.cost))

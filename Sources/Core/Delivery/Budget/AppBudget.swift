@@ -45,7 +45,7 @@ struct AppBudget: Sendable {
         throttled?.take(count)
         noteSent(count)
         guard count < claim.wanted else { return Grant(count: count) }
-        // What is left is reserved for other claims.
+        // The tokens that are still available are reserved for other claims, so wait for one more.
         let next = available - count + 1
         let wait = max(node.wait(next), cluster?.wait(next) ?? 0, throttled?.wait(next) ?? 0)
         let bounds = Self.retryMilliseconds
@@ -60,7 +60,7 @@ struct AppBudget: Sendable {
         claims.remove(claimant)
     }
 
-    /// The provider has said that the whole quota is used up.
+    /// Grants nothing until `time`, because the provider has reported that the whole quota is used up.
     mutating func pause(until time: Int64) { pausedUntil = max(pausedUntil, time) }
 
     mutating func noteThrottled(_ destination: Destination, now: Int64) {

@@ -23,7 +23,7 @@ struct BudgetClaims: Sendable {
     /// A claim that is not renewed for this long is dropped, so a stalled thread holds no tokens.
     private static let lifeMilliseconds: Int64 = 250
 
-    /// The entry that has waited longest for a token comes first.
+    /// Ordered round-robin: an entry moves to the end when tokens are reserved for it.
     private var entries: [Entry] = []
 
     var waiting: Int { entries.reduce(0) { $0 + $1.claim.waiting } }

@@ -5,9 +5,9 @@ package import CarillonPrimitives
 /// All sending threads of a node use one budget, through a `SendBudgetAccess`. Times are milliseconds since boot.
 package struct SendBudget: Sendable {
     package let provider: PushProvider
-    /// The apps that draw on another's budget, because they share its Firebase project.
+    /// Maps an app to the app whose budget it uses, because the two share a Firebase project.
     package var payers: [UInt16: UInt16] = [:]
-    /// Among how many nodes the ceilings are divided.
+    /// The number of nodes among which the cluster ceilings are divided.
     private(set) var members: Int = 1
     private let settings: AdmissionSettings
     private var apps: [AppBudget] = []

@@ -1,8 +1,8 @@
 /// A binary heap of table slots by time, in which a slot can be moved and taken out in O(log n).
 ///
-/// Where each slot lies is kept in an array that the owner passes in, so that several heaps over one table share
-/// it: a slot is in at most one of them at a time. Ties are broken by `order`, so the result never depends on
-/// history.
+/// The position of each slot is kept in an array that the caller passes in. Several heaps over one table can share that
+/// array, because a slot is in at most one of them at a time. Ties are broken by `order`, so the result does not depend
+/// on the order of insertion.
 struct SlotHeap: Sendable {
     struct Node: Sendable {
         var key: Int64

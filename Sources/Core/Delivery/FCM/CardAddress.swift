@@ -1,22 +1,24 @@
 import CarillonPrimitives
 import Wire
 
-/// One card of an Android device. A device has one FCM token for all its activities, so the address of each subscriber
-/// is that token followed by a slash and this, in 24 hexadecimal digits. Addresses are stored.
+/// Identifies one card of an Android device.
+///
+/// A device has one FCM token for all its activities. The address of a subscriber is therefore that token, a slash, and
+/// this value in 24 hexadecimal digits. Addresses are stored, so the format must not change.
 package struct CardAddress: Hashable, Sendable {
     private static let digitCount: Int = 24
 
     /// A hash of the activity, its instance and the start that has the card's attributes.
     package let start: UInt64
     package let generation: UInt16
-    /// Lower generations were withdrawn.
+    /// The lowest generation that is still valid. Cards of lower generations were retired.
     package let floor: UInt16
 
     package init(start: UInt64, generation: UInt16, floor: UInt16) {
         (self.start, self.generation, self.floor) = (start, generation, floor)
     }
 
-    /// Nil for any other destination.
+    /// Parses the card from a subscriber's address; nil if the destination is not an Android card.
     package init?(_ subscriber: Destination) {
         guard let end = Self.tokenEnd(of: subscriber), end < subscriber.addressRange.upperBound else { return nil }
         let value: UInt128 = subscriber.withAddress { address in
@@ -62,7 +64,7 @@ extension Destination {
         }
     }
 
-    /// Lends the token as FCM knows it. It is empty for APNs.
+    /// Calls `body` with the token as FCM knows it, without the `@` and the card. It is empty for APNs.
     package func withFCMToken<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         let token: Range<Int> = CardAddress.tokenEnd(of: self).map { addressRange.lowerBound + 1..<$0 } ?? 0..<0
         return storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[token])) }

@@ -1,7 +1,8 @@
 /// Keeps each Android device below FCM's limits, over all its activities: 240 messages a minute, 5,000 an hour, and 100
 /// that are stored while it is offline.
 ///
-/// The activities may have different owners, so each node takes an equal part. Times are in milliseconds since boot.
+/// The activities may have different owners, so each node uses an equal share of the limits. Times are in milliseconds
+/// since boot.
 final class DevicePacer {
     enum Message {
         /// A start, an alert or an end.
@@ -11,7 +12,7 @@ final class DevicePacer {
         case fleeting
     }
 
-    /// When a device has its whole bursts again.
+    /// When a device's burst allowances will be full again, for all messages and for fleeting ones.
     private struct Refill {
         var all: Int64
         var fleeting: Int64
@@ -22,10 +23,11 @@ final class DevicePacer {
     private static let intervalMilliseconds: Int64 = 770
     /// Plain updates leave a quarter of the burst to starts, alerts and ends.
     private static let plainBurst: Int64 = 120
-    /// At most 75 are then stored at a time, which leaves a quarter of FCM's store to lasting messages.
+    /// With this burst, FCM stores at most 75 fleeting messages at a time, which leaves room for 25 long-lived ones.
     private static let fleetingBurst: Int64 = 15
     private static let fleetingIntervalMilliseconds: Int64 = 1_000
-    /// A device rarely has busy activities on more nodes. FCM then answers 429, and only that device waits.
+    /// The limits are divided among at most this many nodes, because a device rarely has busy activities on more. If it
+    /// does, FCM responds with 429, and only that device waits.
     private static let nodesMax: Int = 5
     private static let sweepMilliseconds: Int64 = 60_000
 

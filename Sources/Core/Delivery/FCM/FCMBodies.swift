@@ -8,7 +8,7 @@ struct FCMBodies {
         let tail: [UInt8]?
     }
 
-    /// Starts, alerts and updates of several audiences take turns.
+    /// Several bodies are cached, because the starts, alerts and updates of several audiences are interleaved.
     private static let keptMax: Int = 8
     private static let installationIDLength: Int = 22
     private static let tokenHead: [UInt8] = Array(#"{"message":{"token":""#.utf8)

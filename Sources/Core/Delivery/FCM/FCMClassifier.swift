@@ -2,7 +2,7 @@ import CarillonPrimitives
 
 /// Reads and classifies the responses of FCM's HTTP v1 API.
 package enum FCMClassifier {
-    /// Reasons of our own. FCM tells the first three only in an error's message or details.
+    /// Reasons that we define. FCM reveals the first three only in an error's message or details.
     package static let invalidToken: String = "INVALID_TOKEN"
     package static let deviceQuota: String = "DEVICE_QUOTA_EXCEEDED"
     package static let projectQuota: String = "PROJECT_QUOTA_EXCEEDED"
@@ -25,7 +25,7 @@ package enum FCMClassifier {
             retryAfterMilliseconds: retryAfterMilliseconds ?? (status == 429 ? quotaWaitMilliseconds : nil))
     }
 
-    /// FCM does not close connections over errors, so none is a burden.
+    /// Classifies a response. None counts against its connection, because FCM does not close connections over errors.
     package static func classify(_ response: ProviderResponse) -> Verdict {
         let (reaction, pace): (Reaction, Verdict.Pace) = reaction(to: response)
         return Verdict(response: response, reaction: reaction, burden: .none, closesConnection: false, pace: pace)

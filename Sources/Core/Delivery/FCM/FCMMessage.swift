@@ -6,7 +6,8 @@ package struct FCMMessage {
     /// FCM's limit on all keys and values together.
     package static let bytesMax: Int = 4_096
     package static let fleetingSeconds: Int64 = 60
-    /// An update that has waited this long in its lane may miss its reminder, so it is not fleeting.
+    /// An update that is this old gets its full TTL even if it is fleeting, because it may have missed the reminder
+    /// that would repeat it.
     private static let fleetingAgeSecondsMax: Int64 = 45
     /// For how long a phone keeps a card that gets no message.
     package static let cardSeconds: Int64 = 48 * 3_600
@@ -15,7 +16,7 @@ package struct FCMMessage {
     private static let alertSeconds: Int64 = 15
     /// The end of the year 9999.
     private static let dateMax: Double = 253_402_300_799
-    /// More than all keys and numbers need.
+    /// An upper bound on the bytes that a message's keys and numbers add to the payload.
     private static let additionsMax: Int = 250
 
     package private(set) var data: [(key: String, value: String)] = []
@@ -23,8 +24,9 @@ package struct FCMMessage {
     package let ttlSeconds: Int64
     private var isWhole: Bool = true
 
-    /// Nil if the item has no envelope, or is too large. Only a start must have room for the attributes, and
-    /// an end does without its state and alert if it has to.
+    /// Builds the message; nil if the item has no envelope or is too large.
+    ///
+    /// To fit, any event but a start drops the attributes. An end then drops its state and its alert too, if necessary.
     package init?(_ item: PushItem, nowSeconds: Int64) {
         guard let card = item.envelope?.content else { return nil }
         let aps: RawObject? = Self.aps(of: item.payload)
@@ -59,7 +61,8 @@ package struct FCMMessage {
         guard size <= Self.bytesMax else { return nil }
     }
 
-    /// Whether a published payload fits into a message for the activity, whatever numbers that gets.
+    /// Whether a published payload fits into a message for the activity, even with the longest instance, generation and
+    /// timestamp.
     package static func fits(_ payload: [UInt8], activity: [UInt8], event: EventKind) -> Bool {
         guard payload.count + activity.count + additionsMax > bytesMax else { return true }
         var card = CardEnvelope.Content(activity: activity, instance: .max, generation: .max, floor: .max)
@@ -72,7 +75,7 @@ package struct FCMMessage {
         return FCMMessage(item, nowSeconds: item.timestampSeconds)?.isWhole == true
     }
 
-    /// The request's JSON from the quote that closes its target.
+    /// The request's JSON, beginning with the quote that closes the token or installation ID.
     var bodyAfterTarget: [UInt8] {
         let priority: String = isHighPriority ? "high" : "normal"
         var body: [UInt8] = Array(#"","android":{"priority":"\#(priority)","ttl":"\#(ttlSeconds)s"},"data":"#.utf8)

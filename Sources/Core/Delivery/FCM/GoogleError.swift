@@ -1,6 +1,6 @@
 import LiveActivity
 
-/// The `google.rpc.Status` in the body of an FCM error. A body that is not one blames nothing.
+/// The `google.rpc.Status` in the body of an FCM error. For any other body, all `blames` properties are false.
 struct GoogleError {
     private let error: JSONValue?
 
@@ -9,7 +9,8 @@ struct GoogleError {
     /// FCM's own error code, or else Google's general status.
     var code: String? { details(".FcmError").first?["errorCode"]?.string ?? error?["status"]?.string }
 
-    /// The example in Google's documentation names no field, and only its message tells it from a bad payload.
+    /// Whether the error says that the token is invalid. The example in Google's documentation names no field, so in
+    /// that case only the message distinguishes a bad token from a bad payload.
     var blamesToken: Bool {
         let fields: [String] = details(".BadRequest").flatMap { $0["fieldViolations"]?.array ?? [] }
             .compactMap { $0["field"]?.string }
@@ -25,7 +26,8 @@ struct GoogleError {
             || violations.contains(where: Self.namesProject)
     }
 
-    /// The ID of a project may have the word too.
+    /// Whether a device's quota is exceeded. Violations that name a project are skipped, because its ID may contain the
+    /// word "device".
     var blamesDevice: Bool {
         violations.contains { violation in
             !Self.namesProject(violation)

@@ -1,7 +1,7 @@
 package import CarillonPrimitives
 public import Wire
 
-/// Where a lane leads: one channel or one token of one app. Values compare by their bytes.
+/// One channel or one token of one app, to which a lane sends. Values compare by their bytes.
 public struct Destination: Hashable, Sendable {
     /// Which request the lane makes.
     public enum Kind: UInt8, Sendable {
@@ -41,13 +41,14 @@ public struct Destination: Hashable, Sendable {
         }
     }
 
-    /// Nil for the app's own. It selects the host, and is not part of the token's identity.
+    /// The token's environment; nil for the app's own. It selects the host, and is not part of the token's identity.
     package var environment: Environment? {
         get { Environment(rawValue: tag >> 4 & 3) }
         set { if provider == .apns { tag = tag & 0xF | (newValue?.rawValue ?? 0) << 4 } }
     }
 
-    /// FCM's addresses begin with `@`. A device's is of kind `startToken`, and a card's of kind `token`.
+    /// The provider, which is FCM if the address begins with `@`. An FCM device has the kind `startToken`, and each of
+    /// its cards has the kind `token`.
     package var provider: PushProvider { tag & 0x80 == 0 ? .apns : .fcm }
 
     /// The kind of a token in listings and webhooks.
@@ -67,7 +68,8 @@ public struct Destination: Hashable, Sendable {
         self.init(kind: kind, app: app, address: address.indices, in: address)
     }
 
-    /// Makes a destination whose address stays where it is, within 64 KiB of both ends of `storage`.
+    /// Makes a destination that refers to a range of `storage` without copying it. Fewer than 64 KiB may lie on each
+    /// side of the range.
     public init(kind: Kind, app: UInt16, address: Range<Int>, in storage: [UInt8]) {
         self.init(kind: kind, app: app, address: address, in: SplicedBytes(storage))
     }
@@ -87,7 +89,7 @@ public struct Destination: Hashable, Sendable {
     /// Channel ID (base64 as APNs returned it) or token (lower-case hex), as ASCII bytes. Never logged whole.
     public var address: [UInt8] { before == 0 && after == 0 ? storage.array : withAddress { [UInt8]($0) } }
 
-    /// Lends the address, which `address` may have to copy.
+    /// Calls `body` with the address, which avoids the copy that `address` may need.
     @inlinable public func withAddress<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[addressRange])) }
     }

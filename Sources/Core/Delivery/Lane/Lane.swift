@@ -1,8 +1,18 @@
 import CarillonPrimitives
 internal import LiveActivity
 
-/// The way to one destination: one item that is being sent, and one that comes next and is replaced by whatever is
-/// offered. The core decides what is offered and in which order; `LaneTable` decides when a request leaves.
+/// The sending state of one destination: the current item, and one waiting item that the next offer replaces.
+///
+/// The core decides what is offered and in which order, and `LaneTable` decides when a request leaves.
+///
+/// ### Invariants
+/// - At most one request is in flight. While it is, the phase is `flying` and `current` holds its item, even if that
+///   item was withdrawn or recalled.
+/// - `waiting` was offered later than `current`, and is not sent until `current` has ended.
+/// - Once `current.mayHaveArrived` is set, it stays set. Further attempts then omit the alert, unless the provider's
+///   devices drop duplicates themselves.
+/// - Between calls of the table, an idle lane has no item. A ready or resting lane may have lost its items to a
+///   withdrawal or recall.
 final class Lane {
     /// Identifies a lane. Starts of different activities on one push-to-start token are independent: conflating them
     /// would lose one, so each has its own lane.
@@ -24,7 +34,7 @@ final class Lane {
         var indexHash: UInt32 { UInt32(truncatingIfNeeded: startTicket == 0 ? mark : mark ^ startTicket.hashValue) }
     }
 
-    /// The item of the request under way, kept until its outcome is known for good.
+    /// The item that is being sent or retried. It is kept until its outcome is final.
     struct Current: Sendable {
         let shared: SharedItem
         var item: PushItem { shared.item }
@@ -33,12 +43,12 @@ final class Lane {
         var unprocessed = 0
         /// Set when APNs refused the item for an unknown reason: the outcome to report if a newer item replaces it.
         var refusal: LaneReport.Outcome?
-        /// An attempt's answer was lost: the next attempts are quiet.
+        /// The response to an attempt was lost, so later attempts to APNs omit the alert.
         var mayHaveArrived = false
         var sends = 0
         /// This node no longer owns the key: the request is neither reported nor retried.
         var isWithdrawn = false
-        /// The core has taken the item back: it is reported, but not sent again.
+        /// The core has recalled the item. Its outcome is still reported, but it is not sent again.
         var isRecalled = false
     }
 
@@ -48,17 +58,18 @@ final class Lane {
         case idle
         /// In a ready queue.
         case ready
-        /// A request is out.
+        /// A request is in flight.
         case flying
-        /// In the heap until its time has come, or until something ends the rest.
+        /// Backing off in the table's heap, until the delay has passed or something ends it early.
         case resting(Rest)
     }
 
-    /// Why a lane waits before it sends again; decides what may end the rest early.
+    /// The reason for a lane's backoff, which decides what may end it early.
     enum Rest: Sendable {
-        /// The answer was lost. A newer item ends the rest.
+        /// The response was lost. A newer item ends the backoff.
         case replay
-        /// Answers were lost repeatedly. A newer item ends the rest, as does a success of another lane of the outlet.
+        /// Responses were lost repeatedly. A newer item ends the backoff, as does a success of another lane of the
+        /// outlet.
         case losses
         /// The item was refused for an unknown reason. Ends like `losses`, but trials are less frequent.
         case unclear
@@ -66,23 +77,23 @@ final class Lane {
         case silence
         /// APNs asked us to wait, or the request was repeatedly left unprocessed. Never ends early.
         case asked
-        /// APNs answered with a server error. A success of another lane of the outlet ends the rest.
+        /// APNs responded with a server error. A success of another lane of the outlet ends the backoff.
         case serverError
         /// APNs refused the credentials or topic. Ends like `serverError`, but trials are less frequent.
         case refusal
-        /// The device has had as many messages as it may. An urgent item ends the rest, to use the reserve.
+        /// The device has reached its rate limit. An urgent item ends the backoff, because it may use the reserve.
         case paced
 
-        /// Whether another lane of the outlet that gets through ends it.
+        /// Whether a success of another lane of the outlet can end the backoff.
         var isShared: Bool { self != .replay && self != .asked && self != .silence && self != .paced }
-        /// Whether something newer ends it.
+        /// Whether a newer item ends the backoff.
         var yieldsToNews: Bool { self == .replay || self == .losses || self == .unclear }
         /// Whether trials must be infrequent, because repeating refused requests looks like an attack to APNs.
         var isRefusal: Bool { self == .refusal || self == .unclear }
     }
 
     let key: Key
-    /// The lane's number in the table, by which requests and the heap of rests refer to it.
+    /// The lane's index in the table, by which requests and the backoff heap refer to it.
     let slot: Int
     var phase = Phase.idle
     /// The index of the lane's outlet, chosen each time the lane becomes ready.
@@ -92,15 +103,16 @@ final class Lane {
     /// Where the lane waits while it is ready.
     var readyPosition: ReadyLanes.Position = ReadyLanes.Position()
     var flight: UInt64 = 0
-    /// Refusals and lost answers in a row that made the lane wait; reset by anything else.
+    /// The number of consecutive refusals and lost responses, which sets the length of the backoff.
     var failures = 0
-    /// How many connections fell silent with a request of this lane open, since its last answer. After the first, a
+    /// How many connections fell silent with a request of this lane open, since its last response. After the first, a
     /// silence counts only if APNs accepted another lane's request since the previous one.
     private(set) var silences = 0
     private var silencedAt = Int64.min
 
-    /// Whether its last item grew too old while it waited. The core offers that again with a fresh timestamp, and then
-    /// the lane does not wait its turn anew: in a queue longer than a timestamp lasts, it would never be sent.
+    /// Whether its last item's timestamp grew too old while it waited. The core offers that item again with a fresh
+    /// timestamp, and the lane then skips ahead in its queue. Otherwise it would never be sent from a queue whose wait
+    /// is longer than a timestamp stays valid.
     var hasWaitedItsTurn = false
     /// `Current.inheritsPriority` of the waiting item.
     private var waitingInheritsPriority: Bool = false
@@ -108,7 +120,7 @@ final class Lane {
     var current: Current?
     private var waiting: SharedItem?
 
-    // Links of the list that the lane is in, if any: the idle ones, or those of its outlet that share a rest.
+    // Links of the `LaneList` that the lane is in, if any: the table's `idle` list or its outlet's `failing` list.
     unowned var previous: Lane?
     unowned var next: Lane?
     var idleSince: Int64 = 0
@@ -127,7 +139,8 @@ final class Lane {
         return hasWork
     }
 
-    /// Marks the request as gone out; returns how it counts: nil for a first attempt, else whether it is a replay.
+    /// Marks the request as in flight. Returns nil for a first attempt, true for a replay of an item that may have
+    /// arrived, and false for any other retry.
     func fly(_ flight: UInt64) -> Bool? {
         phase = .flying
         self.flight = flight
@@ -148,10 +161,10 @@ final class Lane {
     /// Whether its next request depends on how earlier ones fared, so that it is worth keeping without work.
     var remembersProblem: Bool { failures > 0 || silences > 0 || hasWaitedItsTurn }
 
-    /// APNs has answered.
+    /// Resets `silences`, because APNs has responded.
     func noteResponse() { silences = 0 }
 
-    /// Whether this is the request that is out.
+    /// Whether this request is the one in flight.
     func isFlying(_ flight: UInt64) -> Bool {
         guard self.flight == flight, case .flying = phase else { return false }
         return true
@@ -162,7 +175,7 @@ final class Lane {
         return false
     }
 
-    /// Why it rests; nil when it does not.
+    /// The reason for the lane's backoff; nil if it is not backing off.
     var rest: Rest? { if case .resting(let rest) = phase { rest } else { nil } }
 
     /// Drops these tickets' items. A request in flight still blocks the lane until it ends. Returns the number of items
@@ -197,7 +210,7 @@ final class Lane {
         if destination.provider.subscribesAtStart, destination.kind == .startToken { return .start }
         return waiting?.isUrgent == true || current?.shared.isUrgent == true ? .urgent : .plain
     }
-    /// What its next request is to the limits of its device.
+    /// How `DevicePacer` classifies the lane's next request.
     var nextMessage: DevicePacer.Message {
         if waiting?.mayUseReserve == true || current?.shared.mayUseReserve == true { return .urgent }
         return (waiting ?? current?.shared)?.item.isFleeting == true ? .fleeting : .plain
@@ -205,11 +218,11 @@ final class Lane {
 
     // MARK: Offering
 
-    /// Takes an unexpired item in. The item that it replaces is appended to `reports`.
+    /// Makes an unexpired item the waiting one. The item that it replaces is reported as superseded.
     func place(_ item: SharedItem, into reports: inout [LaneReport]) {
         var inherits = false
         if let old = waiting {
-            // An important item that only waits for a connection is as good as being sent.
+            // An important item that only waits for a connection becomes the current one instead of being replaced.
             if current == nil, old.item.important {
                 current = Current(shared: old, inheritsPriority: waitingInheritsPriority)
             } else {
@@ -229,7 +242,7 @@ final class Lane {
         if isMeant(current?.item) { current?.isRecalled = true }
     }
 
-    /// Ends the current item if it was recalled and no request of it is out.
+    /// Ends the current item if it was recalled and is not in flight.
     func finishRecalled(_ reports: inout [LaneReport]) {
         guard let held = current, held.isRecalled, !isFlying(flight) else { return }
         finish(held.mayHaveArrived ? .unknown : .superseded, &reports)
@@ -266,7 +279,8 @@ final class Lane {
         // If the item may have arrived, `unknown` is more informative than `expired`.
         if held.item.isExpired(now) { return held.mayHaveArrived ? .unknown : .expired }
         if let waiting, let outcome = held.outcome(before: waiting.item) { return outcome }
-        // An old timestamp does no harm there, so its age only ends the retries.
+        // This provider's devices accept an old timestamp, so the item needs no fresh one. Its age only ends the
+        // retries.
         if destination.provider.deduplicates { return held.item.isStale(now, timestampAgeMax) ? .expired : nil }
         // An ordinary notification has no timestamp that its device would look at.
         return destination.kind != .ordinaryToken && held.item.isStale(now, timestampAgeMax) ? .stale : nil
@@ -289,8 +303,8 @@ final class Lane {
         reports.append(LaneReport(held.item, to: destination, outcome, mayHaveArrived: held.mayHaveArrived))
     }
 
-    /// Says that the current item waits to be tried again. An `end` whose answers are lost gives way only after
-    /// `replaysMax` replays.
+    /// Reports that the current item will be retried. An `end` whose responses are lost holds up newer items until it
+    /// has had `replaysMax` replays.
     func deferCurrent(_ reason: String, replaysMax: Int, _ reports: inout [LaneReport]) {
         guard let held = current else { return }
         var report = LaneReport(
@@ -300,7 +314,7 @@ final class Lane {
     }
 }
 
-/// An item that lies in memory once for all lanes that have it, of which there may be a million.
+/// An item that is stored once for all lanes that have it, of which there may be a million.
 final class SharedItem: Sendable {
     let item: PushItem
 

@@ -1,4 +1,4 @@
-/// Names one request of a lane until it is answered or fails; never used twice by one table.
+/// Identifies one request of a lane until it gets a response or fails. A table never reuses an ID.
 public struct SendID: RawRepresentable, Hashable, Sendable {
     /// Opaque.
     public let rawValue: UInt64
@@ -51,15 +51,15 @@ public struct Outlet: Hashable, Sendable {
     }
 }
 
-/// What a lane table wants done.
+/// An action that a lane table asks its caller to perform.
 public enum LaneEffect: Hashable, Sendable {
     /// Make this request now; exactly one `answered` or `failed` must follow.
     case send(SendID, Destination, PushItem)
-    /// Tell the core.
+    /// Pass this report to the core.
     case report(LaneReport)
 }
 
-/// How a request ended without an answer.
+/// How a request ended without a response.
 public enum SendFailure: UInt8, Hashable, Sendable {
     /// APNs has certainly not processed it: REFUSED_STREAM, above the last stream of a GOAWAY, or never written.
     case unprocessed

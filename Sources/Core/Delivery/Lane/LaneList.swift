@@ -20,10 +20,10 @@ struct LaneList {
     }
 }
 
-/// What a lane table knows of one outlet.
+/// The state that a lane table keeps for one outlet.
 struct OutletLanes {
     var ready = ReadyLanes()
-    /// Lanes that rest because the server is in trouble or refuses, longest first.
+    /// Lanes whose backoff another lane's success can end (`Lane.Rest.isShared`), longest waiting first.
     var failing = LaneList()
     /// When the first lane in `failing` is tried ahead of its back-off, in milliseconds since boot.
     var tryAt = Int64.max

@@ -4,18 +4,18 @@ public struct LaneReport: Sendable, Hashable {
     public enum Outcome: Sendable, Hashable {
         /// APNs answered 200.
         case accepted
-        /// A newer item took its place before it was sent.
+        /// A newer item replaced it before it was sent.
         case superseded
         /// The item's `expiresAt` passed before it was sent.
         case expired
-        /// The item's stamp is older than 10 s (stamp rule S2): the core must give it a fresh one and offer it again.
+        /// The item's timestamp is older than 10 s (timestamp rule S2). The core must offer it again with a fresh one.
         case stale
-        /// APNs refused it for good; `reason` in Apple's words or `HTTP <status>`.
+        /// APNs refused it permanently. `reason` is Apple's, or else `HTTP <status>`.
         case failed(status: UInt16, reason: String)
         /// The destination is dead (410, BadDeviceToken …); `sinceMilliseconds` is APNs' timestamp when it gave one.
         case gone(status: UInt16, reason: String, sinceMilliseconds: Int64?)
-        /// The item was sent and the answer was lost. It is not sent again, because there is a newer item, its time is
-        /// over, or it is a push-to-start, which is sent at most once.
+        /// The item was sent and the response was lost. It is not sent again, because there is a newer item, it has
+        /// expired, or it is a start or an ordinary notification, which APNs gets at most once.
         case unknown
         /// Not taken: the loop holds as many lanes as it may and all are busy. Offer it again later.
         case overloaded
@@ -36,7 +36,7 @@ public struct LaneReport: Sendable, Hashable {
     public var offer: Offer
     /// What became of it.
     public var outcome: Outcome
-    /// Whether the device may have received the item and rung, because an answer was lost.
+    /// Whether the device may have received the item and shown its alert, because a response was lost.
     public var mayHaveArrived: Bool
     /// Whether a deferred item no longer holds up newer ones, even if it is important: it may have arrived, or may be
     /// the reason why APNs refuses.

@@ -1,6 +1,6 @@
 package import CarillonPrimitives
 
-/// The knobs of a lane table.
+/// The limits and backoffs of a lane table.
 public struct LaneSettings: Hashable, Sendable {
     /// Most lanes in memory; beyond it idle ones go first, then offers come back as `overloaded`. 1 to 2^24 - 1.
     /// The last tenth is kept for apps that have less than an equal share.
@@ -10,11 +10,11 @@ public struct LaneSettings: Hashable, Sendable {
     /// How long a lane without work remembers its failures, in milliseconds, so that its back-off goes on growing
     /// when the core offers the same state with a fresh timestamp.
     public var lingerMilliseconds: Int64
-    /// How many lost answers in a row get a quick replay; further replays back off as after 5xx.
+    /// How many lost responses in a row get a quick replay; further replays back off as after 5xx.
     public var replaysMax: Int
     /// How often an unprocessed item goes out again at once, before its lane backs off.
     public var immediateRetriesMax: Int
-    /// After the answer was lost.
+    /// The backoff after a lost response.
     public var replay: BackOff
     /// After more than `immediateRetriesMax` unprocessed attempts.
     public var unprocessed: BackOff
@@ -22,19 +22,20 @@ public struct LaneSettings: Hashable, Sendable {
     public var throttled: BackOff
     /// After 5xx. Apple names 15 minutes; live state starts lower and grows to that.
     public var serverError: BackOff
-    /// After an answer that only an operator can change.
+    /// The backoff after a refusal that only an operator can fix.
     public var configuration: BackOff
-    /// The interval at which one of an outlet's lanes resting after 5xx is tried. Its success wakes them all.
+    /// The interval between trials, in which one of an outlet's lanes retries early after a 5xx. If it succeeds, they
+    /// all do.
     public var trialMilliseconds: Int64
     /// The trial interval after refused credentials or topics. It is longer, so as not to look like an attack.
     public var refusedTrialMilliseconds: Int64
     /// How long an outlet must have had only failures for a success to count as the end of an outage.
     public var problemMillisecondsMin: Int64
-    /// Longest rest after 5xx for a lane that has got something newer to send.
+    /// The longest backoff after a 5xx for a lane that has a newer item to send.
     public var newsWaitMilliseconds: Int64
     /// Whether tokens that APNs has not accepted yet use separate outlets (`Outlet.Trust`).
     public var provesTokens = false
-    /// Where all lanes of the table lead.
+    /// The provider to which all lanes of the table send.
     package var provider: PushProvider = .apns
 
     /// The defaults. All back-off numbers are our choice; Apple publishes none but the 15 minutes.
@@ -60,9 +61,9 @@ public struct LaneSettings: Hashable, Sendable {
 public struct LaneCounters: Hashable, Sendable {
     /// Items offered.
     public var offered = 0
-    /// Requests handed out, retries among them.
+    /// Requests handed out, including retries.
     public var sent = 0
-    /// Requests that repeat an item whose answer was lost.
+    /// Requests that repeat an item whose response was lost.
     public var replayed = 0
     /// Requests that repeat an item which was certainly not processed or was refused for now.
     public var retried = 0
@@ -80,7 +81,7 @@ public struct LaneCounters: Hashable, Sendable {
     public var scans = 0
     /// Idle lanes forgotten early to make room.
     public var evicted = 0
-    /// Answers and failures for requests that this table does not wait for.
+    /// Responses and failures for requests that this table does not wait for.
     public var ignored = 0
 
     /// All zero.

@@ -1,4 +1,4 @@
-/// What the core needs to recognise an offer in the lane's reports on it. Lanes only repeat it.
+/// Lets the core match a lane's reports to its offer. Lanes only copy it into their reports.
 public struct Offer: Sendable, Hashable {
     /// What is offered.
     public enum Subject: Sendable {
@@ -10,9 +10,10 @@ public struct Offer: Sendable, Hashable {
         case reminder
     }
 
-    /// Identifies the event within its name. Unlike the version, it stays when the event gets a fresh stamp.
+    /// Identifies the event within its key. Unlike the version, it stays the same when the event gets a fresh
+    /// timestamp.
     public var event: UInt64
-    /// Numbers the offers of a name, so that a late report is not taken for one on the latest offer.
+    /// Numbers the offers of a key, so that a late report is not mistaken for one on the latest offer.
     public var number: UInt64
     /// Whether the outcome counts for the event's receipt.
     public var counts: Bool

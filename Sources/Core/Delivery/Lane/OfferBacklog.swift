@@ -2,14 +2,14 @@
 /// so it queues apart, and the offers of other keys pass it.
 package struct OfferBacklog: Sendable {
     private static let smallAudienceMax: Int = 4_096
-    /// With more large offers of one key waiting, events had better conflate in the core. The limit is for each key,
-    /// because one event of a split activity comes from several partitions at once.
+    /// If more large offers of one key wait, the backlog is full, so that further events conflate in the core. The
+    /// limit is per key, because one event of a split activity comes from several partitions at once.
     private static let largeCountMax: Int = 2
 
     private var fast: OfferQueue = OfferQueue()
     private var slow: OfferQueue = OfferQueue()
-    /// Later offers of these keys, and to tokens that were recalled from them, must stay behind what is in `slow`.
-    /// Each has the number of its large offers since `slow` was last empty.
+    /// The keys with offers in `slow`, each with the number of its large offers since `slow` was last empty. To keep
+    /// their order, later offers of these keys go to `slow` too, as do offers to the tokens in `recalled`.
     private var slowTickets: [UInt64: Int] = [:]
     /// The highest of those numbers.
     private var largeCount: Int = 0

@@ -2,7 +2,7 @@ import CarillonPrimitives
 
 /// Events that the core has released and the sending threads have not taken yet.
 ///
-/// An event may have more followers than a mailbox holds, so its offers are taken in batches, in order.
+/// An event may have more subscribers than a mailbox holds, so its offers are taken in batches, in order.
 public struct OfferQueue: Sendable {
     private struct Entry: Sendable {
         var item: PushItem
@@ -10,7 +10,7 @@ public struct OfferQueue: Sendable {
     }
 
     private var entries = FIFO<Entry>()
-    /// How many followers of the first entry have been taken out.
+    /// How many destinations of the first entry have been taken out.
     private var position = 0
 
     /// Makes an empty queue.
@@ -39,7 +39,7 @@ public struct OfferQueue: Sendable {
         }
     }
 
-    /// Drops the queued events of names that this node no longer owns.
+    /// Drops the queued events of keys that this node no longer owns.
     public mutating func withdraw(_ tickets: Set<UInt64>) {
         guard let first = entries.first else { return }
         if tickets.contains(first.item.ticket) { position = 0 }

@@ -14,13 +14,13 @@ public struct PushItem: Sendable, Hashable {
     public var collapseID: UInt64 = 0
     /// Sequence number of the version within the key: a higher one is newer.
     public var sequence: UInt64
-    /// `aps.timestamp` in whole seconds since 1970 (the timestamp).
+    /// `aps.timestamp`, in whole seconds since 1970.
     public var timestampSeconds: Int64
     /// update or end (or start for a push-to-start token).
     public var event: EventKind
-    /// Whether the lane goes on with it although a newer item waits, unless that is the end of its key.
+    /// Whether the lane sends and retries it even if a newer item waits, unless that is the end of its key.
     public var important: Bool
-    /// Send without the alert member: a replay never rings.
+    /// Whether to send it without its alert, so that a replay does not alert the user twice.
     public var quiet: Bool
     /// Whether it goes to so many destinations that its lanes queue apart from the others (`ReadyLanes`).
     public var isBulk = false
@@ -40,8 +40,8 @@ public struct PushItem: Sendable, Hashable {
     /// What an FCM message says about its card; nil for APNs.
     package var envelope: CardEnvelope?
 
-    /// Whether this is no message, but takes back the ticket's offers up to `offer.number`. A lane does not begin or
-    /// repeat their requests, and reports nothing on the recall itself.
+    /// Whether this is a recall: not a push, but a request to take back the ticket's offers up to `offer.number`. A
+    /// lane neither starts nor retries their requests, and reports nothing on the recall itself.
     public private(set) var isRecall = false
 
     /// Makes a recall. It travels like any item, so that it cannot pass the offers that it is about.

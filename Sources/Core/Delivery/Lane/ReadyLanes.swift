@@ -20,8 +20,9 @@ struct ReadyLanes {
     struct Position {
         var isBulk: Bool = false
         var rank: Rank = .plain
-        /// The lane has waited its turn before, so it goes ahead of the others in its queue. Each queue has such a
-        /// line, because most of a large audience may come back at once with a fresh stamp.
+        /// Whether the lane has already waited its turn, so that it goes ahead of the others in its queue. Each queue
+        /// has its own line for such lanes, because most of a large audience may come back at once with a fresh
+        /// timestamp.
         var isAgain: Bool = false
 
         fileprivate var queue: Int { 2 * Int(rank.rawValue) + (isBulk ? 1 : 0) }
@@ -30,7 +31,7 @@ struct ReadyLanes {
 
     private struct Line {
         private var slots: FIFO<Int32> = FIFO()
-        /// How many of a slot's first entries are to be skipped.
+        /// Removal is lazy: this counts, for each slot, the entries in `slots` that `removeFirst` must skip.
         private var removed: [Int32: Int32] = [:]
         private(set) var count: Int = 0
 
@@ -63,13 +64,13 @@ struct ReadyLanes {
     private static let startBulk: Int = Position(isBulk: true, rank: .start).queue
     private static let plainSmall: Int = Position().queue
     private static let plainBulk: Int = Position(isBulk: true).queue
-    /// How many turns in a row a queue gives up.
+    /// How many consecutive turns a queue gives to one of a higher rank before it takes one itself.
     private static let yieldsMax: Int = 15
 
     /// Two for each queue, by `Position.line`.
     private var lines: [Line] = Array(repeating: Line(), count: 2 * queues)
     private var nextQueue: Int = 0
-    /// By queue.
+    /// How many consecutive turns each queue has given away.
     private var yields: [Int] = Array(repeating: 0, count: queues)
     private(set) var count: Int = 0
 
@@ -107,8 +108,8 @@ struct ReadyLanes {
         return lines[2 * queue + (lines[2 * queue].count > 0 ? 0 : 1)].removeFirst()
     }
 
-    /// The waiting queue to which this one gives most of its turns. Size does not count between starts and plain
-    /// updates, because a large audience is started, and then catches up, a few devices at a time.
+    /// The non-empty queue to which this one gives most of its turns, if any. Plain updates yield to starts whatever
+    /// the size of either audience, because a large audience starts, and then catches up, a few devices at a time.
     private func queueAbove(_ queue: Int) -> Int? {
         let higher: ClosedRange<Int>
         switch queue {

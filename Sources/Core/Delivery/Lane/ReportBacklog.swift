@@ -3,9 +3,9 @@ import CarillonPrimitives
 /// The lanes' reports on their way into the core. A burst is spread over several turns, so that requests are served
 /// between them.
 package struct ReportBacklog {
-    /// Some milliseconds of work.
+    /// A turn takes at least this many reports if there are any, which is a few milliseconds of work.
     private static let perTurnMin: Int = 2_048
-    /// A turn takes at least one part in so many, so the backlog stays within as many turns' arrivals.
+    /// A turn takes at least `1 / parts` of the backlog, which therefore stays within `parts` turns' worth of reports.
     private static let parts: Int = 4
 
     private var batches: FIFO<[LaneReport]> = FIFO()

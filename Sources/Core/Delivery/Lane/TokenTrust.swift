@@ -12,7 +12,8 @@ final class TokenTrust {
         var distrustedUntil = Int64.min
     }
 
-    /// Hashes of accepted tokens, in two generations. A collision merely lets an unproven token use the proven outlet.
+    /// Hashes of accepted tokens, in two sets that rotate to bound memory. A collision merely lets an unproven token
+    /// use the proven outlet.
     private struct Proven {
         let hashesPerSetMax: Int
         var latest: Set<Int> = []
@@ -20,7 +21,7 @@ final class TokenTrust {
 
         func contains(_ mark: Int) -> Bool { latest.contains(mark) || former.contains(mark) }
 
-        /// Tokens that are still in use will enter the new generation again.
+        /// Adds a hash. A full `latest` replaces `former`, and tokens that are still in use are then inserted again.
         mutating func insert(_ mark: Int) {
             if latest.insert(mark).inserted, latest.count >= hashesPerSetMax { (former, latest) = (latest, []) }
         }
@@ -68,12 +69,12 @@ final class TokenTrust {
         return registrants[lane.registrant].map { now < $0.distrustedUntil } ?? false ? .doubtful : .new
     }
 
-    /// Takes note of what APNs said to a request of a lane.
+    /// Updates the trust in the lane's token and its producer from APNs' response.
     func learn(_ verdict: Verdict, from lane: Lane, _ now: Moment) {
         guard isUsed, lane.destination.kind != .channel, !lane.key.isInOtherEnvironment else { return }
         advance(now)
         if verdict.isAccepted {
-            // The core remembers the tokens for which it names no registrant.
+            // A registrant of 0 means that the core already knows that the token was accepted.
             if lane.registrant != 0 { accepted(lane) }
         } else if case .dropToken = verdict.reaction, verdict.burden != .none {
             refused(by: lane.registrant)
@@ -83,7 +84,7 @@ final class TokenTrust {
     private func accepted(_ lane: Lane) {
         guard lane.destination.kind == .token else { return provenDeviceTokens.insert(lane.key.mark) }
         provenUpdateTokens.insert(lane.key.mark)
-        // In a large audience the lane's next item may wait for longer than the mark is kept.
+        // Record it in the lane too: in a large audience, the hash may be evicted before the lane's next item is sent.
         lane.registrant = 0
     }
 

@@ -1,9 +1,9 @@
 public import CarillonPrimitives
 
-/// Merges the withdrawals that belong among one batch of offers, because each would scan all lanes.
+/// Merges the withdrawals that fall within one batch of offers, because each would otherwise scan all lanes.
 ///
-/// They run together ahead of the batch, and the offers that they would have found in the lanes are kept out instead.
-/// A position counts the offers that came before, since the start.
+/// They all run before the batch, and the offers of the batch that they would have removed are skipped instead (see
+/// `covers`). The position of an offer or a withdrawal is the number of offers that came before it.
 public struct Withdrawals: Sendable {
     private var pending = FIFO<(tickets: [UInt64], position: UInt64)>()
     /// The position of each ticket's last withdrawal in the present batch.

@@ -38,7 +38,7 @@ struct Circuit: Sendable {
 
     /// Notes that APNs accepted the credentials; returns true if that ends a trial.
     mutating func noteAccepted() -> Bool {
-        // An answer that was still under way when the circuit opened proves nothing about now.
+        // A response to a request that was sent before the circuit opened does not show that the credentials work now.
         guard !isOpen else { return false }
         let ended = isTrying
         state = .closed(refusals: 0)

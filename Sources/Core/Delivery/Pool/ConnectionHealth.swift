@@ -2,7 +2,7 @@ import CarillonPrimitives
 
 /// Why a connection is replaced although it is still open.
 public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
-    /// It answers with errors of the server (5xx).
+    /// It responds with server errors (5xx).
     case serverErrors
     /// It resets the streams of its requests.
     case resets
@@ -11,7 +11,7 @@ public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
     /// It allows no stream.
     case noStreams
 
-    /// What an operator reads.
+    /// A description for operators.
     public var text: String {
         switch self {
         case .serverErrors: "it returned only server errors"
@@ -42,7 +42,7 @@ public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
     }
 }
 
-/// Judges a connection by the recent outcomes of its requests, because a sick connection may still answer every PING.
+/// Judges a connection by the recent outcomes of its requests, because a degraded one may still answer every PING.
 struct ConnectionHealth: Sendable {
     /// Requests that were not served since the last one that was.
     private(set) var failures = 0
@@ -91,7 +91,7 @@ struct ConnectionHealth: Sendable {
     /// Requests served since it was opened.
     var servedCount: Int { served.now }
 
-    /// Requests that certainly wait longer than they should.
+    /// A lower bound on the open requests that have waited for longer than a lap.
     private var late: Int { max(0, started.longBefore - ended) }
 
     mutating func start(_ now: Moment, _ settings: PoolSettings) {

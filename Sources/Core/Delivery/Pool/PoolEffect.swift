@@ -1,4 +1,4 @@
-/// Names one connection of one pool; never used twice.
+/// Identifies one connection of a pool. A pool never reuses an ID.
 public struct ConnectionID: RawRepresentable, Hashable, Sendable {
     /// Counts up from 1.
     public let rawValue: UInt64
@@ -9,7 +9,7 @@ public struct ConnectionID: RawRepresentable, Hashable, Sendable {
     }
 }
 
-/// What a pool wants done.
+/// An action that a pool asks its caller to perform.
 public enum PoolEffect: Hashable, Sendable {
     /// Resolve the host anew and open a connection; `opened` or `closed` must follow.
     case connect(ConnectionID)
@@ -33,7 +33,7 @@ public enum CloseReason: UInt8, Hashable, Sendable {
     case connectTimeout
     /// A PING was not answered.
     case silent
-    /// It is sick, and its remaining requests are to be retried on another connection.
+    /// It is degraded, and its remaining requests are to be retried on another connection.
     case sick
     /// It was still being opened when the pool no longer wanted it.
     case unwanted
@@ -41,7 +41,7 @@ public enum CloseReason: UInt8, Hashable, Sendable {
 
 /// Why a connection ended, as the shell saw it.
 public enum CloseCause: UInt8, Hashable, Sendable {
-    /// Name resolution, TCP or TLS trouble, end of stream, reset: may pass.
+    /// A failure of DNS, TCP or TLS, the end of the stream, or a reset. A new connection may work.
     case transient
     /// The pool asked for it.
     case asked
@@ -51,11 +51,11 @@ public enum CloseCause: UInt8, Hashable, Sendable {
 
 /// How a request ended, as far as its connection is concerned.
 public enum RequestEnd: Hashable, Sendable {
-    /// With an answer.
+    /// With a response.
     case answered(Verdict)
     /// Reset by the peer, unprocessed or not.
     case reset
-    /// Given up by us after its time-out.
+    /// Cancelled by us after it timed out.
     case timedOut
     /// Ended with its connection, which is reported separately through `closed`.
     case cutOff
@@ -73,7 +73,7 @@ public enum PoolReport: Hashable, Sendable {
     case trusted(ConnectionID)
     /// A connection is needed, but too many were opened lately.
     case churnLimited
-    /// A sick connection is being replaced; `response` is its last answer, if any.
+    /// A degraded connection is being replaced. `response` is its last response, if any.
     case replaced(ConnectionID, Degradation, response: String?)
 }
 
@@ -85,7 +85,7 @@ public struct PoolProblem: Hashable, Sendable {
     public var reason: String
     /// When that was, in milliseconds since boot.
     public var lastBootMilliseconds: Int64
-    /// Whether requests were affected. If not, the trouble ends as soon as a connection works.
+    /// Whether requests were affected. If not, the problem ends as soon as a connection works.
     var metRequests: Bool
 
     /// The time from the first failure to the last. Later time does not count, because nothing was tried in it.
@@ -105,7 +105,7 @@ public struct PoolProblem: Hashable, Sendable {
 public struct PoolCounters: Hashable, Sendable {
     /// Connections requested, plus those that were made but lost an address race.
     public var connects = 0
-    /// Connections that ended before their first answer.
+    /// Connections that ended before their first response.
     public var failedConnects = 0
     /// GOAWAY frames on connections that took requests.
     public var goAways = 0
@@ -117,7 +117,7 @@ public struct PoolCounters: Hashable, Sendable {
     public var ignored = 0
     /// Times that the circuit opened.
     public var refusals = 0
-    /// Connections replaced because they were sick, by the raw value of the degradation.
+    /// Connections replaced because they were degraded, indexed by the raw value of the `Degradation`.
     public var replaced = [Int](repeating: 0, count: Degradation.allCases.count)
 
     /// All zero.

@@ -1,4 +1,4 @@
-/// The knobs of the connection pool of one origin: one app's credentials towards one host.
+/// The settings of the connection pool of one origin, which is one app's credentials and one host.
 public struct PoolSettings: Hashable, Sendable {
     /// Connections kept open once the pool was needed; 0 to `connectionsMax`. 0 opens one only when something waits.
     public var connectionsMin: Int
@@ -18,8 +18,8 @@ public struct PoolSettings: Hashable, Sendable {
     /// The time-out of the first attempt. It doubles with each failure up to `connectTimeoutMilliseconds`, so that one
     /// lost packet does not cost the full time-out.
     public var firstConnectTimeoutMilliseconds: Int64
-    /// Silence of an idle connection after which it is asked for a sign of life. Keeps the flow known to NAT
-    /// devices; Apple finds an hour fine and libraries ping every 15 to 60 s (Docs/APNs.md 1.6).
+    /// How long an idle connection may be silent before it gets a PING. This keeps NAT mappings alive. Apple finds an
+    /// hour fine, and libraries ping every 15 to 60 s (Docs/APNs.md 1.6).
     public var pingAfterIdleMilliseconds: Int64
     /// Idle time after which the next request waits for a PING to be answered. That costs a round trip, but a request
     /// sent into a dead connection would be seconds late and, since it may have arrived, replayed without its alert.
@@ -29,27 +29,28 @@ public struct PoolSettings: Hashable, Sendable {
     /// Silence with requests in flight after which a PING is sent. Together with `pongTimeoutMilliseconds` it is below
     /// the request time-out, so that a dead connection is found before its requests time out one by one.
     public var pingAfterSilenceMilliseconds: Int64
-    /// Time for the answer to a PING; then the connection is closed.
+    /// Time for the response to a PING; then the connection is closed.
     public var pongTimeoutMilliseconds: Int64
     /// Time for the last requests of a connection that takes no new ones; then it is closed.
     public var drainTimeoutMilliseconds: Int64
-    /// How long a peer limit of zero is borne while requests wait; then the connection counts as sick.
+    /// How long the peer may allow no stream while requests wait, before the connection counts as degraded.
     public var starvedAfterMilliseconds: Int64
-    /// Requests in a row that were not served, after which a connection is sick.
+    /// The number of consecutive failed requests after which a connection counts as degraded.
     public var failuresMax: Int
-    /// Time without a served request after which two failures are enough.
+    /// A connection with two or more consecutive failures also counts as degraded once the first is this old.
     public var failingMilliseconds: Int64
-    /// Requests that wait longer than this (up to twice as long) for their answer are late.
+    /// A request is late if it waits longer than this for its response. Detecting that takes up to twice as long.
     public var lateAfterMilliseconds: Int64
-    /// Requests that a new connection serves in a row before replacing a sick one counts as a success.
+    /// How many consecutive requests a connection must serve to prove healthy, which resets the `replacement` backoff.
     public var proofOfHealth: Int
-    /// How long a sick connection may still answer while another serves; then its requests are taken back.
+    /// How long a replaced connection may finish its requests while another one works. It is then closed, and they are
+    /// retried.
     public var takeBackAfterMilliseconds: Int64
-    /// Waiting between replacements of sick connections while the new ones serve nothing either: then the fault is not
-    /// the connection's, and opening more of them would look like an attack.
+    /// The backoff between replacements of degraded connections while the new ones serve nothing either. The fault is
+    /// then not the connection's, and opening more of them would look like an attack.
     public var replacement: BackOff
-    /// The back-off while connections fail or end before their first answer. Its maximum equals that of `circuit`: 15 s
-    /// detects recovery soon and does not flood APNs.
+    /// The back-off while connections fail or end before their first response. Its maximum equals that of `circuit`: 15
+    /// s detects recovery soon and does not flood APNs.
     public var connect: BackOff
     /// The cap on `connect` while the host is unreachable: such attempts cannot burden APNs, and the network may
     /// recover at any moment.
@@ -62,7 +63,8 @@ public struct PoolSettings: Hashable, Sendable {
     public var refusalsMax: Int
     /// The back-off between trials of refused credentials. It starts low, since the connection may be at fault.
     public var circuit: BackOff
-    /// Errors, less successes, after which a connection gets a quarter of its streams. A bad device token counts four.
+    /// The number of errors, minus successes, at which a connection is limited to a quarter of its streams. A bad
+    /// device token counts as four errors.
     public var penaltyMax: Int
 
     /// The defaults; all our choice.

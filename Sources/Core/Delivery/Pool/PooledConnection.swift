@@ -15,7 +15,7 @@ struct PooledConnection: Sendable {
     var phase: Phase
     /// The peer's MAX_CONCURRENT_STREAMS; nil until it is known (RFC 9113 6.5.2: then there is no limit).
     private var peerLimit: Int?
-    /// A request with a valid token was answered: until then there is one stream (Docs/APNs.md 1.3).
+    /// Whether APNs has accepted the provider token here. Until then only one stream is used (Docs/APNs.md 1.3).
     var isProven = false
     var inUse = 0
     private(set) var started = 0
@@ -34,7 +34,7 @@ struct PooledConnection: Sendable {
     var degradation: Degradation?
     /// Whether the connection was already considered for a refund of its rate limit token.
     private var isRewarded = false
-    /// Since when it drains because it is sick.
+    /// When the pool began to drain it because it is degraded.
     var givenUpAt: Int64?
 
     init(id: ConnectionID, deadline: Int64, now: Moment, settings: PoolSettings) {
@@ -52,7 +52,7 @@ struct PooledConnection: Sendable {
     /// Counted against the maximum: it takes requests now or soon.
     var isLive: Bool { isOpen || isConnecting }
 
-    /// Most requests at once now.
+    /// The most concurrent requests that the connection may carry now.
     func allowed(_ settings: PoolSettings) -> Int {
         guard isOpen else { return 0 }
         var limit = settings.streamsMax
@@ -141,7 +141,8 @@ struct PooledConnection: Sendable {
         return true
     }
 
-    /// Weighs an answer; returns whether trust was lost (false) or regained (true), if it changed.
+    /// Updates the penalty from a response. Returns false if trust was lost, true if it was regained, and otherwise
+    /// nil.
     mutating func weigh(_ verdict: Verdict, penaltyMax: Int) -> Bool? {
         switch verdict.burden {
         case .heavy: penalty += 4

@@ -3,7 +3,7 @@
 struct SpareConnection {
     /// A pool that has had no other push for so long uses all its connections.
     private static let keepMilliseconds: Int64 = 60_000
-    /// Large audiences keep at least this many, and so four fifths of the streams.
+    /// A connection is kept spare only if this many others remain, so large audiences keep four fifths of the streams.
     private static let othersMin: Int = 4
 
     private var keptUntil: Int64?
@@ -12,7 +12,8 @@ struct SpareConnection {
 
     mutating func expire(now: Int64) { if keptUntil ?? .max <= now { keptUntil = nil } }
 
-    /// Each of the others takes requests, or will when one of its own ends.
+    /// The index of the spare connection; nil unless `othersMin` other healthy connections have room or requests in
+    /// flight.
     func index(in connections: [PooledConnection], _ settings: PoolSettings) -> Int? {
         guard keptUntil != nil, connections.count > Self.othersMin,
             let first = connections.firstIndex(where: \.isServing)

@@ -11,7 +11,7 @@ public struct ProviderResponse: Hashable, Sendable {
     /// `timestamp` of a 410 body: when APNs knew the token was dead, in milliseconds since 1970.
     public var sinceMilliseconds: Int64?
 
-    /// Makes an answer.
+    /// Makes a response.
     public init(
         status: UInt16, reason: Reason? = nil, retryAfterMilliseconds: Int64? = nil, sinceMilliseconds: Int64? = nil
     ) {
@@ -29,7 +29,7 @@ public struct ProviderResponse: Hashable, Sendable {
     /// Apple's reason, or `HTTP <status>` when none came.
     public var text: String { reason?.text ?? "HTTP \(status)" }
 
-    /// The same with how long a `retry-after` is heeded, so that nobody has to guess why nothing leaves.
+    /// `text`, followed by the time until which a `retry-after` is honoured, so that operators see why nothing is sent.
     public func text(now: Moment) -> String {
         guard let asked = waitMilliseconds, asked > 0 else { return text }
         let end = now.wallMilliseconds + asked

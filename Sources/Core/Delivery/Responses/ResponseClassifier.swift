@@ -1,11 +1,11 @@
-/// Turns a response of APNs into what it calls for, by the table of Docs/APNs.md 3.4: first by reason, and by status
-/// where the reason is missing or unknown.
+/// Decides how to react to a response of APNs, by the table of Docs/APNs.md 3.4: first by reason, and by status where
+/// the reason is missing or unknown.
 public enum ResponseClassifier {
     /// The longest `retry-after` that is honoured: an hour. APNs may block a sender that comes back too early; the
     /// bound only keeps an absurd value from silencing a destination for good.
     public static let retryAfterMillisecondsMax: Int64 = 3_600_000
 
-    /// Our own reason, not Apple's: the payload does not match its layout, so the stamp cannot be inserted.
+    /// Our own reason, not Apple's: the payload does not match its layout, so the timestamp cannot be inserted.
     public static let layoutMismatch = "LayoutMismatch"
 
     /// What `response` to `operation` calls for. Total: every status and every reason has a verdict.

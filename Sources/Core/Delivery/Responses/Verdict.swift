@@ -1,27 +1,27 @@
-/// What an answer calls for (Docs/APNs.md 3.4).
+/// How to react to a response (Docs/APNs.md 3.4).
 public enum Reaction: Hashable, Sendable {
     /// Done: 2xx, or a delete of a channel that is gone already.
     case accepted
-    /// FIX: our bug or the producer's; the same request will never succeed.
+    /// The request is invalid, through our bug or the producer's, and will never succeed.
     case fix
-    /// Refused for a reason that is not in the table: the same request is tried again, unless something newer is there.
+    /// Refused for an unknown reason. The request is retried, unless a newer item waits.
     case unclear
-    /// DROP: forget the token, unless it was registered after `sinceMilliseconds` (1970) where APNs gave it.
+    /// Forget the token, unless it was registered after `sinceMilliseconds` (since 1970), if APNs gave that time.
     case dropToken(sinceMilliseconds: Int64?)
-    /// JWT and CONN: sign a new provider token, never more often than every 20 minutes, and use a new connection.
+    /// Sign a new provider token, at most once in 20 minutes, and use a new connection.
     case signAgain
-    /// CONN: send it again on another connection.
+    /// Send the request again on another connection.
     case reconnect
-    /// CONF: credentials, capability or topic are wrong; an operator must act.
+    /// The credentials, capability or topic are wrong, and an operator must act.
     case configuration(Configuration)
-    /// LATER: with back-off; not before `milliseconds` from now where the peer said so.
+    /// Retry with backoff, and wait at least `milliseconds` if the peer asked for that.
     case later(milliseconds: Int64?)
-    /// CHAN: the channel is gone; stop sending, create it again if it is still wanted.
+    /// The channel is gone. Stop sending, and create it again if it is still wanted.
     case channelGone
     /// The app has 10 000 channels: delete stale ones first.
     case channelLimit
 
-    /// How far a wrong configuration reaches.
+    /// What a wrong configuration affects.
     public enum Configuration: Hashable, Sendable {
         /// Nothing can be sent with these credentials.
         case credentials
@@ -30,9 +30,9 @@ public enum Reaction: Hashable, Sendable {
     }
 }
 
-/// Everything that follows from one answer, for the lane, the pool and the operator.
+/// Everything that follows from one response, for the lane, the pool and the operator.
 public struct Verdict: Hashable, Sendable {
-    /// How much an answer counts against its connection: APNs allows fewer streams after errors and closes on many.
+    /// How much a response counts against its connection: APNs allows fewer streams after errors and closes on many.
     public enum Burden: UInt8, Sendable {
         /// Not at all: for a success, and for 410, which Apple does not count as an error.
         case none
@@ -46,11 +46,11 @@ public struct Verdict: Hashable, Sendable {
     public enum Pace: UInt8, Sendable {
         /// Never: it is done or will not succeed.
         case never
-        /// At once; not processed, so it may still ring.
+        /// Retry at once. The request was not processed, so it keeps its alert.
         case immediately
         /// After seconds: for too many requests, and for refused credentials, which the pool also paces.
         case throttled
-        /// The server is in trouble: from seconds to the 15 minutes that Apple names.
+        /// After a server error: from seconds up to the 15 minutes that Apple names.
         case serverError
         /// An operator has to act on this topic: about a minute or more.
         case configuration

@@ -2,7 +2,7 @@ import CarillonPrimitives
 
 /// What a sender does differently for each provider: the bodies of requests, and the meaning of responses.
 struct Dialect {
-    /// The verdict for 200, computed once because nearly all answers are 200.
+    /// The verdict for 200, computed once because nearly all responses are 200.
     private static let accepted: Verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 200))
 
     private let provider: PushProvider
@@ -18,7 +18,7 @@ struct Dialect {
         }
     }
 
-    /// Stands for the response to an item that cannot be rendered.
+    /// The verdict for an item whose body cannot be rendered, as if the provider had responded with 400.
     var verdictWithoutBody: Verdict {
         let reason: String = provider == .apns ? ResponseClassifier.layoutMismatch : FCMClassifier.tooLarge
         return verdict(on: ProviderResponse(status: 400, reason: Reason(reason)), to: .device)
@@ -29,7 +29,7 @@ struct Dialect {
         return provider == .apns ? ResponseClassifier.classify(operation, response) : FCMClassifier.classify(response)
     }
 
-    /// Draws from a 429 what concerns all of the app's requests.
+    /// Applies a 429 to the app's budget, unless it concerns only one device or the provider token.
     static func slowDown(_ budget: inout AppBudget, after response: ProviderResponse, to: Destination, _ now: Int64) {
         switch response.reason?.text {
         case "TooManyProviderTokenUpdates", FCMClassifier.deviceQuota: break

@@ -1,7 +1,13 @@
-/// Every request under way on a loop: what it belongs to, and since when, in the order of departure.
+/// The requests in flight on one sending loop, in the order in which they were sent.
 ///
-/// The time-out is the same for all, so the oldest is always at the front of a linked list and nothing has to be
-/// sorted or hashed.
+/// All requests have the same timeout, so the next to expire is always at the front of a linked list, and nothing has
+/// to be sorted or hashed.
+///
+/// ### Invariants
+/// - The list holds exactly the flights that are not cancelled. A cancelled flight keeps its slot, and is included in
+///   `count`, until it is removed.
+/// - A `FlightID` holds a slot's index and serial. The serial advances whenever the slot is reused, even across a
+///   `trim`, so the ID of a removed flight finds nothing.
 struct FlightTable {
     /// A request under way.
     struct Flight {

@@ -1,6 +1,6 @@
 import CarillonPrimitives
 
-/// One class of an app's lanes on its way to one host, with a pool of connections of its own.
+/// A connection pool to one host, together with the class of an app's lanes that uses it.
 ///
 /// Bad tokens and stuck requests break connections, so they do not share them with lanes that are known to be good.
 public final class Route {
@@ -12,7 +12,8 @@ public final class Route {
     public let trust: Outlet.Trust
     /// The lanes that are sent from here.
     public let outlets: [Outlet]
-    /// The shell tells the pool directly what happens on a connection, except for the ends of requests and its own end.
+    /// The connections. The shell reports their events to the pool directly, except that finished requests and closed
+    /// connections go through `Sender`.
     public let pool: ConnectionPool
     /// When APNs last accepted a request, in milliseconds since boot.
     var acceptedAt = Int64.min

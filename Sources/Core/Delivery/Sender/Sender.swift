@@ -2,17 +2,24 @@ public import CarillonPrimitives
 internal import CarillonRandomness
 internal import LiveActivity
 
-/// The pure state machine of one sending loop: it joins the lanes with the pools of connections, and knows every
-/// request that is under way. A node runs it over HTTP/2, and the simulation runs it in virtual time.
+/// The pure state machine of one sending loop, which joins the lanes with the connection pools and tracks every request
+/// in flight. A node runs it over HTTP/2, and the simulation runs it in virtual time.
+///
+/// ### Invariants
+/// - Requests are made only in `dispatch`. If there is a budget, each is charged to it first.
+/// - Every `request` effect has an entry in `flights` until `answered` or `failed` is called for it. The first such
+///   call informs both the lane and the pool, and any later one is ignored.
+/// - A timeout only emits `cancel`. The request still occupies its lane and its stream until the shell reports its end.
+/// - Routes are only appended, and each outlet belongs to one route.
 ///
 /// ### Use
-/// Offer items to `lanes`. In each turn pass on what the connections have said, call `tick`, and call `dispatch` while
-/// the node holds its lease. After each of these, carry out `takeEffects` until it is empty. `takeReports` has what
-/// the core must hear. The next turn is due at `nextDeadline`, and at once while a route `canDispatch`.
+/// Offer items to `lanes`. In each turn, pass on the connections' events, call `tick`, and call `dispatch` while the
+/// node holds its lease. After each of these, carry out `takeEffects` until it is empty. `takeReports` returns the
+/// reports for the core. The next turn is due at `nextDeadline`, and at once while a route `canDispatch`.
 public final class Sender {
-    /// How long an answer may take unless the configuration says otherwise, in milliseconds.
+    /// How long a response may take unless the configuration says otherwise, in milliseconds.
     public static let usualTimeoutMilliseconds: Int64 = 10_000
-    /// Lanes whose rest is over need not be woken to the millisecond.
+    /// The shortest time between two ticks of the lanes, whose backoffs need not end to the millisecond.
     private static let laneTickMilliseconds: Int64 = 10
 
     /// How many consecutive requests of a large batch use the same connection, which saves system calls.
@@ -39,8 +46,8 @@ public final class Sender {
     private var effects: [SenderEffect] = []
     private var reports: [LaneReport] = []
 
-    /// Makes a sender without apps. A request is cancelled when it has had no answer for `timeoutMilliseconds`; `seed`
-    /// decides the jitter of all waits.
+    /// Makes a sender without apps. A request is cancelled when it has had no response for `timeoutMilliseconds`;
+    /// `seed` decides the jitter of all waits.
     public init(lanes settings: LaneSettings, timeoutMilliseconds: Int64, seed: UInt64) {
         random = SplitMix64(seed: seed)
         lanes = LaneTable(settings: settings, seed: random.next())
@@ -154,8 +161,8 @@ public final class Sender {
         routes.reduce(.idle) { $1.trust == .proven ? $0.merged(with: $1.pool.reach) : $0 }
     }
 
-    /// A route's trouble, if it concerns the app. That of doubtful and stuck routes never does, and that of the route
-    /// for new tokens does not if its host has accepted a request of the app since.
+    /// A route's problem, if it concerns the whole app. That of a doubtful, stuck or other-environment route never
+    /// does. That of the route for new tokens does not if its host has accepted a request of the app since.
     public func problem(of route: Route) -> PoolProblem? {
         guard route.trust != .otherEnvironment else { return nil }
         guard let problem = route.pool.problem, route.trust != .proven else { return route.pool.problem }
@@ -226,8 +233,8 @@ public final class Sender {
         route.watch?.note(isWaiting: isWaiting, now: now.bootMilliseconds)
     }
 
-    /// The backlog that more connections would help with: at most one second of the budget. A pool with unused
-    /// streams hears only that something waits.
+    /// The backlog to report to the pool, which decides whether it opens more connections. It is at most one second of
+    /// the budget, and at most 1 while the pool has unused streams.
     private func streamsNeeded(by route: Route, _ now: Moment) -> Int {
         let waiting = route.budgetRetryAt == nil ? waiting(for: route) : 0
         if waiting > 1, route.pool.bulkRoom > 0 { return 1 }
@@ -292,7 +299,7 @@ public final class Sender {
         effects.append(.request(PushRequest(id: id, link: link, destination: destination, item: item, body: body)))
     }
 
-    /// APNs has answered a request. Returns what the answer means and how the request left; nil if the request is not
+    /// APNs has answered a request. Returns what the response means and how the request left; nil if the request is not
     /// under way.
     @discardableResult
     public func answered(_ id: FlightID, _ response: ProviderResponse, now: Moment) -> (
@@ -319,7 +326,7 @@ public final class Sender {
         return (verdict, flight.departure)
     }
 
-    /// A request has ended without an answer. Returns false if it was not under way.
+    /// A request has ended without a response. Returns false if it was not under way.
     /// - Parameters:
     ///   - mayHaveArrived: false only if APNs has certainly not processed it.
     ///   - isCutOff: whether it ended with its connection, rather than by a reset of its stream.

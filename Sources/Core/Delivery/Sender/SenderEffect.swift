@@ -1,4 +1,4 @@
-/// Names one connection of a sender; never used twice.
+/// Identifies one connection of a sender. A sender never reuses an ID.
 public struct LinkID: Hashable, Sendable {
     /// The index of its route in `Sender.routes`.
     public var route: Int
@@ -12,7 +12,7 @@ public struct LinkID: Hashable, Sendable {
     }
 }
 
-/// Names one request of a sender until it is answered or has failed; never used twice.
+/// Identifies one request of a sender until it gets a response or fails. A sender never reuses an ID.
 public struct FlightID: RawRepresentable, Hashable, Sendable {
     /// Opaque.
     public let rawValue: UInt64
@@ -23,11 +23,11 @@ public struct FlightID: RawRepresentable, Hashable, Sendable {
     }
 }
 
-/// What the shell knows when requests leave, and gets back with the answer of each.
+/// What the shell knows when requests leave, and gets back with the response of each.
 public struct Departure: Hashable, Sendable {
     /// The serial of the provider token that the requests carry.
     public var tokenSerial: UInt32
-    /// A reading of a fine clock, from which the shell measures latency.
+    /// A reading of a high-resolution clock, from which the shell measures latency.
     public var nanoseconds: Int64
 
     /// Makes a departure.
@@ -47,15 +47,15 @@ public struct PushRequest: Hashable, Sendable {
     public var destination: Destination
     /// What its headers are made from.
     public var item: PushItem
-    /// The payload with its stamp, and without its alert if it is a replay.
+    /// The payload with its timestamp, and without its alert if it is a replay.
     public var body: [UInt8]
 }
 
-/// What a sender wants done.
+/// An action that a sender asks its caller to perform.
 public enum SenderEffect: Hashable, Sendable {
     /// Write the request.
     case request(PushRequest)
-    /// The request's time is over: reset its stream. Its answer or failure must still follow.
+    /// The request has timed out, so reset its stream. Its response or failure must still be reported.
     case cancel(FlightID, LinkID)
     /// Resolve the route's host anew and open a connection; the pool's `opened` or `Sender.closed` must follow.
     case connect(LinkID)

@@ -15,7 +15,7 @@ public struct SizeLimit: Hashable, Sendable {
     /// Makes an empty record. Create it at the first loss, because the path may have changed since earlier successes.
     public init() {}
 
-    /// A request got no answer although it was alone on its connection.
+    /// A request got no response although it was alone on its connection.
     public mutating func lost(_ bytes: Int) {
         lostCount += 1
         lostMin = min(lostMin, bytes)
