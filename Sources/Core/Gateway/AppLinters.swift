@@ -13,7 +13,7 @@ package struct AppLinters: Sendable {
         }
     }
 
-    /// For each app its rules in order; the last one fits every name.
+    /// The rules of each app, in order. The last one matches every name.
     private let apps: [[Rule]]
 
     /// `apps`: for each app its rules in order, of which the last one must fit every name.

@@ -84,7 +84,7 @@ struct EventReview {
         var inspection = Inspection(
             event: .start, layout: layout, attributesType: type, followsChannel: report.followsChannel)
         inspection.alerts = localized?.alerts ?? []
-        // A start in the form of release 0.2 may use the whole size of a push.
+        // A start without `audience` or translations, as in release 0.2, may use the full size of a push.
         guard publish.audience != nil || localized != nil else { return .accepted(inspection) }
         guard !StartPayload.choosesSubscription(payload) else {
             guard publish.audience?.channelStorage != nil else { return .accepted(inspection) }

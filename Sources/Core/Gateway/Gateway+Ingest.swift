@@ -4,17 +4,19 @@ import Codes
 import LiveActivity
 package import Wire
 
-/// Ingest: finds the caller's session, checks rights and limits, and lints events. Each message is then refused,
-/// answered or passed to Route.
+/// The ingest step: finds the caller's session, checks rights and limits, and lints events. Each message is then
+/// refused, answered or routed.
 extension Gateway {
     private static let capabilities: [String] = [
         "receipts", "tokens", "channels", "batch", "starts", Audience.capability, "devices",
         Publish.timelineCapability, Publish.replaceCapability,
     ]
 
-    /// Handles a connection's message or its decoding error. `who` is called only for a `hello` or a connection without
-    /// a session. It must return nil if the connection has closed, since a session opened then would never be ended.
-    /// A listener in which messages wait says `since` when, in milliseconds since boot.
+    /// Handles a connection's message or its decoding error.
+    ///
+    /// `who` is called only for a `hello` or a connection without a session. It must return nil if the connection has
+    /// closed, since a session opened then would never be ended. A listener that queues messages passes the time of
+    /// arrival as `since`, in milliseconds since boot.
     package mutating func take(
         _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: NodeCore,
         since: Int64? = nil, now: Moment, who: () -> Visitor?
@@ -46,7 +48,7 @@ extension Gateway {
         }
     }
 
-    /// Whether a request may have waited through a standstill; `noteTime` says why that matters.
+    /// Whether a request may have been queued while the node was paused. `noteTime` says why that matters.
     private func mayBeOutdated(_ session: Session, now: Moment) -> Bool {
         session.isGreetedByListener ? now.bootMilliseconds < staleRequestsUntil : session.mustGreet
     }
@@ -80,7 +82,7 @@ extension Gateway {
             (session.address, session.role) = (visitor.address, visitor.role)
             return true
         }
-        // Such callers are never told a credit, so their listener bounds what they have under way.
+        // These callers are never told their credit, so their listener limits their pending requests.
         let session = Session(
             visitor, connection: connection, allowance: allowance(of: visitor.user),
             credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.bootMilliseconds)
@@ -98,7 +100,8 @@ extension Gateway {
             retryMilliseconds: 5000)
     }
 
-    /// A message with a `seq` is answered even above the rate, because its producer counts it against its credit.
+    /// Refuses a message that could not be decoded. One with a `seq` gets a response even above the rate limit, because
+    /// its producer counts it against its credit.
     private mutating func refuse(
         undecodable fault: WireFault, _ isWithinRate: Bool, _ user: String, _ connection: Connection
     ) {
@@ -244,7 +247,7 @@ extension Gateway {
         }
     }
 
-    /// Checks the header and payload of a publish and passes it to Route, or returns the refusal.
+    /// Checks the header and payload of a publish and routes it, or returns the refusal.
     private mutating func inspect(_ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment) -> Nack? {
         let sequence = publish.sequence
         guard takesEvents else { return Nack(.draining, sequence: sequence, retryMilliseconds: 1000) }
@@ -272,7 +275,7 @@ extension Gateway {
         }
     }
 
-    /// Checks the optional targets of an event: a second name, and the audience of a start.
+    /// Checks the optional targets of an event: the activity that accompanies a channel, and the audience of a start.
     private func refusal(ofPlaces publish: Publish, isStart: Bool, _ app: UInt16, _ session: Session) -> Nack? {
         if let second = publish.activity?.name.ownNameBytes, !mayUse(second, of: app, session) {
             return Nack(.notAllowed, sequence: publish.sequence, field: "activity")
@@ -283,8 +286,8 @@ extension Gateway {
 }
 
 extension ProducerMessage {
-    /// Whether it must be refused when it is late. An event with a revision undoes no newer state, and a start only
-    /// if it replaces the run.
+    /// Whether it could undo a later request, and so must be refused when it is late. A start can only if it has
+    /// `replace`, and any other event only if it has no revision.
     var mayUndoLaterOne: Bool {
         guard case .publish(let publish) = self else { return dependsOnOrder }
         return publish.replace || publish.revision == nil && !publish.isPushToStart

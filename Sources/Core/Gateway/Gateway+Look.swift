@@ -3,7 +3,7 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Routes queries for documents to the node that they are about, or to the owner of the name that they are about.
+/// Routes queries for documents to the node that they are about, or to the owner of the key that they are about.
 extension Gateway {
     mutating func look(_ query: DocumentQuery, _ call: Call, _ core: NodeCore, now: Moment) {
         var query = query
@@ -20,7 +20,8 @@ extension Gateway {
         }
     }
 
-    /// Checked on the caller's own node, which knows the role, and again on the name's owner.
+    /// Whether the caller may see the key's payloads. This is checked on the caller's own node, which knows the role,
+    /// and again on the key's owner.
     private func maySeePayloads(_ query: DocumentQuery, _ call: Call) -> Bool {
         guard let name = query.name else { return false }
         var role: Role?
@@ -45,7 +46,7 @@ extension Gateway {
 }
 
 extension DocumentQuery {
-    /// The name that it is about; nil: it is about a node.
+    /// The key that it is about; nil if it is about a node.
     var name: Key? {
         if case .name(let target, _, _, _) = subject { return target.name }
         return nil

@@ -3,8 +3,10 @@ import CarillonCluster
 import CarillonPrimitives
 import Wire
 
-/// Gets the final receipts of events whose names have moved. The former owner says either the outcome or `moved`, and
-/// only the node of the producer's session follows that up, so no event gets two final receipts.
+/// Gets the final receipts of events whose keys have moved to another owner.
+///
+/// The former owner reports either the outcome or `moved`. Only the node of the producer's session follows up on
+/// `moved`, so no event gets two final receipts.
 extension Gateway {
     mutating func follow(_ report: EventReport, for session: Session) {
         if !movedEvents.add(report, session: session.serial, producer: session.user) { counters.receiptsLost += 1 }
@@ -22,7 +24,7 @@ extension Gateway {
         }
     }
 
-    /// Turns a final answer into the event's receipt. After a refusal for good, nobody can tell the outcome any more.
+    /// Turns a final status into the event's receipt. If the query is refused permanently, the outcome is `unknown`.
     mutating func hearStatus(_ response: GatewayMessage, ofMoved number: UInt64) {
         var said: (outcome: Outcome, reason: String, counts: EventReport.Counts) =
             switch response {
@@ -32,8 +34,9 @@ extension Gateway {
             }
         guard let event = movedEvents.answered(number, isFinal: said.outcome.isFinal) else { return }
         guard said.outcome.isFinal, let session = sessions[event.session] else { return counters.receiptsLost += 1 }
-        // These outcomes say that the event did not arrive, which the new owner knows only of itself. Refusals and lost
-        // channels stay failures, as they do with a single owner, because operators need their reasons.
+        // The new owner knows only its own attempts, so it cannot rule out that the former owner's push arrived.
+        // Refusals and lost channels stay failures, as they do with a single owner, because operators need their
+        // reasons.
         let isRefused =
             event.key.kind == .channel || said.counts.failed > 0
             || EventOutcome.failed(reason: said.reason).blamesSettings

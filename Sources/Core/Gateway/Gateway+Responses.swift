@@ -4,7 +4,7 @@ package import CarillonPrimitives
 package import Codes
 import Wire
 
-/// Returns answers to callers and receipts to producers.
+/// Returns responses to callers and receipts to producers.
 extension Gateway {
     /// Passes the core's reply to the caller. The reply is dropped if the session is gone.
     package mutating func reply(_ origin: UInt64, _ reply: Reply) {
@@ -39,12 +39,12 @@ extension Gateway {
             effects.append(.command(audited, refusal: refusal))
             request.audited = nil
         }
-        // A trial is audited only when it fails, because `carillon reload` then never sends the real request.
+        // A trial reload is audited only when it fails, because `carillon reload` then never sends the real request.
         if case .reload(let reload)? = request.audited?.request, reload.isTrial { request.audited = nil }
         finish(request, .nodeStatus(sequence: request.sequence, document: document))
     }
 
-    /// Sends an answer to the request's caller.
+    /// Sends a response to the request's caller.
     mutating func finish(_ request: PendingRequest, _ message: GatewayMessage) { finish(request, .message(message)) }
 
     /// Sends a response, which may come from another node, to the request's caller.
@@ -83,7 +83,7 @@ extension Gateway {
         return .message(.ack(ack))
     }
 
-    /// Answers a `bye` and closes its session, once every other request has its answer.
+    /// Answers a `bye` and closes its session, once every other request has its response.
     mutating func closeIfDone(_ session: Session) {
         guard let sequence = session.bye, session.credit.unanswered + session.credit.unansweredRequests == 0
         else { return }
@@ -91,7 +91,6 @@ extension Gateway {
         sessions.close(session)
     }
 
-    /// Sends one message to a connection.
     mutating func respond(_ message: GatewayMessage, to connection: Connection) {
         effects.append(.response(.message(message), to: connection))
     }

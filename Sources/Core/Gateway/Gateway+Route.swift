@@ -8,8 +8,8 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Route: key → shard → owner. What this node owns goes to its own core, everything else to the node that owns it; the
-/// request is remembered so that the answer finds its way back.
+/// The routing step: finds a key's shard and that shard's owner. A request goes to this node's core or is forwarded to
+/// the owner, and is remembered so that its response can be returned to the caller.
 extension Gateway {
     /// The retry delay suggested to callers while a shard has no owner, in milliseconds.
     static let moveRetryMilliseconds: Int64 = 100
@@ -50,10 +50,10 @@ extension Gateway {
         if let activity = publish.activity { effects.append(.step(eventID: publish.id.bytes, activity.name, step)) }
     }
 
-    /// One of the two events that an event for two names becomes when they go different ways.
+    /// One of the two events into which an event for a channel and an activity is split.
     typealias Half = (publish: Publish, call: Call)
 
-    /// Splits an event for two names. Its caller is answered when both halves are.
+    /// Splits an event for a channel and an activity. Its caller gets a response once both halves have one.
     mutating func split(_ publish: Publish, _ activity: Target, _ call: Call) -> (channel: Half, activity: Half) {
         let joint = joints.add(pending(publish.sequence, .publish, call))
         var channel = publish
@@ -164,7 +164,7 @@ extension Gateway {
         }
     }
 
-    /// Routes an admin's command to accept the loss of shards' copies, or to remove a member, to the coordinator.
+    /// Routes an admin's command to accept the loss of shards' replicas, or to remove a member, to the coordinator.
     private mutating func decide(_ word: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
         let way = core.routeCoordinator()
         if way == .here { effects.append(.decision(word, by: call.user)) }
@@ -346,7 +346,7 @@ extension StartAudience {
 }
 
 extension DeviceTokenInput {
-    /// A token that belongs to a device and to no name.
+    /// Converts the registration of a token that belongs to a device rather than to an activity.
     init(_ registration: Registration, app: UInt16, origin: UInt64) {
         let kind: Destination.Kind = registration.kind == .start ? .startToken : .ordinaryToken
         self.init(

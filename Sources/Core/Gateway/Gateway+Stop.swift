@@ -2,7 +2,7 @@ package import CarillonCluster
 import CarillonCoordination
 import Wire
 
-/// What callers meet while their node stops.
+/// How the gateway treats callers while the node shuts down.
 extension Gateway {
     /// The stages of an orderly stop.
     package enum Stage: Sendable {
@@ -19,8 +19,8 @@ extension Gateway {
     /// Whether a load balancer should send callers here. Requests that come before the start gate opens wait for it.
     package func isReady(_ core: NodeCore) -> Bool { stage == .serving && core.isReadyForCallers }
 
-    /// Tells every session which other nodes to connect to, and has the core hand its shards over. With `isFinal` the
-    /// node leaves the cluster for good. Only the first call counts.
+    /// Tells every session which other nodes to connect to, and has the core hand off its shards. With `isFinal` the
+    /// node leaves the cluster permanently. Only the first call has an effect.
     package mutating func beginStop(isFinal: Bool, _ core: NodeCore) {
         guard stage == .serving else { return }
         stage = .handingOff

@@ -1,9 +1,9 @@
 package import LiveActivity
 package import Wire
 
-/// Looks up the linter, with the app's types, that applies to a name.
+/// Looks up the linter, with the app's types, that applies to a key.
 extension Gateway {
-    /// The linter now configured for a name. After a reload it may differ from the one that checked the name's newest
+    /// The linter now configured for a key. After a reload it may differ from the one that checked the key's newest
     /// state.
     package func currentLinter(of name: Key) -> PayloadLinter? {
         guard let app = settings.apps.firstIndex(of: name.app) else { return nil }

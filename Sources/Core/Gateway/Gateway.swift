@@ -5,16 +5,24 @@ import LiveActivity
 import Wire
 
 /// Sits between callers and the cluster: it manages sessions, rights, credit and limits, routes requests to the owner
-/// of a name, and returns answers and receipts. It is pure: messages and time come in, effects go out. It owns neither
-/// sockets nor clocks, and reads the node's core only for routing.
+/// of a key, and returns responses and receipts. It is pure: messages and time come in, effects go out. It owns neither
+/// sockets nor clocks, and only reads the node's core.
 ///
 /// All listeners are treated alike. A listener decodes its input and passes in a `ProducerMessage` for a connection;
 /// responses come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
+///
+/// ### Invariants
+/// - A request that was passed to the core or to another node is in `requests`, under an ID called its *origin*.
+///   Responding removes it, so a reply that comes after a timeout is dropped and no caller gets two responses.
+/// - Every origin in `forwards` is also in `requests`.
+/// - A routed request of a session holds one unit of that session's credit until it gets its response.
+/// - A caller's rights are checked on its own node, and again on each node to which its request is forwarded.
+/// - `stage` only advances.
 package struct Gateway {
-    /// A longer time between two calls of `noteTime` means that the node stood still, in milliseconds. It is less
-    /// than producers wait before they try another node.
+    /// A longer gap between two calls of `noteTime` means that the node was paused, in milliseconds. It is less than
+    /// producers wait before they try another node.
     private static let standstillMilliseconds: Int64 = 2000
-    /// How long it takes to read what has waited meanwhile.
+    /// The time allowed for draining the requests that were queued during a pause.
     static let staleRequestsMilliseconds: Int64 = 500
     /// How long a change may wait on this node before it is routed. Producers try another node after 3 s or more.
     static let waitMillisecondsMax: Int64 = 2500
@@ -41,14 +49,14 @@ package struct Gateway {
     var forwardPlacement: UInt64 = 0
     var forwardSweepAt: Int64 = 0
     private var notedAt: Int64?
-    /// Until when requests are taken to have waited through a standstill, in milliseconds since boot.
+    /// Until when requests are assumed to have been queued during a pause, in milliseconds since boot.
     private(set) var staleRequestsUntil = Int64.min
     /// When the message that is being taken reached this node, in milliseconds since boot.
     var arrivedAt: Int64 = 0
     var effects: [GatewayEffect] = []
     /// Counts since the start.
     package internal(set) var counters = GatewayCounters()
-    /// How far the node has come with stopping.
+    /// The stage of the node's shutdown.
     package internal(set) var stage = Stage.serving
     /// The shell's high-resolution clock. It is only echoed in `served`, to measure latency, and affects no decision.
     package var nanoseconds: Int64 = 0
@@ -66,7 +74,7 @@ package struct Gateway {
         Dictionary(apps.enumerated().map { (Array($1.utf8), UInt16($0)) }, uniquingKeysWith: { first, _ in first })
     }
 
-    /// Gives what is to be done since the last time, and keeps the memory of `list` for the next.
+    /// Moves the pending effects into `list`, replacing its contents. The memory of `list` is reused for later effects.
     package mutating func takeEffects(into list: inout [GatewayEffect]) {
         if !list.isEmpty { list.removeAll(keepingCapacity: true) }
         swap(&effects, &list)
@@ -74,7 +82,7 @@ package struct Gateway {
 
     // MARK: Settings
 
-    /// Takes apps, rights, limits and schemas of a configuration that was read again. Open sessions keep their places.
+    /// Applies the apps, rights, limits and schemas of a reloaded configuration. Open sessions stay open.
     package mutating func use(_ settings: GatewaySettings) {
         self.settings = settings
         apps = Self.indices(of: settings.apps)
@@ -96,7 +104,7 @@ package struct Gateway {
         return apps[Array(name)]
     }
 
-    /// A producer's limits. They also apply to forwarded requests, because names are counted on their owner.
+    /// A producer's limits. They also apply to forwarded requests, because keys are counted on their owner.
     func limits(of user: [UInt8]) -> CallerLimits { settings.limits(of: String(decoding: user, as: UTF8.self)) }
 
     /// The rate limit that all sessions of a user share.
@@ -117,8 +125,8 @@ package struct Gateway {
         if let session = sessions.session(of: connection) { sessions.close(session) }
     }
 
-    /// Tells every session when its credit changes; a turn that changes nothing costs a comparison. `waiting`: answers
-    /// that wait for disks.
+    /// Updates the credit, and tells the sessions if it has changed. `waiting` is the number of responses that wait for
+    /// disk writes. A call that changes nothing is cheap.
     package mutating func adjustCredit(waiting: Int) {
         guard backpressure.observe(waiting: waiting) else { return }
         counters.creditChanges += 1
@@ -132,11 +140,12 @@ package struct Gateway {
 
     // MARK: Time
 
-    /// Call it before messages are taken, and at least once a second.
+    /// Detects that the node was paused. Call it before messages are taken, and at least once a second.
     ///
-    /// What has waited during a standstill may come from callers that have gone on at another node since, and would be
-    /// taken for their newest state. So producers have to greet again, and those that are still there then send what is
-    /// unanswered, in its order. Listeners without `hello` take no changes until what waited in them is gone.
+    /// A request that was queued during a pause may come from a caller that has since moved to another node, and would
+    /// overwrite its newer state. Producers must therefore send `hello` again, and those that are still connected then
+    /// resend their unanswered requests in order. Listeners without `hello` refuse changes until their queues have
+    /// drained.
     package mutating func noteTime(_ now: Moment) {
         defer { notedAt = now.bootMilliseconds }
         guard let notedAt, now.bootMilliseconds - notedAt > Self.standstillMilliseconds else { return }
@@ -144,8 +153,8 @@ package struct Gateway {
         staleRequestsUntil = now.bootMilliseconds + Self.staleRequestsMilliseconds
     }
 
-    /// The refusal of a change that has waited here for so long that its caller may have gone on at another node; nil
-    /// if it may go on. A cluster of one has no other node.
+    /// Refuses a change that has waited here for so long that its caller may have moved to another node. Returns nil if
+    /// it may proceed, which it always may in a cluster of one.
     func refusal(ofWaiting request: ProducerMessage, since: Int64, _ core: NodeCore, now: Moment) -> Nack? {
         guard now.bootMilliseconds - since > Self.waitMillisecondsMax, request.mayUndoLaterOne else { return nil }
         guard core.present.count > 1 || core.members.count > 1 else { return nil }
@@ -159,8 +168,8 @@ package struct Gateway {
             retryMilliseconds: staleRequestsMilliseconds)
     }
 
-    /// Ends every wait that is over: for a new channel, for another node, and for the copies of this node's own
-    /// changes. Call it once per turn.
+    /// Handles everything that is due or has timed out, such as waits for a new channel, for another node, or for the
+    /// replication of this node's own writes. Call it once per turn.
     package mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
         takeSteps(core, now: now)
@@ -184,7 +193,7 @@ package struct Gateway {
 
     /// Open sessions.
     package var sessionCount: Int { sessions.count }
-    /// Requests that were taken and not answered, without the gateway's own questions about moved events.
+    /// The number of pending requests, excluding the gateway's own queries about moved events.
     package var requestCount: Int { requests.count - movedEvents.askedCount }
     /// Requests that other nodes are to answer.
     package var forwardCount: Int { forwards.count }
@@ -214,27 +223,27 @@ package struct GatewayCounters: Hashable, Sendable {
     package var creditChanges: UInt64 = 0
     /// Receipts for sessions that are gone, and for moved events that were not followed to their end.
     package var receiptsLost: UInt64 = 0
-    /// Requests for this node's own shards that were given up, because too few disks confirmed in time.
+    /// Requests for this node's own shards that timed out, because too few replicas confirmed the write.
     package var late: UInt64 = 0
-    /// Requests handed on to other nodes.
+    /// Requests forwarded to other nodes.
     package var forwards: UInt64 = 0
     /// Forwarded requests that were sent through a relaying node.
     package var detours: UInt64 = 0
-    /// Requests that other nodes have handed on.
+    /// Requests that other nodes have forwarded here.
     package var forwardsTaken: UInt64 = 0
-    /// Of these, requests whose caller may not ask for that by this node's configuration.
+    /// Of these, requests that this node's configuration does not allow their caller.
     package var forwardsNotAllowed: UInt64 = 0
     /// Of these, changes that were refused because a stalled link may have held them for seconds.
     package var forwardsOutdated: UInt64 = 0
-    /// Requests handed on and given up.
+    /// Forwarded requests that timed out, or whose shard moved or whose node stopped before they got a response.
     package var forwardsUnanswered: UInt64 = 0
     /// Requests that could not be sent to their node.
     package var forwardsUnsent: UInt64 = 0
-    /// Answers that arrived after their forwarded request was given up.
+    /// Responses that arrived after their forwarded request was given up.
     package var forwardsLate: UInt64 = 0
-    /// Answers that did not match the forwarded request, and unsolicited messages other than receipts.
+    /// Responses that did not match the forwarded request, and unsolicited messages other than receipts.
     package var forwardsMisanswered: UInt64 = 0
-    /// Requests and answers meant for an earlier run.
+    /// Requests and responses addressed to another process, or sent by one that has since restarted.
     package var forwardsMisaddressed: UInt64 = 0
 
     /// All zero.

@@ -2,7 +2,8 @@ package import CarillonCluster
 package import Codes
 package import Wire
 
-/// What the gateway wants done. Large cases are indirect, because copying any case costs as much as the largest.
+/// An action that the gateway asks its caller to perform. Large cases are indirect, because copying any case costs as
+/// much as the largest.
 package enum GatewayEffect: Sendable {
     /// Send to a connection; dropped if the connection is gone.
     indirect case response(Response, to: Connection)
@@ -27,7 +28,7 @@ package enum GatewayEffect: Sendable {
     case overLimit(user: String, CallerLimit)
     /// Write a document about the node for a session.
     indirect case document(DocumentQuery, for: Connection)
-    /// Write a document for whoever asked, here or at another node, and give it to `finish`.
+    /// Write a document for a caller on this or another node, and pass it to `finish`.
     indirect case look(DocumentQuery, origin: UInt64, showsPayloads: Bool)
     /// Read the configuration again, and give the report to `finish`.
     case reload(origin: UInt64, isTrial: Bool)
@@ -39,11 +40,11 @@ package enum GatewayEffect: Sendable {
 package enum EventStep: Hashable, Sendable {
     /// It came from a session of this user.
     case taken(from: String)
-    /// Another node has handed it on.
+    /// Another node has forwarded it here.
     case takenFromNode
-    /// This node owns its name.
+    /// This node owns its key.
     case ownedHere
-    /// It was handed on to the node of this name.
+    /// It was forwarded to the node of this name.
     case handedOn(to: String)
 }
 
@@ -54,7 +55,7 @@ package enum Response: Sendable {
     /// The frames of a message that another node wrote; most are passed on unread.
     case frames([[UInt8]])
 
-    /// The encoded form, for doors that speak the producer protocol.
+    /// The encoded form, for listeners that speak the producer protocol.
     package var frames: [[UInt8]] {
         switch self {
         case .message(let message): message.frames()
@@ -62,7 +63,7 @@ package enum Response: Sendable {
         }
     }
 
-    /// The decoded form, for doors that translate it to another protocol.
+    /// The decoded form, for listeners that translate it to another protocol.
     package var message: GatewayMessage {
         switch self {
         case .message(let message): message

@@ -32,11 +32,11 @@ package struct GatewaySettings: Sendable {
     package var credit = 1000
     /// Most sessions.
     package var sessionsMax = 1000
-    /// Answers that may wait for disks before events are refused; the credit shrinks earlier.
+    /// How many responses may wait for disk writes before events are refused. The credit shrinks earlier.
     package var waitingMax = 65_536
     /// How long messages may be left to gather under a steady load, in milliseconds; 0: not at all.
     package var gatherMilliseconds: Int64 = 0
-    /// A known fault, for the simulation.
+    /// A deliberate bug, which the simulation must detect.
     package var mutant: Mutant?
 
     /// Makes settings with the defaults above.
@@ -78,7 +78,7 @@ package struct CallerLimits: Hashable, Sendable {
     package var sessions: Int
     /// Requests in a second.
     package var requestsPerSecond: Int
-    /// Most names begun.
+    /// The most keys that the caller may create.
     package var names: Int
     /// Most tokens that belong to devices.
     package var deviceTokens: Int

@@ -9,7 +9,7 @@ final class TimelineReview {
     private let entries: [TimelineEntry]
     private let now: Int64
     private let orderFault: Fault?
-    /// For each entry, a report for each name of the event. Empty if the order is wrong.
+    /// For each entry, a report for each key of the event. Empty if the order is wrong.
     private let reports: [[PayloadReport]]
 
     /// Returns nil if the event has no timeline.
@@ -118,7 +118,8 @@ final class TimelineReview {
 }
 
 extension PayloadLinter {
-    /// Updates name no type, so among several types only a start's timeline can be checked against its own.
+    /// Restricts the linter to the attributes type that a start names. An update names no type, so its timeline is
+    /// checked against all of the app's types.
     fileprivate func narrowed(toTypeOf payload: [UInt8]) -> PayloadLinter {
         guard let schemas, schemas.types.count > 1,
             let name = (try? JSONValue(parsing: payload.span))?["aps"]?["attributes-type"]?.string,

@@ -5,8 +5,8 @@ public import Codes
 public import LiveActivity
 internal import Loops
 
-/// The APNs side of a node: takes versions of records for destinations, brings them to APNs in order, and reports
-/// what became of them.
+/// The sending side of a node: takes offers, sends them to APNs or FCM in order for each destination, and reports their
+/// outcomes.
 ///
 /// Start it once, offer batches, stop it once. Threads: `apns-0`… send, `apns-manage` manages channels,
 /// those called `apns-resolver` resolve names; everything public may be called from any thread.
@@ -87,16 +87,16 @@ public final class ProviderService: Sendable {
     /// The most offers that wait for one sending loop.
     package var longestQueue: Int { allLoops.reduce(0) { max($0, $1.offers.count) } }
 
-    /// Apps and their provider keys that were read anew and can be used.
+    /// Apps and their provider keys that were reloaded and validated, ready for `use`.
     public struct Keys: Sendable {
         fileprivate let contexts: [AppContext]
         /// Nil leaves the service accounts as they are.
         package var fcm: FCMService.Keys?
     }
 
-    /// Reads the provider keys again, for the apps that the service has, in their order, and for new apps behind them;
-    /// nothing changes yet. Fails with the first one that cannot work. The apps at the positions `keeping` go on with
-    /// the keys that they have, whatever their files hold now.
+    /// Reloads the provider keys without using them yet. `apps` lists the current apps in their order, followed by any
+    /// new ones. Fails with the first key that cannot work. The apps at the positions in `keeping` keep their current
+    /// keys, whatever their files hold now.
     public func readKeys(_ apps: [APNsApp], otherEnvironments: [Int: APNsApp] = [:], keeping: Set<Int> = [])
         throws(Fault) -> Keys
     {
@@ -143,8 +143,7 @@ public final class ProviderService: Sendable {
         return isTaken
     }
 
-    /// Carries out a channel operation of an app and returns what came of it, within connection and request time-out
-    /// together.
+    /// Carries out a channel operation of an app, within the sum of the connect and request timeouts.
     ///
     /// Fails with a code of area A or H; `apns-answer-lost` means that a create may have made a channel.
     public func manage(_ operation: ChannelOperation, app: UInt16) async throws(Fault) -> ChannelAnswer {
@@ -207,8 +206,8 @@ public final class ProviderService: Sendable {
         return app
     }
 
-    /// Ends the service: offers are refused, requests under way may finish within `deadlineMilliseconds`, what still
-    /// waits is left to the store. Blocks until the sending threads have ended; the last reports come before it
+    /// Stops the service. New offers are refused, requests in flight may finish within `deadlineMilliseconds`, and
+    /// items that still wait are not sent. Blocks until the sending threads have ended; the last reports come before it
     /// returns.
     public func stop(deadlineMilliseconds: Int64) {
         let wasRunning = phase.withLock { phase in

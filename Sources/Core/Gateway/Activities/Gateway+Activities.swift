@@ -10,7 +10,7 @@ import Wire
 
 /// Routes requests about single cards and scheduled starts, and asks all owners for a page of activities.
 extension Gateway {
-    /// Checks the rights that these requests need besides the one to their activity's name.
+    /// Checks the rights that these requests need in addition to the right to their activity.
     func refusal(ofActivities request: DeviceRequest, by user: String, isAdmin: Bool) -> Fault? {
         let (access, role): (AccessControl, Role) = (settings.access, isAdmin ? .admin : .producer)
         switch request.action {
@@ -26,7 +26,8 @@ extension Gateway {
         }
     }
 
-    /// A node without a route may have just started, and not know the cluster's level yet.
+    /// Refuses a request that needs a higher feature level. If there is no route, that is given as the reason instead,
+    /// because the node may have just started and not know the cluster's level yet.
     mutating func refuseBeforeUpgrade(_ request: DeviceRequest, _ fault: Fault, _ call: Call, _ way: Routing) {
         let refused: PendingRequest = pending(request.sequence, .activity, call)
         if case .nowhere(let cause) = way { return refuse(refused, cause) }

@@ -5,13 +5,14 @@ import CarillonOwner
 import CarillonPrimitives
 import Wire
 
-/// Directs requests about the devices of a split activity to the parts that serve them.
+/// Directs requests about the devices of a split activity to the parts that serve them. A *part* is a partition or the
+/// activity itself.
 ///
-/// A node knows a split while it serves any of its parts, which nearly every node does. Another one forwards to the
-/// activity's owner as usual, whose gateway then directs the request.
+/// A node knows about a split while it serves any of its parts, which nearly every node does. Any other node forwards
+/// the request to the activity's owner as usual, whose gateway then directs it.
 extension Gateway {
-    /// Returns the request that is left to be routed: for one part if `call` names that, and otherwise unchanged. Nil
-    /// means that it was passed on to its parts.
+    /// Returns the request that the caller must still route, or nil if it has been passed on to its parts. The request
+    /// is addressed to one part if `call` names one, and is otherwise unchanged.
     mutating func directToParts(
         _ request: ProducerMessage, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment
     ) -> ProducerMessage? {
@@ -46,7 +47,8 @@ extension Gateway {
         finish(pending(request.message.sequence, .activity, request.call), response)
     }
 
-    /// A token that moves joins its new part first, so that a refusal leaves it where it was.
+    /// Sends each share to its part. A token that moves is registered in its new part before it is removed from the old
+    /// one, so that a refusal leaves it where it was.
     private mutating func pass(
         _ division: RequestDivider.Division, of request: SplitRequest, _ core: NodeCore, now: Moment
     ) {
@@ -83,7 +85,7 @@ extension Gateway {
         let sum: PartsCall = PartsCall(
             pending(request.message.sequence, .activity, call), lineNumbers: shares.map(\.lineNumbers))
         for (index, share) in shares.enumerated() {
-            // The way to a part is one more hop, which is the last.
+            // The new call starts at zero hops, so the share can be forwarded once more, to its part's owner.
             var own: Call = Call(caller: .part(sum, index: index), user: call.user)
             if shares.count == 1, share.lineNumbers == nil {
                 own = Call(caller: call.caller, user: call.user, audited: call.audited)
@@ -117,8 +119,8 @@ extension ProducerMessage {
         }
     }
 
-    /// The tokens that it names, if it registers or removes any. A removal by name has none, but is searched for too,
-    /// so that it does not overtake a registration.
+    /// The update tokens that it registers or removes; nil for other requests. A removal by user or device names no
+    /// tokens, but goes through the same search so that it does not overtake a registration.
     fileprivate var updateTokens: [[UInt8]]? {
         switch self {
         case .register(let registration), .unregister(let registration): return [registration.token.digits]

@@ -50,7 +50,7 @@ final class PartsCall: Hashable {
 }
 
 extension ActivityReport {
-    /// Keeps the quarantined tokens first, and the latest starts.
+    /// Merges a part's report into this one. If the lists overflow, it keeps quarantined tokens and the latest starts.
     fileprivate mutating func add(_ part: ActivityReport) {
         let (most, all): (Int, [TokenView]) = (ProducerProtocol.activityEntriesMax, tokens + part.tokens)
         tokenCount &+= part.tokenCount

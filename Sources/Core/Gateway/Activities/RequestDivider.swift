@@ -15,9 +15,9 @@ struct RequestDivider {
     }
 
     struct Division {
-        /// At least one. The share whose response stands for all comes first.
+        /// There is at least one share. The first one's response is the basis of the combined response.
         var shares: [Share] = []
-        /// The tokens that are registered in one part while another has them, as they are to be.
+        /// The tokens that move to another part, each with its new part and registration.
         var moves: [[UInt8]: HeldToken] = [:]
     }
 
@@ -54,7 +54,7 @@ struct RequestDivider {
         return Division(shares: parts.map { Share(part: $0, request: request.message) })
     }
 
-    /// Takes each token that has reached its new part out of the others.
+    /// The requests that remove each moved token from its other parts, if it has reached its new part.
     func removals(after moves: [HeldToken]) -> [Share] {
         moves.flatMap { (move: HeldToken) -> [Share] in
             let parts: [UInt16?] = (held?[move.digits] ?? []).map(\.part)
@@ -84,7 +84,7 @@ struct RequestDivider {
         )
     }
 
-    /// An invalid line goes to the activity itself, which words its refusal.
+    /// Divides a batch by line. An invalid line goes to the activity itself, which reports the error.
     private func divide(_ lines: JSONLines, for target: Target, in devices: DeviceRequest) -> Division {
         var batches: [UInt16?: (lines: JSONLines, numbers: [Int])] = [:]
         var (division, earlier): (Division, [[UInt8]: HeldToken]) = (Division(), [:])
@@ -112,7 +112,7 @@ struct RequestDivider {
         return division
     }
 
-    /// Where a token belongs once it is registered as `given`, and whether another part has it.
+    /// Returns the token as it will be after it is registered for `given`, and whether another part has it now.
     private func place(_ digits: [UInt8], of given: DeviceName) -> (token: HeldToken, isMove: Bool) {
         let known: [HeldToken] = held?[digits] ?? []
         let staying: HeldToken? = known.first { stays($0, as: given) }
@@ -122,15 +122,18 @@ struct RequestDivider {
         return (token, known.contains { $0.part != token.part })
     }
 
-    /// The part that has another device's token decides what a phone may do with it. A guest's token remains beside
-    /// the guest's start record while the phone signs in.
+    /// Whether a token stays in its current part when it is registered for `given`.
+    ///
+    /// If a phone registers another device's token, the token stays, so that the part that has it can decide whether to
+    /// allow that. A guest's token stays with the guest's start record while the phone signs in.
     private func stays(_ token: HeldToken, as given: DeviceName) -> Bool {
         let name: DeviceName = token.name
         let isSamePhone: Bool = name.isNamed ? name.mayMean(given) : !name.user.isEmpty && name.user == given.user
         return isSamePhone ? name.isNamed && owner.mayTakeOverGuest(given) : isOfPhone
     }
 
-    /// The line with what it leaves out of the token's registration, which the new part does not know.
+    /// Fills in the fields that the line omits from the token's existing registration, which the new part does not
+    /// know.
     private static func complete(_ line: TokenLine, from token: HeldToken, instance: UInt32?) -> [UInt8] {
         let texts: [(String, String)] = [
             ("token", text(line.digits)), ("user", text(token.name.user)), ("device", text(token.name.device)),
@@ -146,7 +149,8 @@ struct RequestDivider {
         return writer.bytes
     }
 
-    /// A backend may have registered the token with less of its name before, and so in another part.
+    /// Divides a registration in a cluster with nodes of 0.4, which cannot be searched. A backend may have registered
+    /// the token earlier without its user or device, so it is also removed from the parts where that would have put it.
     private func sharesIn04(of registration: Registration, at own: UInt16?) -> [Share] {
         let shorter: [UInt16?] = [name("", registration.device), name("", "")].map {
             part(of: $0, token: registration.token.digits)
@@ -173,7 +177,7 @@ struct RequestDivider {
         split.part(of: isOfPhone ? owner.home(of: device, token: token) : owner.homeIn04(of: device, token: token))
     }
 
-    /// The parts that may have a device's token, which may have been registered with less or more of its name.
+    /// The parts that may have a device's token, which may have been registered with or without its user and device.
     private func holders(of device: DeviceName, token: [UInt8]) -> [UInt16?] {
         guard device.isNamed, !device.user.isEmpty || owner.knows(device) else { return split.parts }
         var homes: [UInt32] = [device.user, []].map { AudienceSplit.home(user: $0[...], device: device.device[...]) }

@@ -7,15 +7,15 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Asks one node which of some update tokens its parts of a split activity have. A token's name does not say where it
-/// is, because it may have been registered under another.
+/// Asks one node which of the given update tokens are in its parts of a split activity. The user and device in a
+/// request do not determine the part, because the token may have been registered with others.
 struct TokenSearch {
-    /// The first frame, where a caller's request has its protocol.
+    /// The first frame, which distinguishes a search from a caller's request, whose first frame names its protocol.
     private static let marker: [UInt8] = Array("CRLT".utf8)
 
     var sequence: Int64
     var activity: Target
-    /// The shards of the parts that the node is taken to own.
+    /// The shards of the parts that the sender believes this node to own.
     var shards: [UInt16]
     var tokens: [[UInt8]]
 
@@ -41,7 +41,7 @@ struct TokenSearch {
         }
     }
 
-    /// Codes the document of a response.
+    /// Encodes or decodes the tokens in a response.
     static func code(_ found: inout [HeldToken], _ coder: inout Coder) {
         coder.list(&found, limit: JSONLines.countMax, smallest: 8, blank: HeldToken()) { $0.code(&$1) }
     }
@@ -60,8 +60,10 @@ extension TokenSearch {
 }
 
 extension Gateway {
-    /// Asks each node with a part for the tokens, and goes on with what they have. With `needsAll`, the request is
-    /// refused if one cannot say. Otherwise that node is passed over, so that its failover delays only its own parts.
+    /// Asks the owners of all parts for the tokens, and calls `next` with those that they have.
+    ///
+    /// If a node fails to respond and `needsAll` is set, the request is refused. Otherwise that node is skipped, so
+    /// that its failover delays only its own parts.
     mutating func search(
         for tokens: [[UInt8]], of request: SplitRequest, needsAll: Bool, _ core: NodeCore, now: Moment,
         then next: @escaping (inout Gateway, [[UInt8]: [HeldToken]], NodeCore, Moment) -> Void

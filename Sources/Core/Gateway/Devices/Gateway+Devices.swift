@@ -32,7 +32,8 @@ extension Gateway {
         direct(.devices(request), .devices(state), call, way, core, now: now) { .request(state.input(origin: $0)) }
     }
 
-    /// Statuses get the same error as from a node of 0.3, after which the kit sends its list without them.
+    /// Refuses lines that a node of 0.3 would not understand. Card statuses get the same error as from such a node,
+    /// after which the kit sends its list without them.
     private static func refusal(beforeCardControl request: DeviceRequest) -> Fault? {
         guard case .update(let lines) = request.action else { return nil }
         for index in 0..<lines.count {

@@ -7,10 +7,10 @@ import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// Answers a phone's routine list of cards at once, and tells the owners without a write
+/// Acknowledges a phone's routine list of cards at once, and passes it to the owners without storing it
 /// (Docs/Internals/Registry.md).
 extension Gateway {
-    /// Returns false if the request is anything else, and so is for the registry's owner.
+    /// Handles a routine list. Returns false for any other request, which must go to the registry's owner.
     mutating func takeRoutineList(
         _ request: DeviceRequest, _ app: UInt16, _ rights: DeviceRights, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Bool {

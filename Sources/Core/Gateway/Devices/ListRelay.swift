@@ -8,7 +8,7 @@ struct ListRelay {
         var lines: JSONLines = JSONLines()
     }
 
-    /// The number of a relayed batch, which the gateway never assigns. It gets no response.
+    /// The request number of a relayed batch. The gateway never assigns it, and such a batch gets no response.
     static let request: UInt64 = .max - 1
     /// A list is dated this far back, so that it never counts as newer than it is.
     static let transitMilliseconds: Int64 = 1_000
@@ -26,7 +26,8 @@ struct ListRelay {
         deadline = min(deadline ?? .max, batches[index].lines.isFull ? now : now + Self.gatherMilliseconds)
     }
 
-    /// Lists that have waited through a stall are dropped, because newer ones may have been stored since.
+    /// Removes and returns the batches once they are due. After a stall they are dropped instead, because newer lists
+    /// may have been stored since.
     mutating func takeDue(now: Int64) -> [Batch] {
         guard let deadline, deadline <= now else { return [] }
         defer { (batches, self.deadline) = ([], nil) }

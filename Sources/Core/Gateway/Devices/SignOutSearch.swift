@@ -10,7 +10,7 @@ import Wire
 
 /// Asks one node whether it has update tokens of a user or device that is signing out. The registry does not know them.
 struct SignOutSearch {
-    /// The first frame, where a caller's request has its protocol.
+    /// The first frame, which distinguishes a search from a caller's request, whose first frame names its protocol.
     private static let marker: [UInt8] = Array("CRLS".utf8)
 
     var sequence: Int64 = 0
@@ -58,9 +58,12 @@ private final class SignOutCall {
 }
 
 extension Gateway {
-    /// Carries a backend's sign-out of somebody whom the registry does not know, and returns false for other requests.
-    /// The search leaves first and the sign-out does not wait for it, so the caller's requests stay in order. A node
-    /// that cannot be asked counts as having tokens.
+    /// Handles a backend's sign-out of a user or device that the registry does not know; returns false for other
+    /// requests.
+    ///
+    /// It asks every node for update tokens, to tell the caller whether anything changed. The search is sent first and
+    /// the sign-out does not wait for it, so the caller's requests stay in order. A node that does not respond counts
+    /// as having tokens.
     mutating func takeUnregisteredSignOut(
         _ request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Bool {

@@ -1,8 +1,14 @@
 import CarillonDelivery
 import Wire
 
-/// Tracks forwarded requests until they are answered, time out or their node is gone. When the table is full, further
+/// Tracks forwarded requests until they get a response, time out or their node is gone. When the table is full, further
 /// requests are refused.
+///
+/// ### Invariants
+/// - Every entry is also in `line`, at or after `head`. All requests have the same timeout, so `line` is sorted by
+///   deadline. It may still list requests that have ended, which are skipped.
+/// - `counts`, `countsByUser` and `detours` count the current entries, and hold no zero counts.
+/// - The relayed requests of a shard all use the same relay, provided that callers check `keepsOrder` before `add`.
 struct ForwardTable {
     /// Most requests under way.
     static let capacity = 65_536
@@ -67,7 +73,7 @@ struct ForwardTable {
         return owner == neighbour || !counts.keys.contains { $0.node == owner }
     }
 
-    /// Whether neither name of a request overtakes earlier requests on another route.
+    /// Whether the request keeps its order in both of its shards.
     func keepsOrder(of request: OutgoingRequest, for owner: NodeID, by neighbour: NodeID) -> Bool {
         keepsOrder(of: request.shard, for: owner, by: neighbour)
             && keepsOrder(of: request.secondShard, for: owner, by: neighbour)
@@ -116,7 +122,7 @@ struct ForwardTable {
         return over
     }
 
-    /// Gives up the requests of nodes whose run is over, in the order in which they were made.
+    /// Removes and returns the requests to nodes that have stopped or restarted, oldest first.
     mutating func abandon(where isGone: (NodeID, _ generation: UInt64) -> Bool) -> [UInt64] {
         let gone = Set(counts.keys.filter { isGone($0.node, $0.generation) })
         guard !gone.isEmpty else { return [] }
@@ -129,7 +135,7 @@ struct ForwardTable {
         return over
     }
 
-    /// Gives up the requests to nodes that do not own the shard any more.
+    /// Removes and returns the requests that were sent directly to a node that no longer owns their shard.
     mutating func abandonMoved(_ owner: (UInt16) -> NodeID?) -> [UInt64] {
         var over: [UInt64] = []
         for (_, origin) in line[head...] {
@@ -151,7 +157,7 @@ struct ForwardTable {
 }
 
 extension Dictionary where Value == Int {
-    /// Takes one off a key's count, and drops the key with the last.
+    /// Decrements a key's count, and removes the key at zero.
     fileprivate mutating func countDown(_ key: Key) {
         guard let index = index(forKey: key) else { return }
         if values[index] > 1 { values[index] -= 1 } else { remove(at: index) }

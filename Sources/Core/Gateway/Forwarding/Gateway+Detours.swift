@@ -32,7 +32,7 @@ extension Gateway {
         return .nowhere(Fault(.shardMoves, "Earlier requests for shard \(shard) are still being relayed"))
     }
 
-    /// Where an event for this name goes.
+    /// The route of an event for this key.
     func route(_ key: Key, _ call: Call, _ core: NodeCore, now: Moment) -> Routing {
         inOrder(core.route(key, now: now), of: core.shard(of: key), call)
     }

@@ -14,7 +14,7 @@ extension Gateway {
 
     // MARK: To other nodes
 
-    /// Hands a request to the member that answers it.
+    /// Forwards a request to the member that handles it, directly or through a relay.
     @inline(never)
     mutating func handOn(_ request: OutgoingRequest, _ call: Call, to member: Member, _ core: NodeCore, now: Moment) {
         // A write is forwarded only once. On a longer route it could be reordered with later requests that its caller
@@ -71,7 +71,8 @@ extension Gateway {
         for origin in lost { giveUp(origin, "The shard's owner stopped or restarted") }
     }
 
-    /// The shard whose owner answers a request; nil: the coordinator does.
+    /// The shard whose owner handles a request; nil if the request belongs to no shard, such as one for the
+    /// coordinator.
     func shard(of request: ProducerMessage, _ core: NodeCore) -> UInt16? {
         switch request {
         case .get(let get): core.shard(of: get.target.name)
@@ -107,7 +108,7 @@ extension Gateway {
         refuse(request, Fault(.noAnswer, detail))
     }
 
-    /// A response or a receipt has come back.
+    /// Handles a response or a receipt from the node to which a request was forwarded.
     package mutating func take(_ response: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         guard response.isResponse else { return passReceipt(response) }
@@ -124,7 +125,7 @@ extension Gateway {
         takeSteps(core, now: now)
     }
 
-    /// Passes a receipt on towards its session. Receipts may arrive long after the answer; any other unsolicited
+    /// Passes a receipt on towards its session. Receipts may arrive long after the response; any other unsolicited
     /// message is dropped.
     private mutating func passReceipt(_ receipt: Forwarded) {
         guard GatewayMessage.isReceipt(receipt.frames) else { return counters.forwardsMisanswered += 1 }
@@ -229,8 +230,8 @@ extension Gateway {
         settings.access.allowsForwarded(user: user, app: target.name.app, name: target.name.ownNameBytes)
     }
 
-    /// Checks a forwarded request against this node's access rules, so that one node's key does not grant access to all
-    /// names.
+    /// Checks a forwarded request against this node's access rules, so that one node's credentials do not grant access
+    /// to all channels and activities.
     private func mayAsk(_ request: ProducerMessage, _ user: String) -> Bool {
         switch request {
         case .get(let get): return mayUse(get.target, user)
@@ -263,7 +264,7 @@ extension Gateway {
         }
     }
 
-    /// Sends a response or a receipt to the node that handed the request on.
+    /// Sends a response or a receipt to the node that forwarded the request.
     mutating func tell(_ call: PeerCall, _ response: Response, isResponse: Bool = true) {
         let reply = Forwarded(
             request: call.request, session: call.session, isResponse: isResponse, frames: response.frames)

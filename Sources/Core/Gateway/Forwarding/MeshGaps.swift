@@ -8,7 +8,7 @@ package struct MeshGaps {
     private var since: [String: Int64] = [:]
     private var lookAt = Int64.min
 
-    /// Whether it is time to look again which members are connected.
+    /// Whether it is time to check again which members are connected.
     package func isDue(now: Int64) -> Bool { now >= lookAt }
 
     /// Takes the names of all living members that are not connected now.
@@ -22,7 +22,7 @@ package struct MeshGaps {
         since[name].map { now - $0 >= Self.timeoutMilliseconds } ?? false
     }
 
-    /// Whether a living member was connected at the last look.
+    /// Whether a live member was connected at the last check.
     func isConnected(_ name: String) -> Bool { since[name] == nil }
 
     /// Whether any live member has been disconnected for `timeoutMilliseconds`.

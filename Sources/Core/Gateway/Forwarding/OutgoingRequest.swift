@@ -6,7 +6,7 @@ struct OutgoingRequest {
     let content: Forward.Content
     let sequence: Int64
     let kind: PendingRequest.Kind
-    /// The shard whose owner answers it; nil: the coordinator does.
+    /// The shard whose owner handles it; nil if it belongs to no shard, such as a request for the coordinator.
     let shard: UInt16?
     /// The activity's shard, if an event is for a channel and an activity.
     var secondShard: UInt16?

@@ -1,7 +1,8 @@
 package import Codes
 package import Wire
 
-/// Limits the core thread's time spent on documents, since a caller can query any node as often as it likes.
+/// Limits the core thread's time spent on *documents*, the reports for commands such as `carillon status`, since a
+/// caller can query any node as often as it likes.
 ///
 /// A document is cached for four times as long as it took to write, and writing shares a budget of a fifth of the time.
 package struct DocumentShelf {
@@ -32,7 +33,7 @@ package struct DocumentShelf {
         entries[subject].flatMap { nanoseconds < $0.until ? $0.document : nil }
     }
 
-    /// Drops the cached documents, so that whoever has changed something reads the result.
+    /// Drops the cached documents, so that a caller that has changed something sees the result.
     package mutating func clear() { entries = [:] }
 
     /// Whether the budget allows writing a document. The status document is always allowed.

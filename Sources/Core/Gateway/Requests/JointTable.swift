@@ -1,6 +1,6 @@
 import Wire
 
-/// Joins the answers to an event for a channel and an activity with different owners. The event becomes two publishes
+/// Joins the responses to an event for a channel and an activity with different owners. The event becomes two publishes
 /// with one event ID, and is answered when both are. If either half is refused, so is the event. The other half may
 /// have been accepted, and then treats a retry as a repeat. The number of pending requests bounds the table.
 struct JointTable {
@@ -22,7 +22,7 @@ struct JointTable {
     /// The caller of the original event.
     func caller(of joint: UInt64) -> Caller? { joints[joint]?.request.caller }
 
-    /// Records the response to one half. Returns the combined answer once both have arrived.
+    /// Records the response to one half. Returns the combined response once both have arrived.
     mutating func response(
         _ joint: UInt64, _ half: Caller.Half, _ message: GatewayMessage
     ) -> (request: PendingRequest, response: GatewayMessage)? {

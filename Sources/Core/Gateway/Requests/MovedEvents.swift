@@ -1,16 +1,16 @@
 import Wire
 
-/// Events of this node's sessions whose names have moved before they were settled. Their new owners do not know where
-/// receipts go, so the gateway asks for their `status` until it is final, or for five minutes.
+/// Events of this node's sessions whose keys moved to another owner before they were settled. The new owners do not
+/// know where receipts go, so the gateway polls for their `status` until it is final, or for five minutes.
 struct MovedEvents {
     static let capacity = 16_384
-    /// Most questions of one look, so that they leave room for the requests of producers.
+    /// The most queries in one round of polling, so that they leave room for the requests of producers.
     private static let questionsMax = 256
-    /// The time between two looks, and the first pause between two questions, in milliseconds.
+    /// The time between two rounds, and the first delay between two queries about an event, in milliseconds.
     private static let lookMilliseconds: Int64 = 250
     /// The pause doubles up to this.
     private static let pauseMillisecondsMax: Int64 = 16_000
-    /// How long an event is asked about. One without a follower, or with a distant time, may stay open for hours.
+    /// How long an event is polled. One without a subscriber, or scheduled far ahead, may stay unsettled for hours.
     static let followMilliseconds: Int64 = 300_000
 
     struct Event {
@@ -19,12 +19,12 @@ struct MovedEvents {
         let mayHaveArrived: Bool
         let session: UInt32
         fileprivate let producer: String
-        /// When the last question was asked, in milliseconds since 1970.
+        /// When the last query was sent, in milliseconds since 1970.
         fileprivate(set) var askedAtMilliseconds: Int64 = 0
         fileprivate var isAsked = false
         fileprivate var dueAt = Int64.min
         fileprivate var pause = MovedEvents.lookMilliseconds
-        /// No question is planned for after this time, which the first question sets.
+        /// No query is scheduled after this time, which the first query sets.
         fileprivate var endsAt = Int64.max
     }
 
@@ -32,10 +32,11 @@ struct MovedEvents {
     private var countsByProducer: [String: Int] = [:]
     private var last: UInt64 = 0
     private var lookAt = Int64.min
-    /// How many questions wait for their answers.
+    /// How many queries wait for their responses.
     private(set) var askedCount = 0
 
-    /// Returns false if there is no room. A producer gets no more places than stay free, so that others find some.
+    /// Adds an event; returns false if there is no room. A producer may add one only while it has fewer entries than
+    /// are free, which leaves room for other producers.
     mutating func add(_ report: EventReport, session: UInt32, producer: String) -> Bool {
         guard countsByProducer[producer] ?? 0 < Self.capacity - events.count else { return false }
         countsByProducer[producer, default: 0] += 1
@@ -45,8 +46,8 @@ struct MovedEvents {
         return true
     }
 
-    /// The events to ask about now, longest due first. New ones lead, because a busy name soon forgets an event. Each
-    /// of them must get its `answered`.
+    /// The events to query now, longest due first. New ones come first of all, because a busy key soon forgets an
+    /// event. The caller must call `answered` for each.
     mutating func takeDue(now: Int64, wallMilliseconds: Int64) -> [(number: UInt64, event: Event)] {
         guard !events.isEmpty, now >= lookAt else { return [] }
         lookAt = now + Self.lookMilliseconds
@@ -63,7 +64,7 @@ struct MovedEvents {
         }
     }
 
-    /// Ends a question. Removes and returns its event if the answer is final or the event's time is over.
+    /// Ends a query. Removes and returns its event if the status is final or the time for polling is over.
     @discardableResult mutating func answered(_ number: UInt64, isFinal: Bool) -> Event? {
         askedCount -= 1
         events[number]?.isAsked = false

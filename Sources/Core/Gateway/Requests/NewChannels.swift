@@ -11,7 +11,6 @@ struct NewChannels {
     /// How long events wait, in milliseconds. Creating a channel takes a request to APNs.
     static let timeoutMilliseconds: Int64 = 10_000
 
-    /// An event that waits.
     struct Waiting {
         let publish: Publish
         let inspection: Inspection
@@ -44,7 +43,6 @@ struct NewChannels {
         count < Self.eventsMax && countsByUser[user, default: 0] < Self.userEventsMax
     }
 
-    /// Lets an event wait for its channel.
     mutating func add(_ event: Waiting, for key: Key, now: Int64) {
         countsByUser[event.call.user, default: 0] += event.weight
         count += event.weight

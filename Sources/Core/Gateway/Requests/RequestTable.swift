@@ -1,7 +1,7 @@
 import CarillonDelivery
 package import Wire
 
-/// The source of a request, to which its answer is returned.
+/// The source of a request, to which its response is returned.
 enum Caller: Hashable {
     /// A session of this node, by its serial.
     case session(UInt32)
@@ -26,7 +26,7 @@ enum Caller: Hashable {
     }
 }
 
-/// Identifies a request that another node has forwarded, so that the answer can be addressed.
+/// Identifies a request that another node has forwarded, so that the response can be addressed.
 package struct PeerCall: Hashable, Sendable {
     /// The forwarding node.
     package let node: NodeID
@@ -36,19 +36,19 @@ package struct PeerCall: Hashable, Sendable {
     let session: UInt64
 }
 
-/// The caller's details that accompany a request through Route.
+/// The caller's details that accompany a request while it is routed.
 struct Call {
     let caller: Caller
     /// The name in the caller's certificate.
     let user: [UInt8]
-    /// How many nodes have handed the request on before this one.
+    /// How many nodes have forwarded the request before this one.
     var hops: UInt8 = 0
-    /// What the audit log is to be told with the answer.
+    /// The command to write to the audit log once the response is known.
     var audited: AuditedCommand?
     /// Added to the event's acknowledgement. They stay on the producer's node when the event is forwarded.
     var warnings: [WireFinding] = []
 
-    /// As in `Forward`.
+    /// The part of a split activity that was chosen for the request, as in `Forward.part`.
     var part: UInt16?
 
     /// A special value of `hops`: the caller's node cannot reach the destination and asks the receiver to relay the
@@ -88,7 +88,7 @@ struct PendingRequest {
             }
         }
 
-        /// Whether its answer waits until the shard's changes are on enough disks, which may never happen.
+        /// Whether its response waits until enough replicas have the shard's changes, which may never happen.
         var waitsForReplicas: Bool {
             switch self {
             case .publish, .get, .status, .register, .activity, .forget, .cards, .schedule, .devices, .transfer: true
@@ -113,11 +113,16 @@ struct PendingRequest {
     var deadline = Int64.max
 }
 
-/// Pending requests by origin, the ID that the core returns with its reply. An origin has the session's serial in its
-/// upper half (0 for forwarded requests), then one bit for whether receipts are wanted, then the request's serial. The
-/// credit of sessions, here and on forwarding nodes, bounds the table.
+/// Pending requests by origin, the ID that the core returns with its reply.
+///
+/// An origin has the session's serial in its upper half (0 for forwarded requests and the gateway's own), then one bit
+/// for whether receipts are wanted, then the request's serial. The origin alone therefore says which session gets a
+/// receipt, even after the request has left the table.
+///
+/// A request leaves the table exactly once, by `take` or `takeLate`. The table has no limit of its own: the credit of
+/// sessions, here and on forwarding nodes, bounds it.
 struct RequestTable {
-    /// How long a shard's owner may take for its answer, be it this node or another, in milliseconds.
+    /// How long a shard's owner, on this node or another, may take to respond, in milliseconds.
     static let timeoutMilliseconds: Int64 = 5000
     /// The least time between two searches for late requests, in milliseconds, since each reads the whole table.
     private static let searchMilliseconds: Int64 = 100

@@ -2,7 +2,8 @@ import CarillonCluster
 import CarillonPrimitives
 import Wire
 
-/// Requests that the gateway makes on the way to a caller's response, and what it does once they are all answered.
+/// A group of requests that the gateway makes on a caller's behalf, and the continuation to run once all have
+/// responses.
 final class Step: Hashable {
     typealias Next = (inout Gateway, [GatewayMessage], NodeCore, Moment) -> Void
 
@@ -24,14 +25,15 @@ final class Step: Hashable {
 }
 
 extension Gateway {
-    /// Goes on after the steps that are complete, in the order in which they became so.
+    /// Runs the continuations of the completed steps, in the order of their completion.
     mutating func takeSteps(_ core: NodeCore, now: Moment) {
         while let step = completeSteps.removeFirst() { step.next(&self, step.responses, core, now) }
     }
 }
 
 extension [GatewayMessage] {
-    /// The refusal that stands for several responses. A permanent one saves the caller from retrying in vain.
+    /// The refusal to report for several responses, if any. A permanent one is preferred, so that the caller does not
+    /// retry in vain.
     var refusal: Nack? {
         let all: [Nack] = compactMap { if case .nack(let nack) = $0 { nack } else { nil } }
         return all.first { $0.retryMilliseconds == nil } ?? all.first

@@ -4,7 +4,7 @@ import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// Converts the core's answer about an activity to the producer protocol. Tokens are abbreviated to their two ends.
+/// Converts the core's response about an activity to the producer protocol. Tokens are abbreviated to their two ends.
 extension ActivityReport {
     init(_ response: ActivityResponse, sequence: Int64) {
         let state =

@@ -88,13 +88,13 @@ package struct AccessControl: CallerRights {
         return grants.contains { $0?.covers(app: app, name: name) == true }
     }
 
-    /// Whether this user may register and remove the device tokens of `owner`, which belong to no name.
+    /// Whether this user may register and remove the device tokens of `owner`, which belong to no activity.
     func allows(user: String, role: Role?, app: String, devicesOf owner: [UInt8]) -> Bool {
         allows(user, role, app, \.devices, of: owner)
     }
 
     /// Whether this user may start activities on the devices of `owner`. The right to the activity's name is not
-    /// enough, because a start rings on a phone that never asked for it.
+    /// enough, because a start alerts a phone that never asked for it.
     func allows(user: String, role: Role?, app: String, startsFor owner: [UInt8]) -> Bool {
         allows(user, role, app, \.starts, of: owner)
     }
@@ -125,7 +125,7 @@ package struct AccessControl: CallerRights {
         role == .producer && producers[user]?.makesChannels == true
     }
 
-    /// Whether any name of the app may be this user's.
+    /// Whether the user's grant includes the app, whatever its prefixes.
     func covers(user: String, role: Role?, app: String) -> Bool {
         let grant = role == .producer ? producers[user] : role == .admin ? admins[user] : nil
         return insecure || grant?.covers(app: app) == true

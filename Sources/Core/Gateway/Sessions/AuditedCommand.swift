@@ -5,7 +5,6 @@ package import Wire
 package final class AuditedCommand: Sendable {
     /// Who gave it.
     package let who: Who
-    /// The command.
     package let request: ProducerMessage
 
     init(_ request: ProducerMessage, of session: Session) {
@@ -13,7 +12,7 @@ package final class AuditedCommand: Sendable {
         self.request = request
     }
 
-    /// A command that another node has handed on.
+    /// A command that another node has forwarded.
     init(_ request: ProducerMessage, of user: String, through node: String) {
         who = Who(user: user, credential: "", role: "", address: "", through: node)
         self.request = request

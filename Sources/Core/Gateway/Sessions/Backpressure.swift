@@ -1,9 +1,9 @@
-/// Reduces the producers' credit while many answers wait for the disk, so that producers pause before the node's queue
-/// is full.
+/// Reduces the producers' credit while many responses wait for the disk, so that producers pause before the node's
+/// queue is full.
 struct Backpressure {
-    /// Answers that may wait for the disk before credit shrinks to a quarter.
+    /// Responses that may wait for the disk before credit shrinks to a quarter.
     let high: Int
-    /// The number of waiting answers at which full credit is restored.
+    /// The number of waiting responses at which full credit is restored.
     let low: Int
     let fullCredit: Int
     private(set) var isTight = false
@@ -17,7 +17,7 @@ struct Backpressure {
     /// What each session may have unanswered now.
     var credit: Int { isTight ? max(1, fullCredit / 4) : fullCredit }
 
-    /// Notes how many answers wait; whether the credit has changed.
+    /// Notes how many responses wait; whether the credit has changed.
     mutating func observe(waiting: Int) -> Bool {
         let wasTight = isTight
         if waiting >= high { isTight = true }

@@ -14,7 +14,7 @@ package enum CallerLimit: String, CaseIterable, Sendable {
     case channels
     /// Lines of HTTP batches that are under way. There is no setting for it.
     case batchLines = "batch_lines"
-    /// Work at the HTTP door that the request rate does not cover. There is no setting for it.
+    /// Work at the HTTP listener that the request rate does not cover. There is no setting for it.
     case httpWork = "http_work"
     /// Commands that the audit log records. There is no setting for it.
     case commands

@@ -1,7 +1,7 @@
 import Codes
 import Wire
 
-/// What a session may ask for. Requests that other nodes hand on are judged in Gateway+Forwarding.swift.
+/// Checks what a session may ask for. Requests that other nodes forward are checked in Gateway+Forwarding.swift.
 extension Gateway {
     /// Whether a session may use a name of an app.
     func mayUse(_ name: ArraySlice<UInt8>, of app: UInt16, _ session: Session) -> Bool {
@@ -9,7 +9,7 @@ extension Gateway {
             user: session.user, role: session.role, app: settings.apps[Int(app)], name: name)
     }
 
-    /// Why a session may not ask for this: it names an unknown app, or a name that is not the caller's; nil: it may.
+    /// Refuses a request for an unknown app, or for a key or device that the caller may not use; nil if it is allowed.
     func refusal(of request: ProducerMessage, _ session: Session) -> Nack? {
         switch request {
         case .get(let get): refusal(of: get.target.name, session, get.sequence)
@@ -24,7 +24,7 @@ extension Gateway {
             }
         case .channel(let channel): refusal(of: channel, session)
         case .devices(let request): refusal(ofDevices: request, session)
-        // These need only the role's rights, which Ingest has checked.
+        // These need only the role's rights, which Gateway+Ingest.swift has checked.
         case .recover, .remove, .reload, .placement, .nodeStatus: nil
         case .hello, .publish, .batch, .ping, .bye: Nack(.unknownCommand, sequence: request.sequence)
         }
@@ -46,8 +46,8 @@ extension Gateway {
         return Nack(.notAllowed, sequence: sequence, detail: detail, field: isHisApp ? key.kind.name : "app")
     }
 
-    /// Checks a registration of a device token, which belongs to no name. Such tokens get the starts of every producer
-    /// of the app, so they need a separate right.
+    /// Checks a registration of a device token, which belongs to no activity. Such tokens get the starts of every
+    /// producer of the app, so they need a separate right.
     private func refusal(ofDevice registration: Registration, _ session: Session) -> Nack? {
         guard appIndex(Array(registration.app.utf8)[...]) != nil else {
             return Nack(unknownApp: registration.app, sequence: registration.sequence)

@@ -1,22 +1,23 @@
-/// Finds the keys behind *hidden* connections: those that chose a routing identity and have delivered no message.
+/// Finds the CURVE keys behind *hidden* connections, which chose a routing identity and have delivered no message.
 ///
-/// If the identity was taken, libzmq never frees the connection or what came over it. A limit per minute would only
-/// slow that leak, so each key has a limit for the node's whole run. The port can count hidden connections but cannot
-/// say whose they are, so each rise of the count is charged to all keys that had silent connections meanwhile.
+/// If the identity was already in use, libzmq never frees the connection or the data that came over it. A limit per
+/// minute would only slow that leak, so each key has a limit for the lifetime of the process. The listener can count
+/// hidden connections but cannot tell whose they are, so each increase of the count is charged to all keys that had
+/// silent connections in the meantime.
 package struct HiddenConnections: Sendable {
     private struct Account {
         /// The key's connections, open or closed, that have delivered no message.
         var silent = 0
         /// How many of the hidden connections may have been this key's.
         var charged = 0
-        /// How many were certainly this key's, because they spoke after being counted.
+        /// How many were certainly this key's, because they sent a message after being counted.
         var proven = 0
     }
 
     /// The least limit for a key. A lower one could shut out a producer that was merely idle during an attack.
     static let limitMin = 64
-    /// How many silent connections make a count due. Each count uses up a generated identity, which helps a client
-    /// that waits for libzmq to reach the one it has claimed.
+    /// How many silent connections trigger a count. Counts are batched because each uses up one of libzmq's generated
+    /// identities, which helps an attacker that waits for libzmq to reach the identity that it has claimed.
     private static let batch = 8
     /// The time that a client gets for its first message before it makes a count due.
     private static let graceMilliseconds: Int64 = 1_000
@@ -43,8 +44,8 @@ package struct HiddenConnections: Sendable {
         uncounted.removeAll { $0.connection == connection }
     }
 
-    /// Charges a connection that spoke after it was counted. It lowers the next count, and so could otherwise cover
-    /// for a hidden connection of another key again and again.
+    /// Charges a connection that sent a message after it was counted as hidden. Such a connection lowers the next
+    /// count, so it could otherwise be used repeatedly to mask a hidden connection of another key.
     package mutating func noteHidden(with key: String) { accounts[key]?.proven += 1 }
 
     /// Whether the port should count its hidden connections now.
@@ -59,7 +60,8 @@ package struct HiddenConnections: Sendable {
         for (key, own) in Dictionary(grouping: uncounted, by: { $0.key }) {
             accounts[key]?.charged += min(rise, own.count)
         }
-        // The handshakes of the youngest may have ended after the count, so the next one covers them as well.
+        // The handshakes of the newest connections may have finished after the count, so the next count covers them
+        // too.
         uncounted.removeAll { now - $0.at >= Self.graceMilliseconds }
     }
 }

@@ -2,7 +2,7 @@
 package struct ListenerLimits: Hashable, Sendable {
     /// The limits that the gateway applies. The listeners use its number of sessions and its request rate.
     package var caller: CallerLimits
-    /// Connections made in a minute over a long time.
+    /// The long-term average of new connections per minute.
     package var connectionsPerMinute: Int
     /// Most HTTP requests under way and open event streams.
     package var httpRequests: Int

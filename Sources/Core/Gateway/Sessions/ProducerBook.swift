@@ -82,7 +82,7 @@ package struct ProducerBook: Sendable {
     private var settings: [String: ListenerLimits]
     private let otherLimits: ListenerLimits
     private var accounts: [String: Account] = [:]
-    /// The name behind each key that was let in at the producers' port, by user ID.
+    /// The certificate name of each key that was admitted at the producers' port, by user ID.
     private var keyNames: [String: String] = [:]
     /// When silent connections were last compared with the open ones.
     private var lookedAt = Int64.min / 2

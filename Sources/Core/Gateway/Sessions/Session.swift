@@ -1,12 +1,12 @@
 import Wire
 
-/// One connection of a caller, from its `hello` on. A class, because it is found once for each message and then used
-/// all along its way.
+/// The state of one connection of a caller, from its `hello` on. It is a class, so that it is looked up once for each
+/// message and then passed along.
 final class Session {
     /// The node's number for it; 0 until the table has given it one.
     fileprivate(set) var serial: UInt32 = 0
-    /// The connection that the session belongs to and answers go to. Messages are matched by connection, and so by its
-    /// certificate, because another caller could claim the same socket identity.
+    /// The connection that the session belongs to and responses go to. Messages are matched by connection, and so by
+    /// its certificate, because another caller could claim the same socket identity.
     let connection: Connection
     /// As in `Visitor`.
     let credential: String
@@ -23,11 +23,11 @@ final class Session {
     var credit: NodeCredit
     /// When the last request arrived, in milliseconds since boot.
     var heardAtMilliseconds: Int64
-    /// The `seq` of a `bye` that waits for the answers to earlier requests.
+    /// The `seq` of a `bye` that waits for the responses to earlier requests.
     var bye: Int64?
-    /// Whether its changes are refused until its caller says `hello` again.
+    /// Whether its changes are refused until its caller sends `hello` again. It is set after the node was paused.
     var mustGreet = false
-    /// Whether its listener greets for it with every request.
+    /// Whether its listener has no `hello`, and calls `Gateway.greet` with every request instead.
     var isGreetedByListener = false
 
     init(
@@ -52,8 +52,13 @@ extension Session {
 
 /// The sessions of a node. When full, the table evicts the producer session that has been silent longest, if that
 /// exceeds `silentMilliseconds`.
+///
+/// ### Invariants
+/// - A connection has at most one session. Every open session is in `sessions`, `byConnection` and `byUser`.
+/// - Open sessions have distinct serials. None is 0, which in an origin means that the request has no session here.
+/// - The table exceeds `capacity` only for authenticated readers and admins, and never evicts them to stay within it.
 final class SessionTable {
-    /// A session silent for longer may be given up for a new one, in milliseconds.
+    /// A session that is silent for longer may be evicted for a new one, in milliseconds.
     static let silentMilliseconds: Int64 = 60_000
 
     /// A session silent for longer may be evicted for a new one of the same user, in milliseconds.
@@ -99,7 +104,7 @@ final class SessionTable {
     }
 
     /// Whether a user may open another session. At the limit, evicts one that has been silent for a while, since its
-    /// network may be gone. Sessions that a listener greets for have that listener's limits, and are left alone.
+    /// network may be gone. Sessions that are `isGreetedByListener` have their listener's limits, and are left alone.
     func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
         guard sessions.count >= most else { return true }
         let others = (byUser[session.userBytes] ?? []).filter {

@@ -16,8 +16,8 @@ package enum Standing: Sendable {
         }
     }
 
-    /// Whether an open connection with this key may stay. The handshake takes only listed keys, so an unlisted one has
-    /// been withdrawn since.
+    /// Whether an open connection with this key may stay. The handshake accepts only listed keys, so an unlisted one
+    /// has been revoked since.
     package var keepsConnection: Bool {
         switch self {
         case .unchecked, .listed: true

@@ -1,8 +1,8 @@
 /// Identifies a caller's connection.
 package struct Connection: Hashable, Sendable {
-    /// The connection's number, unique across all doors of the node.
+    /// The connection's number, unique across all listeners of the node.
     package let number: UInt64
-    /// The routing bytes that the door needs to send to this connection.
+    /// The routing bytes that the listener needs to send to this connection.
     package let route: [UInt8]
 
     /// Makes a connection identifier.
@@ -19,11 +19,11 @@ package enum Role: String, Sendable, CaseIterable {
     case admin
 }
 
-/// The caller on a connection, as authenticated by its door.
+/// The caller on a connection, as authenticated by its listener.
 package struct Visitor: Sendable {
     /// The name in the credential; empty only without authentication.
     package var user: String
-    /// The name and its proof, by which `Gateway.judgeAgain` looks up the role.
+    /// Identifies the certificate or token, by which `Gateway.judgeAgain` looks up the role.
     package var credential: String
     /// The caller's role; nil if the caller is not allowed.
     package var role: Role?
@@ -42,7 +42,6 @@ package struct Visitor: Sendable {
 package struct Who: Hashable, Sendable {
     /// The name in the credential.
     package let user: String
-    /// The credential.
     package let credential: String
     /// The role's name; empty if there is none.
     package let role: String

@@ -1,4 +1,4 @@
-/// Compares our clock with the `Date` header of APNs' answers, and reports each change of state once. Pure.
+/// Compares our clock with the `Date` header of APNs' responses, and reports each change of state once. Pure.
 struct ClockSkew: Sendable, Equatable {
     enum Change: Sendable, Equatable {
         /// The clock is off; positive: ours is behind.
@@ -7,7 +7,7 @@ struct ClockSkew: Sendable, Equatable {
         case agrees
     }
 
-    /// The least skew that is reported. HTTP dates have whole seconds, and an answer may take seconds to arrive.
+    /// The least skew that is reported. HTTP dates have whole seconds, and a response may take seconds to arrive.
     static let skewSecondsMin: Int64 = 30
     /// A reported skew is cleared once it is at most this.
     static let agreementSecondsMax: Int64 = 10

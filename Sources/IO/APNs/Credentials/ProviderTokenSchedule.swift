@@ -6,8 +6,11 @@
 ///
 /// The exception is a token that was refused and never accepted: it is replaced as soon as the clock is corrected. That
 /// is safe because APNs counts only accepted tokens as renewals, per connection, and closes the connection on which it
-/// refused one. Nor does a token wait if both APNs and the wall clock say that it has expired: the boot clock may have
-/// stood still while a virtual machine was paused.
+/// refused one. A token is also replaced at once if both APNs and the wall clock say that it has expired, because the
+/// boot clock may have stopped while a virtual machine was paused.
+///
+/// Each new token gets a higher `serial`. A response that names any other serial changes nothing, so a late refusal
+/// cannot affect the current token.
 struct ProviderTokenSchedule: Sendable, Equatable {
     /// What to do with the token at hand.
     enum Decision: Sendable, Equatable {
@@ -43,7 +46,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     private var heldUntilMilliseconds: Int64 = .min
 
     /// Renews after `renewAfterMilliseconds`, clamped to 20 to 55 minutes so that no token arrives expired. Serials
-    /// continue from `former`, the previous key's last, so that late answers about that key's tokens are ignored.
+    /// continue from `former`, the previous key's last, so that late responses about that key's tokens are ignored.
     init(renewAfterMilliseconds: Int64 = 45 * 60_000, after former: UInt32 = 0) {
         serial = former
         let latest = Self.renewalMillisecondsMax - 5 * 60_000
@@ -86,7 +89,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     }
 
     /// Notes that APNs called the token expired. Ignored for an older token and during a hold, because thousands of
-    /// streams may get the same answer.
+    /// streams may get the same response.
     mutating func expired(serial: UInt32, bootMilliseconds: Int64) {
         guard serial == self.serial, bootMilliseconds >= heldUntilMilliseconds else { return }
         renewalWanted = true

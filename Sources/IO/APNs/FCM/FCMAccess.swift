@@ -36,7 +36,7 @@ struct FCMAccess: Sendable {
         let response: ClientResponse = try connect(to: app.tokens, timeoutMilliseconds: timeoutMilliseconds).send(
             ClientRequest(template: template, path: Array("/token".utf8), body: Array(form.utf8)))
         let json: JSONValue? = try? JSONValue(parsing: response.body.span)
-        // It goes into a header.
+        // The token goes into a header, so accept only printable ASCII of a bounded length.
         if response.status == 200, let text = json?["access_token"]?.string, (1...3_500).contains(text.utf8.count),
             text.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
         {

@@ -24,6 +24,7 @@ package struct FCMApp: Sendable, Hashable {
 
     var keyPlace: String { key?.description ?? keyFile }
 
-    /// The budget's burst adds a second to any minute, and another is left for requests that arrive late.
+    /// The rate that stays within the quota. Dividing by 62 leaves one second of each minute for the budget's burst,
+    /// and another for requests that arrive late.
     var perSecond: Double { Double(perMinute) / 62 }
 }

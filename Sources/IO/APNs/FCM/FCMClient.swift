@@ -4,7 +4,7 @@ import CarillonPrimitives
 internal import Codes
 internal import Loops
 
-/// What all loops share of one app's way to FCM.
+/// The FCM state of one app that all sending loops share.
 final class FCMContext: SendingApp {
     /// FCM closes a connection that carries more.
     private static let streamsMax: Int = 100
@@ -12,10 +12,11 @@ final class FCMContext: SendingApp {
     let index: UInt16
     let host: PushHost
     let limits: (connections: Int, streams: Int, churn: Budget)
-    /// It changes when the service account is replaced, and is nil once that is removed.
+    /// The access tokens. The source changes when the service account is replaced, and is nil once that is removed.
     let source: Lock<AccessTokenSource?>
 
-    /// `connections` grows with the quota, so that one node can use it all if requests take 100 ms.
+    /// The number of connections is at least `connections`. It grows with the quota, so that one node can use the whole
+    /// quota if requests take 100 ms.
     init(index: UInt16, source: AccessTokenSource, connections: Int, reporter: Reporter) {
         let app: FCMApp = source.access.app
         (self.index, self.source) = (index, Lock(source))

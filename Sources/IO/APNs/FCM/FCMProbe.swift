@@ -3,7 +3,7 @@ internal import CarillonHTTP2
 package import Codes
 internal import Loops
 
-/// Checks an app's way to FCM step by step, without delivering anything. Every call blocks.
+/// Checks an app's access to FCM step by step, without delivering anything. Every call blocks.
 package struct FCMProbe {
     /// Google checks the account and the project before it looks at the token.
     private static let message: String =

@@ -3,7 +3,7 @@ import CarillonPrimitives
 package import Codes
 internal import Loops
 
-/// One app's way to FCM, over all loops.
+/// The FCM statistics of one app, over all loops.
 package struct FCMStatistics: Sendable {
     package let project: String
     package var sending: ProviderStatistics.App
@@ -70,7 +70,7 @@ package final class FCMService: Sendable {
     /// By app index.
     package var projectNames: [UInt16: String] { state.withLock { $0.keys.access.mapValues(\.account.project) } }
 
-    /// If apps of one project disagree, the lowest holds.
+    /// The quota of each project. If its apps are configured with different ones, the lowest applies.
     package var quotas: [Quota] {
         projects(state.withLock { $0.keys }).map { apps in
             Quota(
@@ -84,7 +84,7 @@ package final class FCMService: Sendable {
         use(state.withLock { $0.keys })
     }
 
-    /// An unchanged service account keeps its access token.
+    /// Switches to these service accounts. An unchanged one keeps its access token.
     func use(_ keys: Keys) {
         noteExposures(keys)
         let payers: [(UInt16, UInt16)] = projects(keys).flatMap { apps in apps.dropFirst().map { ($0.key, apps[0].key) }
@@ -102,7 +102,8 @@ package final class FCMService: Sendable {
         }
     }
 
-    /// Without a service account, the loops report that as the failure.
+    /// Passes offers to the loops, and returns those that did not fit. The loops start even without a service account,
+    /// so that they can report the offers as failed.
     func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
         let loops: [SendLoop] = state.withLock { state in
             startLoops(&state)
@@ -188,7 +189,7 @@ package final class FCMService: Sendable {
         }
     }
 
-    /// The shared code for connections speaks of APNs. Nil for what concerns APNs alone.
+    /// Rewords a fault of the shared connection code, which names APNs, for FCM. Returns nil if it concerns only APNs.
     private static func reworded(_ fault: Fault) -> Fault? {
         switch fault.code {
         case .clockSkew, .clockAgrees: return nil

@@ -33,7 +33,7 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
             return text
         }
         let (project, email): (String, String) = (try field("project_id"), try field("client_email"))
-        // It goes into a path.
+        // The project ID goes into a URL path, so restrict its characters.
         guard project.utf8.count <= 60,
             project.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-.:".contains($0)) })
         else { throw invalid("`project_id` is not a project's ID") }

@@ -1,7 +1,8 @@
 internal import Codes
 internal import LiveActivity
 
-/// Finds the JSON object in what shells, env files, secret stores and editors make of a service account's file.
+/// Extracts the JSON object from a service account's file, even if a shell, env file, secret store or editor has quoted
+/// or encoded it.
 struct ServiceAccountText {
     static let bytesMax: Int = 65_536
     /// How many layers of quotes and encodings are removed.
@@ -15,7 +16,7 @@ struct ServiceAccountText {
     /// The file is all ASCII, so typographic quotes and spaces are never intended.
     init(_ saved: [UInt8], at place: String) { (bytes, self.place) = (Array(SavedText(saved).plain.utf8), place) }
 
-    /// Throws the cause and its position, and never quotes the text.
+    /// Parses the object. A fault gives the cause and its position, but never quotes the text, which is secret.
     func object() throws(Fault) -> JSONValue {
         var text: ServiceAccountText = self
         for _ in 0..<Self.layersMax {
@@ -69,8 +70,8 @@ struct ServiceAccountText {
         return "the content is not a JSON object: expected { at line \(location.line), column \(location.column)"
     }
 
-    /// Has spaces for line breaks inside strings, for escaped ones outside, and for a trailing comma. The key's reader
-    /// ignores spaces, and every byte keeps its position.
+    /// The text with spaces in place of raw line breaks and tabs, escaped ones outside strings, and trailing commas.
+    /// The PEM reader ignores spaces, and every byte keeps its position for error messages.
     private var repaired: [UInt8] {
         var text: [UInt8] = bytes
         var (index, isInString): (Int, Bool) = (0, false)

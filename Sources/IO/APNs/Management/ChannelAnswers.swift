@@ -4,7 +4,7 @@ internal import Codes
 internal import LiveActivity
 
 extension ChannelJob {
-    /// Reads a successful response; fails if a required header or member is missing.
+    /// Reads a successful response; fails if a required header or field is missing.
     func read(_ response: ClientResponse, place: String) -> Result<ChannelAnswer, Fault> {
         func unreadable(_ detail: String) -> Result<ChannelAnswer, Fault> {
             .failure(Fault(.apnsAnswerUnreadable, detail, at: place))
@@ -35,8 +35,8 @@ extension ChannelJob {
         }
     }
 
-    /// Whether a create may have been carried out although APNs reports an error. Apple does not say that a server
-    /// which fails has done nothing. Only a 503 is taken so, because that server is not serving at all.
+    /// Whether a create may have been carried out although APNs reports an error. Apple does not promise that a request
+    /// has no effect after a 5xx. We assume that only for a 503, whose server is not serving at all.
     func mayHaveMadeChannel(despite response: ProviderResponse) -> Bool {
         !isIdempotent && response.status >= 500 && response.status != 503
     }

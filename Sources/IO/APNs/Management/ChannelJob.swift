@@ -2,25 +2,25 @@ internal import CarillonDelivery
 internal import Codes
 internal import LiveActivity
 
-/// One channel operation from the call to its answer.
+/// One channel operation from the call to its response.
 struct ChannelJob: Sendable {
     typealias Completion = CheckedContinuation<Result<ChannelAnswer, Fault>, Never>
 
     let operation: ChannelOperation
     let app: UInt16
-    /// When the caller must have an answer, in milliseconds since boot.
+    /// When the caller must have a result, in milliseconds since boot.
     let deadlineMilliseconds: Int64
     /// Resumed exactly once.
     let completion: Completion
-    /// When the connection that it was handed to last must have answered, in milliseconds since boot.
+    /// When the current attempt times out, in milliseconds since boot.
     var respondByMilliseconds = Int64.max
-    /// When it is given up on its connection, in milliseconds since boot.
+    /// The earlier of the two deadlines, at which a request in flight is cancelled.
     var dueMilliseconds: Int64 { min(respondByMilliseconds, deadlineMilliseconds) }
     /// How often it was handed to a connection.
     var attempts = 0
     /// The `apns-request-id`. All attempts share it, so that the operation can be traced at APNs.
     var identifier: [UInt8] = []
-    /// Token of the last attempt.
+    /// The serial of the provider token of the last attempt.
     var tokenSerial: UInt32 = 0
     /// A read got 404, which may mean a deleted channel or a wrong host. The list of all channels decides.
     var isConfirmingAbsence: Bool = false
@@ -28,7 +28,7 @@ struct ChannelJob: Sendable {
     /// The request to send next.
     var request: ChannelOperation { isConfirmingAbsence ? .list : operation }
 
-    /// How Delivery names the operation.
+    /// The operation as `ResponseClassifier` knows it.
     var kind: Operation {
         switch request {
         case .create: .createChannel

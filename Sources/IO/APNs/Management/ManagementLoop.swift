@@ -86,7 +86,8 @@ final class ManagementLoop: Sendable {
             thread.wakeup.clear()
             heartbeat.beat()
             commands.take(into: &batch)
-            // A job is only posted for a known app, so this order finds a session for every job.
+            // A job is posted only for a known app, so reading the apps after the commands finds a session for every
+            // job.
             let known = contexts.withLock { $0 }
             for pair in makeSessions(known.dropFirst(byApp.count), first: sessions.count, poller) {
                 sessions.append(pair)

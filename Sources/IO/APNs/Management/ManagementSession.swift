@@ -8,6 +8,12 @@ internal import Loops
 /// The single connection to a management host for the apps of one team and key. It is opened on demand and closed after
 /// an idle minute.
 ///
+/// ### Invariants
+/// - Every job is completed exactly once. Until then it is in either `waiting` or `underWay`.
+/// - A create that APNs may have carried out is not sent again, because that could make a second channel.
+/// - A connection carries one request at a time until APNs has accepted its provider token, and all its requests are
+///   signed with the same key.
+///
 /// Threads: one, the management loop.
 final class ManagementSession {
     private enum Phase {
@@ -36,7 +42,7 @@ final class ManagementSession {
     private var connection: ClientConnection?
     /// Counts the connections of this session from 1, so that log and status can name one.
     private var connectionNumber: UInt64 = 0
-    /// Where it leads.
+    /// The address of the current connection.
     private var address: SocketAddress?
     /// The connection that is not ready yet.
     private var opening: Opening?
@@ -54,7 +60,7 @@ final class ManagementSession {
     private var endsAt: Int64?
     /// When the pause that APNs asked for ends, in milliseconds since boot.
     private var restsUntil = Int64.min
-    /// The answer that asked for the rest, in words.
+    /// The response that asked for the pause, as text for error messages.
     private var restReason = ""
     private var waiting: [ChannelJob] = []
     private var underWay: [UInt64: ChannelJob] = [:]
@@ -78,7 +84,7 @@ final class ManagementSession {
 
     var isIdle: Bool { waiting.isEmpty && underWay.isEmpty }
 
-    /// Takes a job in; it is answered in any case.
+    /// Queues a job, or fails it at once if there are too many.
     func add(_ job: ChannelJob) {
         guard waiting.count + underWay.count < Self.jobsMax else { return job.fail(Fault(.apnsManagementFull)) }
         var job = job
@@ -165,7 +171,7 @@ final class ManagementSession {
         contexts[0].reporter.raise(.management, .warning, fault, app: contexts[0].index)
     }
 
-    /// Ends the connection without one more byte leaving.
+    /// Aborts the connection without sending anything more.
     private func cut(_ now: Moment) {
         connection?.abandon(into: &events)
         handle(now)
@@ -200,7 +206,7 @@ final class ManagementSession {
         lose(Fault(.apnsUnreachable, reason, at: endpoint.authority), now)
     }
 
-    /// The resolver's answer.
+    /// Handles the result of the DNS lookup.
     func resolved(_ result: Result<[SocketAddress], Fault>, _ now: Moment) {
         guard let opening, !opening.isResolved else { return }
         switch result {
@@ -280,7 +286,7 @@ final class ManagementSession {
             for job in waiting { job.fail(Fault(.apnsBusy, restReason, at: endpoint.authority)) }
             waiting = []
         }
-        // A silent connection must answer a PING first, because a create whose answer is lost may leak a channel.
+        // A silent connection must answer a PING first, because a create whose response is lost may leak a channel.
         while trust.isAwake(now.bootMilliseconds), let job = waiting.first, connection.canSubmit,
             proven || underWay.isEmpty
         {
@@ -390,7 +396,7 @@ final class ManagementSession {
         if case .later(let wait) = verdict.reaction {
             if verdict.pace == .throttled || wait != nil {
                 let end = now.bootMilliseconds + (wait ?? Self.restMilliseconds)
-                // The answer to another request must not shorten a rest that has begun.
+                // The response to another request must not shorten a pause that has begun.
                 if end > restsUntil {
                     restsUntil = end
                     restReason = "APNs requested a backoff: \(verdict.response.text(now: now))"
@@ -420,8 +426,8 @@ final class ManagementSession {
     private func closed(_ fault: Fault?, _ now: Moment) {
         let wasOpen = phase == .open
         drop()
-        // A connection that took no request has cost no job an attempt, so only a pause keeps it from being redialled
-        // again and again.
+        // A connection that carried no request has used up no job's attempts, so only this delay prevents a tight loop
+        // of reconnects.
         if signer == nil { retryAt = max(retryAt, now.bootMilliseconds + Self.reconnectMilliseconds) }
         if !wasOpen { lose(fault ?? Fault(.apnsUnreachable, at: endpoint.authority), now) }
     }

@@ -25,7 +25,7 @@ struct ManagementTrust: Sendable, Equatable {
     /// Whether a PING was not answered: the connection is dead.
     func isDead(_ now: Int64) -> Bool { askedAt.map { now >= $0 + Self.silenceMilliseconds } ?? false }
 
-    /// When one of the above changes by time alone, in milliseconds since boot.
+    /// When the passing of time next changes `isAwake`, `wantsPing` or `isDead`, in milliseconds since boot.
     var nextDeadline: Int64 { (askedAt ?? heardAt) + Self.silenceMilliseconds }
 
     mutating func heard(_ now: Int64) {

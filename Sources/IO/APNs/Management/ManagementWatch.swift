@@ -18,10 +18,10 @@ final class ManagementWatch: Sendable {
     private let state = Lock<Failure?>(nil)
     private let replaced = Lock<(count: Int, last: ProviderStatistics.Replacement?)>((count: 0, last: nil))
 
-    /// How many management connections were replaced because they were sick, and the last of them.
+    /// How many management connections were replaced because they were degraded, and the last of them.
     var replacements: (count: Int, last: ProviderStatistics.Replacement?) { replaced.withLock { $0 } }
 
-    /// A sick management connection was replaced.
+    /// Records that a degraded management connection was replaced.
     func note(_ replacement: ProviderStatistics.Replacement) {
         replaced.withLock { known in
             known.count += 1
@@ -50,7 +50,7 @@ final class ManagementWatch: Sendable {
         }
     }
 
-    /// The current trouble; nil after a success, or if no operation has failed recently.
+    /// The current problem; nil after a success, or if no operation has failed recently.
     func problem(bootMilliseconds now: Int64) -> ProviderStatistics.Problem? {
         state.withLock { $0 }.flatMap { failure in
             guard now - failure.last <= Self.recentMilliseconds else { return nil }

@@ -9,13 +9,13 @@ internal import Loops
 final class AddressMemory: Sendable {
     private let books = Lock<[APNsEndpoint: AddressBook<SocketAddress>]>([:])
 
-    /// The addresses of a fresh answer of the name server, best first.
+    /// Sorts the addresses from a DNS lookup, best first.
     func order(_ found: [SocketAddress], of endpoint: APNsEndpoint, _ now: Moment) -> [SocketAddress] {
         let book = books.withLock { $0[endpoint] } ?? AddressBook()
         return book.order(found, now: now) { $0.family }
     }
 
-    /// Takes note of what became of an address.
+    /// Updates a host's book under the lock.
     func note(_ endpoint: APNsEndpoint, _ change: (inout AddressBook<SocketAddress>) -> Void) {
         books.withLock { change(&$0[endpoint, default: AddressBook()]) }
     }

@@ -66,7 +66,7 @@ final class Opening {
     /// When `advance` is due, in milliseconds since boot.
     var nextDeadline: Int64? { race?.nextDeadline }
 
-    /// The name server has answered.
+    /// Starts the race with the addresses from the DNS lookup.
     func resolved(_ addresses: [SocketAddress], _ now: Moment) {
         race = AddressRace(memory.order(addresses, of: endpoint, now))
     }

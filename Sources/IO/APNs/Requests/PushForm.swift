@@ -1,8 +1,8 @@
 internal import CarillonDelivery
 internal import CarillonHTTP2
 
-/// A request that is filled in again and again: the connection copies path and values, so their arrays need not be
-/// made anew for every push.
+/// A reusable request. The connection copies the path and the header values, so their arrays need not be allocated
+/// again for every push.
 struct PushForm {
     private static let devicePrefix = Array("/3/device/".utf8)
 
@@ -72,7 +72,7 @@ struct PushForm {
             expirationSeconds = item.expirationSeconds
             request[expirationSlot] = Array(String(max(0, expirationSeconds)).utf8)
         }
-        // With the request's reference gone the array is ours alone and is written in place.
+        // Drop the request's reference first, so that the array is uniquely referenced and is written without a copy.
         request[identifierSlot] = []
         identifier.withUnsafeMutableBufferPointer { buffer in
             if let base = buffer.baseAddress { RequestIdentifiers.write(halves, to: base) }

@@ -29,7 +29,8 @@ struct SendRequests {
         forms += Self.priorities.map { PushForm(device: app, bearer: bearer, priority: $0, starts: true) }
     }
 
-    /// APNs knows 10, 5 and 1; anything else is sent as 5, the one that costs no budget.
+    /// The index of the form for an item. APNs knows the priorities 10, 5 and 1; any other is sent as 5, which costs no
+    /// budget.
     private static func index(_ item: PushItem, _ destination: Destination) -> Int {
         let base =
             switch destination.kind {

@@ -20,13 +20,13 @@ enum ResponseBody {
         return (reason, timestamp)
     }
 
-    /// `message-storage-policy` of a read answer.
+    /// `message-storage-policy` in the response to reading a channel.
     static func storagePolicy(in bytes: [UInt8]) -> Int64? {
         document(bytes)?["message-storage-policy"]?.integer
     }
 
-    /// `channels` of a list answer; nil when the body is no whole list. No body at all is an empty list: Apple's text
-    /// says "empty body" (Docs/APNs.md 3.3).
+    /// `channels` in the response to listing channels; nil if the body is not a complete list. An empty body counts as
+    /// an empty list, because Apple's text says "empty body" (Docs/APNs.md 3.3).
     static func channels(in bytes: [UInt8]) -> [String]? {
         if bytes.isEmpty { return [] }
         guard let elements = document(bytes)?["channels"]?.array else { return nil }

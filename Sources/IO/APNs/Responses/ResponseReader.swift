@@ -3,7 +3,7 @@ internal import CarillonHTTP2
 
 /// Converts an HTTP/2 response into the `ProviderResponse` that Delivery classifies.
 enum ResponseReader {
-    /// The response in `response`. A success has no body worth reading.
+    /// Extracts the status, reason and `retry-after`. The body of a success is not read.
     static func read(_ response: ClientResponse) -> ProviderResponse {
         let status = UInt16(clamping: response.status)
         if (200..<300).contains(response.status) { return ProviderResponse(status: status) }

@@ -43,8 +43,9 @@ final class APNsClient: ProviderClient {
             let app: APNsApp = context.app
             bundleID = app.bundleID
             requests = SendRequests(app: app, token: token)
-            // A pool that stopped because of the old token need not wait for its trial; and APNs binds a connection to
-            // the key that it saw first there, with the topics that this key had then.
+            // Replace the connections if the key or bundle ID has changed, because APNs binds a connection to its first
+            // key and the topics that this key had then. Also restart a pool that stopped because the old token was
+            // refused.
             if isOtherSender || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now) }
             return nil
         }

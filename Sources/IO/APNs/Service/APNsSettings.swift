@@ -84,8 +84,8 @@ public struct APNsApp: Sendable, Hashable {
     public var connections: Int
     /// Most streams used on one connection, whatever the peer allows. 1 to 10,000.
     public var streamsPerConnection: Int
-    /// Connections that may be opened at once before `connectionsPerMinute` counts: APNs takes opening and closing
-    /// repeatedly for an attack (Docs/APNs.md 1.6). Per loop. 1 to 10,000.
+    /// How many connections each loop may open at once before `connectionsPerMinute` applies. APNs treats frequent
+    /// reconnecting as an attack (Docs/APNs.md 1.6). 1 to 10,000.
     public var connectionBurst = 12
     /// New connections per minute after the burst. 1 to 10,000.
     public var connectionsPerMinute = 12
@@ -125,9 +125,9 @@ public struct APNsSettings: Sendable, Hashable {
     package var android: [Int: FCMApp] = [:]
     /// Threads for sending. 1 to 64.
     public var loops: Int = 1
-    /// How long an answer may take before the stream is cancelled, in milliseconds. 100 to 600,000.
+    /// How long a response may take before the stream is cancelled, in milliseconds. 100 to 600,000.
     public var requestTimeoutMilliseconds: Int64 = Sender.usualTimeoutMilliseconds
-    /// How long name, connection and handshake may take together, in milliseconds. 100 to 600,000.
+    /// How long the DNS lookup, connecting and the handshake may take together, in milliseconds. 100 to 600,000.
     public var connectTimeoutMilliseconds: Int64 = 10_000
     /// The same for the first attempt, in milliseconds; it doubles with each that fails. 100 to 600,000.
     public var firstConnectTimeoutMilliseconds: Int64 = 3_000
@@ -140,17 +140,17 @@ public struct APNsSettings: Sendable, Hashable {
     /// Whether tokens use separate connections until APNs has accepted them, because APNs closes connections that carry
     /// many bad tokens.
     public var provesTokens = true
-    /// Silence of an idle connection after which it is asked for a sign of life (PING), in milliseconds. It keeps the
-    /// flow known to NAT devices; Apple finds an hour fine (Docs/APNs.md 1.6). 100 to 3,600,000.
+    /// How long an idle connection may be silent before it gets a PING, in milliseconds. This keeps NAT mappings alive;
+    /// Apple finds an hour fine (Docs/APNs.md 1.6). 100 to 3,600,000.
     public var pingAfterIdleMilliseconds: Int64 = 60_000
-    /// Silence of an idle connection after which the next request waits for a sign of life, in milliseconds. 1 to
-    /// 3,600,000.
+    /// How long an idle connection may be silent before the next request waits for a PING to be answered, in
+    /// milliseconds. 1 to 3,600,000.
     public var quietAfterMilliseconds: Int64 = 3_000
     /// Silence with requests in flight after which a PING is sent, in milliseconds. Keep its sum with
     /// `pongTimeoutMilliseconds` below the request time-out, so that a dead connection is found before its requests
     /// time out one by one. 100 to 600,000.
     public var pingAfterSilenceMilliseconds: Int64 = 3_000
-    /// How long the answer to a PING may take, in milliseconds; then the connection is replaced. 100 to 600,000.
+    /// How long the response to a PING may take, in milliseconds; then the connection is replaced. 100 to 600,000.
     public var pongTimeoutMilliseconds: Int64 = 5_000
     /// How long a send may wait for others so that they share a TLS record and a system call, in microseconds; only
     /// under load: the first after a pause leaves at once. 0 to 5000.

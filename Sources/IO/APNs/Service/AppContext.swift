@@ -4,7 +4,7 @@ import CarillonPrimitives
 internal import Codes
 internal import Loops
 
-/// What all loops share of one app.
+/// The state of one app that all loops share.
 final class AppContext: Sendable {
     let index: UInt16
     private let current: Lock<APNsApp>
@@ -51,14 +51,14 @@ final class AppContext: Sendable {
         Fault(code, "\(reason) for \(app.bundleID) in \(app.environment.rawValue)", at: tokens.keyFile)
     }
 
-    /// Acts on an answer about the credentials: tells the token source, and the operator once.
+    /// Tells the token source and, once, the operator about a response that concerns the credentials or environment.
     func judge(_ verdict: Verdict, tokenSerial: UInt32, _ now: Moment) {
         switch verdict.reaction {
         case .signAgain:
             tokens.expired(serial: tokenSerial, now)
             reporter.raise(.token, .warning, refusal(.providerTokenRefused, verdict.response.text), app: index)
         case .configuration(.credentials):
-            // No new token would cure that, unless the clock was wrong; the pool stops by itself.
+            // A new token would help only if the clock was wrong. The pool's circuit breaker stops the requests.
             tokens.refused(serial: tokenSerial)
             reporter.raise(.token, .error, refusal(.providerTokenRefused, verdict.response.text), app: index)
         case .configuration(.topic):
@@ -72,8 +72,9 @@ final class AppContext: Sendable {
         }
     }
 
-    /// Loads keys and trust for every app. Apps with the same key share its one signer; fails with the first thing that
-    /// cannot work. Signers and trust of the `former` apps are used again where they fit.
+    /// Loads the key and the trusted certificates of every app, and fails with the first that cannot work. Apps with
+    /// the same key share one token source. The sources and TLS contexts of the `former` apps are reused where they
+    /// match.
     static func make(
         _ settings: APNsSettings, _ reporter: Reporter, former: [AppContext] = [], keeping: Set<Int> = []
     ) throws(Fault) -> [AppContext] {

@@ -8,7 +8,7 @@ internal import Loops
 final class DNSFallback: Sendable {
     typealias Outcome = Result<[SocketAddress], Fault>
 
-    /// The last good answer, which stands in for a lookup that fails.
+    /// The last successful result for a host, which stands in for a lookup that fails.
     private struct Known {
         private(set) var addresses: [SocketAddress] = []
         private var hasWarned = false
@@ -17,8 +17,8 @@ final class DNSFallback: Sendable {
         /// The result of a background lookup that finished in time, until its caller takes it.
         var finished: Outcome?
 
-        /// Returns what callers are told, and a warning at the beginning of an outage. A late answer ends no outage, or
-        /// a slow name server would cause a warning for every connection.
+        /// Returns the result for callers, and a warning at the beginning of an outage. A late success does not end the
+        /// outage, or a slow name server would cause a warning for every connection.
         mutating func take(_ outcome: Outcome, isLate: Bool) -> (Outcome, warning: Fault?) {
             switch outcome {
             case .success(let fresh):

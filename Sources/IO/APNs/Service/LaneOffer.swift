@@ -7,7 +7,7 @@ public struct LaneOffer: Sendable, Hashable {
     /// Where to.
     public var destination: Destination
 
-    /// Pairs them.
+    /// Makes an offer.
     public init(item: PushItem, destination: Destination) {
         self.item = item
         self.destination = destination

@@ -15,7 +15,7 @@ final class Link {
     var events: [ClientEvent]
     /// The pool knows that it is open.
     var isOpen = false
-    /// We closed it.
+    /// Whether we closed it, rather than the peer.
     var isAsked = false
     var waitsForWrite = true
     /// Something may have to be flushed.

@@ -17,7 +17,7 @@ final class Origin {
     /// Nothing is sent before this time, in milliseconds since boot, for lack of credentials.
     private(set) var heldUntilMilliseconds: Int64 = 0
     var metrics = AppMetrics()
-    /// The last connection that was replaced because it was sick.
+    /// The last connection that was replaced because it was degraded.
     var lastReplaced: ProviderStatistics.Replacement?
     /// Why no connection could be opened since the last one that succeeded.
     var connectFault: Fault?
@@ -40,7 +40,7 @@ final class Origin {
         return nil
     }
 
-    /// Counts an answer, and draws from it what concerns the app's credentials.
+    /// Records a response in the metrics, and lets the client update the state of its credentials.
     func note(_ verdict: Verdict, tokenSerial: UInt32, nanoseconds: Int64, _ now: Moment) {
         metrics.latency.record(nanoseconds)
         if verdict.isAccepted { metrics.accepted += 1 } else { metrics.countRefusal(verdict.response) }

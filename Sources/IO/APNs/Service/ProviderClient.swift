@@ -3,7 +3,7 @@ internal import CarillonHTTP2
 import CarillonPrimitives
 internal import Codes
 
-/// Where an origin's connections lead, and who hears of their problems.
+/// The host of an origin's connections, with the reporter for their problems.
 struct PushHost: Sendable {
     let app: UInt16
     let endpoint: APNsEndpoint
@@ -23,7 +23,7 @@ protocol ProviderClient: AnyObject {
     var host: PushHost { get }
     /// The bundle ID or project, for messages.
     var subject: String { get }
-    /// Counts the credentials that requests have carried.
+    /// The serial of the provider token or access token that requests carry now.
     var serial: UInt32 { get }
 
     /// Gets the present credentials without blocking. Without any, it returns when to ask again, in milliseconds since
@@ -33,15 +33,15 @@ protocol ProviderClient: AnyObject {
     func submit(_ request: PushRequest, _ identifiers: RequestIdentifiers, on connection: ClientConnection) -> Bool
     /// Reads a response other than 200.
     func read(_ response: ClientResponse, _ now: Moment) -> ProviderResponse
-    /// Draws from a response what concerns the credentials of that serial.
+    /// Updates the state of the credentials with that serial from a response.
     func note(_ verdict: Verdict, serial: UInt32, _ now: Moment)
-    /// Passes on the successes of a turn.
+    /// Reports this turn's successes to the token source and the reporter.
     func endTurn()
     /// Describes refused credentials.
     func refusal(_ reason: String) -> Fault
 }
 
-/// An app as a sending loop is given it.
+/// What a sending loop needs to know about an app.
 protocol SendingApp: Sendable {
     var index: UInt16 { get }
     /// False once its credentials have been removed.

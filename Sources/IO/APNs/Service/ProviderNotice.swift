@@ -5,11 +5,11 @@ public import Codes
 public struct ProviderNotice: Sendable, Hashable {
     /// How much it matters.
     public enum Level: Sendable, Hashable {
-        /// Something is in order again, or expected.
+        /// A recovery, or an expected event.
         case info
-        /// Works, or will again by itself.
+        /// Sending still works, or will recover by itself.
         case warning
-        /// Somebody has to act.
+        /// An operator has to act.
         case error
     }
 

@@ -57,7 +57,7 @@ public struct ProviderStatistics: Sendable {
         public var connections: [Connection] = []
         /// Connections begun since the start.
         public var connects = 0
-        /// Connections that ended before their first answer.
+        /// Connections that ended before their first response.
         public var failedConnects = 0
         /// GOAWAY frames.
         public var goAways = 0
@@ -65,7 +65,7 @@ public struct ProviderStatistics: Sendable {
         public var replaced: [(reason: String, count: Int)] = []
         /// The last of them.
         public var lastReplaced: Replacement?
-        /// How many management connections were replaced because they were sick, and the last of them.
+        /// How many management connections were replaced because they were degraded, and the last of them.
         public var managementReplaced: (count: Int, last: Replacement?) = (count: 0, last: nil)
         /// Whether sending fails, why and for how long; nil while requests are served.
         public var problem: Problem?
@@ -79,19 +79,19 @@ public struct ProviderStatistics: Sendable {
         public var management: Problem?
         /// Requests handed to connections.
         public var requests: UInt64 = 0
-        /// Answers with 200.
+        /// Responses with 200.
         public var accepted: UInt64 = 0
-        /// Other answers, by status and reason.
+        /// Other responses, by status and reason.
         public var refused: [ResponseCount] = []
         /// Requests that APNs certainly did not process; they were sent again.
         public var unprocessed: UInt64 = 0
         /// Requests whose response was lost, time-outs among them.
         public var responsesLost: UInt64 = 0
-        /// Requests that were cancelled because no answer came in time.
+        /// Requests that were cancelled because no response came in time.
         public var timeouts: UInt64 = 0
         /// Connections closed because the node's lease had ended before their bytes left.
         public var heldBack: UInt64 = 0
-        /// The median time from request to answer, in nanoseconds.
+        /// The median time from request to response, in nanoseconds.
         public var latencyNanosecondsP50: Int64 = 0
         /// The 99th percentile of that time.
         public var latencyNanosecondsP99: Int64 = 0

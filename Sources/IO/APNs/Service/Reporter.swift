@@ -90,7 +90,7 @@ final class Reporter: Sendable {
         if changed, let fault { sink(ProviderNotice(.info, fault, app: app)) }
     }
 
-    /// Compares a `Date` header with our clock. Cheap, but there is no need to call it for every answer.
+    /// Compares a `Date` header with our clock. Cheap, but there is no need to call it for every response.
     func observe(date: some Collection<UInt8>, wallMilliseconds: Int64) {
         guard let server = HTTPDate.seconds(date) else { return }
         let change = state.withLock { $0.skew.observe(serverSeconds: server, wallSeconds: wallMilliseconds / 1000) }

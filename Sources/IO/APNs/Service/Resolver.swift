@@ -17,7 +17,7 @@ final class Resolver: Sendable {
         var warn: @Sendable (Fault) -> Void = { _ in }
     }
 
-    /// What is known of the addresses that it found.
+    /// Which of the resolved addresses have recently worked or failed.
     let memory = AddressMemory()
     private let known: DNSFallback
     private let pool: LookupPool<APNsEndpoint, DNSFallback.Outcome>

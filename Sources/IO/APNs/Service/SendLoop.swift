@@ -11,7 +11,7 @@ internal import Loops
 final class SendLoop: Sendable {
     enum Command: Sendable {
         case resolved(opening: UInt64, Result<[SocketAddress], Fault>)
-        /// Comes after the first `position` offers and before the others.
+        /// Withdraws the tickets' items among the first `position` offers. Later offers are not affected.
         case withdraw(tickets: [UInt64], position: UInt64)
     }
 

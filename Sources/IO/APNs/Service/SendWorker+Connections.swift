@@ -19,7 +19,7 @@ extension SendWorker {
         pool.quietAfterMilliseconds = settings.quietAfterMilliseconds
         pool.pingAfterSilenceMilliseconds = settings.pingAfterSilenceMilliseconds
         pool.pongTimeoutMilliseconds = settings.pongTimeoutMilliseconds
-        // A longer wait before a PING means that slower answers are expected, so scale lateness with it.
+        // A longer wait before a PING means that slower responses are expected, so scale lateness with it.
         pool.lateAfterMilliseconds = settings.pingAfterSilenceMilliseconds * 2 / 3
         pool.drainTimeoutMilliseconds = settings.requestTimeoutMilliseconds + 5000
         pool.churn = limits.churn
@@ -46,7 +46,7 @@ extension SendWorker {
         }
     }
 
-    /// Reports the replacement of a sick connection, and makes the next one prefer another address.
+    /// Reports the replacement of a degraded connection, and makes the next one prefer another address.
     private func noteReplaced(_ index: Int, _ id: ConnectionID, _ degradation: Degradation, _ response: String?) {
         if let address = origins[index].link(id)?.address {
             resolver.memory.note(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
@@ -155,7 +155,7 @@ extension SendWorker {
             origins[at].connectFault = nil
             isUnpublished = true
             markForFlush(link)
-            // Without SETTINGS there is no limit, but until the first answer there is one stream anyway.
+            // Without SETTINGS there is no limit, but until the first response there is one stream anyway.
             origins[at].pool.opened(link.id.connection, limit: nil, now: now)
             guard !origins[at].route.isDoubtful else { return }
             let host = origins[at].host

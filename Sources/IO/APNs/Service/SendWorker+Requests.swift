@@ -29,7 +29,7 @@ extension SendWorker {
         markForFlush(link)
     }
 
-    /// The connection reports the end of the request at its next flush.
+    /// Resets the stream of a request that has timed out. The connection reports its end at the next flush.
     func cancel(_ flight: FlightID, _ id: LinkID) {
         origins[id.route].metrics.timeouts += 1
         guard let link = origins[id.route].link(id.connection) else { return }

@@ -13,7 +13,7 @@ final class SendWorker {
     private static let wakeupTag = UInt64.max
     private static let publishMilliseconds: Int64 = 100
     private static let leaseLookMilliseconds: Int64 = 100
-    /// A turn with this many requests and answers is worth its system calls without waiting for more.
+    /// A turn with this many requests and responses is worth its system calls without waiting for more.
     private static let fullTurn = 48
 
     let loop: SendLoop
@@ -26,12 +26,12 @@ final class SendWorker {
     /// One for each route of the sender, in their order.
     var origins: [Origin] = []
     private var apps: [any SendingApp]
-    /// By app index.
+    /// Whether each app has credentials for this provider, by app index.
     private var isServed: [Bool] = []
     var links: [UInt64: Link] = [:]
     /// Connections that are not ready yet, by their tags.
     var openings: [UInt64: PendingLink] = [:]
-    /// Counts links and openings alike: a link keeps the tag of its opening.
+    /// The last tag given to an opening. A link keeps the tag of its opening.
     var lastTag: UInt64 = 0
     var pending: [Link] = []
     var dirty: [Link] = []
@@ -39,7 +39,7 @@ final class SendWorker {
     private var refusals: [LaneReport] = []
     var now = Moment.now()
     var nanoseconds = Clock.monotonicNanoseconds()
-    /// Requests and answers of this turn.
+    /// Requests and responses of this turn.
     var turnCount = 0
     var lastDateNanoseconds: Int64 = 0
     private var ready: [Poller.Readiness] = []
@@ -51,7 +51,7 @@ final class SendWorker {
     private var lastTurnCount = 0
     private var lastTurnNanoseconds: Int64 = 0
     private var publishedAt: Int64 = 0
-    /// Something changed that the figures do not show yet.
+    /// Whether something has changed that the published metrics do not show yet.
     var isUnpublished = true
     private var reach = Reach.idle
     private var stopDeadline: Int64?
@@ -100,7 +100,7 @@ final class SendWorker {
             read(readiness)
             isUnpublished = true
         }
-        // Offers leave their mailbox first, so that no withdrawal is seen later than an offer that followed it.
+        // Take the offers before the commands, so that no withdrawal is seen later than an offer that followed it.
         loop.offers.take(into: &offers)
         takeCommands()
         placeOffers()
@@ -167,7 +167,7 @@ final class SendWorker {
     }
 
     private func placeOffers() {
-        // An app is added before anything is offered for it, so this order finds the app of every offer.
+        // An app is added before anything is offered for it, so taking new apps after the offers finds the app of each.
         takeNewApps()
         if !offers.isEmpty { noteServedApps() }
         turnCount += offers.count
@@ -255,7 +255,7 @@ final class SendWorker {
         }
     }
 
-    /// Tells token sources and the reporter of successes once per turn instead of once per answer.
+    /// Tells token sources and the reporter of successes once per turn instead of once per response.
     private func confirmTokens() {
         for origin in origins { origin.client.endTurn() }
     }
