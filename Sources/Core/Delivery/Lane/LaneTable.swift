@@ -2,28 +2,38 @@ public import CarillonPrimitives
 internal import CarillonRandomness
 internal import LiveActivity
 
-/// All lanes of one apns loop: the way of every destination to APNs.
+/// Holds the lanes of one sending loop, and decides when each of them sends, retries or backs off.
 ///
 /// ### Rules
-/// Per destination at most one request is under way and one item waits, which the next offer replaces. Items leave in
-/// the order of their offers. A retry gives way to a newer item unless it is important; an `end` passes everything of
-/// its key. What may have arrived is never retried with its alert. Every offer gets exactly one final report.
+/// Per destination at most one request is in flight and one item waits, which the next offer replaces. Items leave in
+/// the order of their offers. A retry gives way to a newer item unless it is important, and an `end` overtakes
+/// everything of its key. An item that may have arrived is never sent to APNs with its alert again.
 ///
-/// Lanes rest longer with each refusal in a row. While lanes of an outlet rest because the server is in trouble or
-/// refuses everything, one of them is tried every few seconds, and its success ends the rest of all.
+/// A lane's backoff (its *rest*) grows with each consecutive refusal. While lanes of an outlet back off because the
+/// server fails or refuses everything, one of them is tried every few seconds, and its success wakes them all.
 ///
-/// Only a start is given up when its answer was lost. Any other newest state goes on until APNs has answered it, it has
-/// expired, or a newer one is there: nobody else would send it.
+/// After a lost response, a start or an ordinary notification is not sent to APNs again. Any other newest state is
+/// retried until APNs has responded, it has expired, or a newer one is there, because nothing else would send it. The
+/// exception is an app's other environment, for which the core retries.
+///
+/// ### Invariants
+/// - Every offered item gets exactly one final report, unless it is withdrawn. A recall gets none.
+/// - A ready lane is in the `ready` queues of its outlet, and a resting lane is in the `resting` heap. If its rest
+///   `isShared`, it is also in its outlet's `failing` list. `failingCount` is the total length of those lists.
+/// - An idle lane stays in the table only if it `remembersProblem`. It is then in `idle`, ordered by `idleSince`.
+/// - The table has at most `lanesMax` lanes, and evicts only idle ones.
+/// - A `SendID` holds the lane's slot and a serial that is never reused, so a late result cannot affect another
+///   request.
 ///
 /// ### Use
 /// The shell offers items, calls `dispatch` for each outlet with as many requests as its pool has room for, hands
-/// over every answer and failure, and calls `tick` when `nextDeadline` passes; `takeEffects` says what is to be done.
+/// over every response and failure, and calls `tick` when `nextDeadline` passes; `takeEffects` says what is to be done.
 /// Items are chosen, and their timestamp and expiry checked, at dispatch and not before, so that whatever waits for a
 /// connection goes on conflating.
 public final class LaneTable {
-    /// The knobs.
+    /// The limits and backoffs.
     public let settings: LaneSettings
-    /// What happened so far.
+    /// Counts since the table was created.
     public private(set) var counters = LaneCounters()
 
     /// What the caller has not taken yet.
@@ -42,9 +52,9 @@ public final class LaneTable {
     private var failingCount = 0
     private var resting = SlotHeap()
     private var positions: [Int32] = []
-    /// Lanes without work that remember trouble, longest first.
+    /// Lanes without work that remember a problem, longest idle first.
     private var idle = LaneList()
-    /// The item of the last offer. The offers of one event come together.
+    /// The item of the last offer. The offers of one event arrive together, so their lanes can share it.
     private var lastItem: SharedItem?
     /// How many offers of huge audiences have come.
     private(set) var hugeOffers: Int = 0
@@ -77,7 +87,7 @@ public final class LaneTable {
         return effects
     }
 
-    /// Lanes in memory: those with work, and those that have lately had trouble.
+    /// The number of lanes in memory: those with work, and those that had a problem recently.
     public var count: Int { index.count }
 
     /// How many lanes of an outlet have something to send now: what its pool needs room for.
@@ -170,10 +180,10 @@ public final class LaneTable {
         }
     }
 
-    /// The answer to a request, classified.
+    /// Handles the classified response to a request.
     public func answered(_ id: SendID, _ verdict: Verdict, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
-        // Remember the outlet now, because handling the answer may move the lane to another.
+        // Remember the outlet now, because handling the response may move the lane to another.
         let outlet = lane.outlet
         lane.noteResponse()
         trust.learn(verdict, from: lane, now)
@@ -192,7 +202,7 @@ public final class LaneTable {
         finishRequest(lane, now)
     }
 
-    /// A request ended without an answer.
+    /// A request ended without a response.
     public func failed(_ id: SendID, _ failure: SendFailure, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
         if failure == .silenced {
@@ -239,7 +249,7 @@ public final class LaneTable {
         if lane.isIdle {
             retire(lane, now)
         } else if lane.current?.isRecalled == true {
-            // A hand-over waits for the item, and not as long as a back-off lasts.
+            // A handoff waits for the recalled item, so give it back now rather than after the backoff.
             giveBackRecalled(lane, now)
         }
         flush()
@@ -247,14 +257,14 @@ public final class LaneTable {
 
     private func giveBackRecalled(_ lane: Lane, _ now: Moment) {
         lane.finishRecalled(&reports)
-        // The token may register again, which must not get it past a wait that APNs has asked for.
+        // Keep a backoff that APNs has asked for, so that a token cannot bypass it by registering again.
         switch lane.phase {
         case .resting(.asked), .resting(.silence): break
         default: endRestIfEmpty(lane, now)
         }
     }
 
-    /// Ends the rest of a lane that has lost its work. One in a ready queue is found empty by `dispatch`.
+    /// Ends the backoff of a lane that has lost its work. `dispatch` deals with an empty lane in a ready queue.
     private func endRestIfEmpty(_ lane: Lane, _ now: Moment) {
         guard case .resting = lane.phase, !lane.hasWork else { return }
         endRest(lane)
@@ -282,7 +292,7 @@ public final class LaneTable {
         goOn(lane, again: false)
     }
 
-    /// Handles the answer for a withdrawn key. It matters only to other items that wait for the destination.
+    /// Handles the response for a withdrawn key. It matters only to other items that wait for the destination.
     private func endWithdrawn(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
         switch verdict.reaction {
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
@@ -299,12 +309,13 @@ public final class LaneTable {
         goOn(lane, again: false)
     }
 
-    /// The destination is dead.
+    /// Reports both items of the lane as `gone`, because APNs says that the destination no longer exists.
     private func dropDeadDestination(_ lane: Lane, _ response: ProviderResponse) {
         let outcome = LaneReport.Outcome.gone(
             status: response.status, reason: response.text, sinceMilliseconds: response.sinceMilliseconds)
         lane.finish(outcome, &reports)
-        // A waiting item would get the same answer. The core knows whether the destination was registered again since.
+        // A waiting item would get the same response. The core knows whether the destination was registered again
+        // since.
         lane.finishWaiting(outcome, &reports)
         conclude(lane, outcome)
     }
@@ -343,7 +354,7 @@ public final class LaneTable {
         lane.failures = min(lane.failures + 1, 64)
         let wait = pace.delay(failures: lane.failures, random: &random)
         if let asked = verdict.response.waitMilliseconds {
-            // Nothing ends this rest early, so after anything but a 429 our own back-off must not make it long.
+            // Nothing ends this backoff early, so limit our own delay unless the response was a 429.
             let own = verdict.response.status == 429 ? wait : min(wait, settings.newsWaitMilliseconds)
             return sleep(lane, milliseconds: max(own, asked), .asked, now)
         }
@@ -351,7 +362,7 @@ public final class LaneTable {
         case .configuration: sleep(lane, milliseconds: wait, .refusal, now)
         case .unclear: sleep(lane, milliseconds: wait, .unclear, now)
         case _ where verdict.pace == .serverError || verdict.response.status >= 500:
-            // The core offers nothing newer while an important update waits, so no news would shorten this rest.
+            // The core offers nothing newer while an important update waits, so no offer would shorten this backoff.
             let holdsNews = lane.current.map { $0.item.important && $0.item.event == .update } ?? false
             sleep(lane, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverError, now)
         default: sleep(lane, milliseconds: wait, .asked, now)
@@ -425,7 +436,7 @@ public final class LaneTable {
         return SendID(rawValue: id)
     }
 
-    /// After a request: on with the next item, or idle.
+    /// Queues the lane for its next request, or leaves it idle if it has no work.
     private func goOn(_ lane: Lane, again: Bool) {
         if lane.pause() { enqueue(lane, again: again) }
     }
@@ -437,7 +448,7 @@ public final class LaneTable {
         if rest.isShared { shareRest(lane, rest, now) }
     }
 
-    /// Something new waits in the lane.
+    /// Handles a new item in the lane, which may end or shorten its backoff, or move it to an urgent queue.
     private func wake(_ lane: Lane, _ now: Moment) {
         switch lane.phase {
         case .idle:
@@ -490,7 +501,7 @@ public final class LaneTable {
     }
 
     private func shareRest(_ lane: Lane, _ rest: Lane.Rest, _ now: Moment) {
-        // A lane that rests was sent, so its outlet is known.
+        // A lane that backs off has been in a ready queue, so its outlet exists.
         let outlet = lane.outlet
         let trial = rest.isRefusal ? settings.refusedTrialMilliseconds : settings.trialMilliseconds
         if outlets[outlet].failing.isEmpty {
@@ -503,7 +514,7 @@ public final class LaneTable {
         failingCount += 1
     }
 
-    /// Wakes one resting lane of each troubled outlet to test whether APNs has recovered.
+    /// Wakes one resting lane of each failing outlet to test whether APNs has recovered.
     private func tryFailing(_ now: Moment) {
         for outlet in outlets.indices where outlets[outlet].tryAt <= now.bootMilliseconds {
             guard let lane = outlets[outlet].failing.first else { continue }
@@ -600,7 +611,7 @@ public final class LaneTable {
         return true
     }
 
-    /// Forgets a lane that has no work, at once or when its trouble is long enough ago.
+    /// Forgets a lane that has no work. One that remembers a problem is kept for `lingerMilliseconds`.
     private func retire(_ lane: Lane, _ now: Moment) {
         lane.phase = .idle
         guard lane.remembersProblem else { return forget(lane) }
@@ -616,7 +627,7 @@ public final class LaneTable {
         countByApp[Int(lane.destination.app)] -= 1
         slots[lane.slot] = nil
         free.append(Int32(lane.slot))
-        // The tables that a large audience needed are given back once it is served.
+        // Free the memory that a large audience needed, once the table is empty.
         if count == 0, slots.count > Self.slotsKept { (index, slots, free, positions) = (HashIndex(), [], [], []) }
     }
 }

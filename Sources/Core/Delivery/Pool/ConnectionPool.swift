@@ -11,17 +11,26 @@ internal import CarillonRandomness
 /// Under a backlog the pool grows up to fourfold with each round of handshakes. It closes the connections that a whole
 /// period's peak demand did not need.
 ///
-/// A connection that does not serve its requests is sick and is replaced, even if it answers PING. If the replacement
-/// serves nothing either, the fault is elsewhere, and further replacements back off.
+/// A connection that does not serve its requests is degraded and is replaced, even if it answers PING. If the
+/// replacement serves nothing either, the fault is elsewhere, and further replacements back off.
+///
+/// ### Invariants
+/// - A connection's phase only advances, in the order connecting, open, draining, closing. It stays in `connections`
+///   until `closed` is called for it, and its ID is never reused.
+/// - At most `connectionsMax` connections are connecting or open. Draining and closing ones do not count.
+/// - Every `connect` effect takes a token from `churn`, and none is emitted after `shutDown`.
+/// - `choose` returns only an open connection with room, and a degraded one only if no healthy one is open.
+/// - While the circuit is open, no connection is opened or chosen. During a trial, one is chosen only if no open
+///   connection has a request in flight.
 ///
 /// ### Use
 /// Call `need` with the number of waiting requests, then `choose` and `requestStarted` for each request. A request ends
 /// with one `requestFinished`, or with its connection's `closed`. Call `heard` whenever bytes arrive, and `tick` when
 /// `nextDeadline` passes. Inputs about unknown connections are counted and ignored.
 public final class ConnectionPool {
-    /// The knobs, each within its range.
+    /// The settings, clamped to their valid ranges.
     public let settings: PoolSettings
-    /// What happened so far.
+    /// Counts since the pool was created.
     public private(set) var counters = PoolCounters()
 
     private var connections: [PooledConnection] = []
@@ -32,7 +41,7 @@ public final class ConnectionPool {
     private var isStarted = false
     private var isShuttingDown = false
     private var lastID: UInt64 = 0
-    /// Connections in a row that ended before their first answer.
+    /// Connections in a row that ended before their first response.
     private var failures = 0
     /// Consecutive attempts that failed to connect at all.
     private var misses = 0
@@ -47,7 +56,7 @@ public final class ConnectionPool {
     private var isChurnReported = false
     private var circuit = Circuit()
     private var spare: SpareConnection = SpareConnection()
-    /// Sick connections replaced since one served well.
+    /// The number of replacements since a connection last proved healthy, which sets the backoff between them.
     private var replacementsSinceHealthy = 0
     private var replaceNotBefore = Int64.min
     /// When a request was served last, in milliseconds since boot.
@@ -87,10 +96,10 @@ public final class ConnectionPool {
         max(0, room - (spareIndex.map { connections[$0].room(settings) } ?? 0))
     }
 
-    /// The one request that tries refused credentials may be of any kind.
+    /// The index of the spare connection. There is none during a trial of the credentials, which any request may make.
     private var spareIndex: Int? { circuit.isTrying ? nil : spare.index(in: connections, settings) }
 
-    /// Sick connections get requests only while there is no other.
+    /// Whether an open connection is healthy. Degraded ones get requests only if none is.
     private var hasHealthy: Bool {
         for connection in connections where connection.isOpen && connection.degradation == nil { return true }
         return false
@@ -105,7 +114,7 @@ public final class ConnectionPool {
     /// Connections that take requests or are being opened.
     public var liveCount: Int { connections.reduce(0) { $0 + ($1.isLive ? 1 : 0) } }
 
-    /// Connections of any kind, draining and closing ones among them; 0 after `shutDown` means that it is done.
+    /// The number of connections, including draining and closing ones. The shutdown is complete when it reaches 0.
     public var count: Int { connections.count }
 
     /// Whether nothing is sent because APNs refuses the credentials.
@@ -127,7 +136,7 @@ public final class ConnectionPool {
     func hasRoom(_ id: ConnectionID) -> Bool { find(id).map { connections[$0].room(settings) > 0 } ?? false }
 
     /// The connection for the next request: the least loaded one with room; nil when there is none. Among equals
-    /// one that still has to prove itself goes first, because only an answer opens it to more than one stream.
+    /// one that still has to prove itself goes first, because only a response opens it to more than one stream.
     /// A request that `isBulk` gets the spare connection only if no other has room.
     public func choose(isBulk: Bool = false) -> ConnectionID? {
         guard !circuit.isOpen, !circuit.isTrying || openInUse == 0 else { return nil }
@@ -261,13 +270,13 @@ public final class ConnectionPool {
         connections[at].heard(now)
     }
 
-    /// The answer to a PING came in.
+    /// The response to a PING came in.
     public func pong(_ id: ConnectionID, now: Moment) {
         heard(id, now: now)
         forgiveConnections()
     }
 
-    /// Clears trouble that affected no request. An idle pool may not see a success to clear it for hours.
+    /// Clears a problem that affected no request. An idle pool may not see a success to clear it for hours.
     private func forgiveConnections() {
         if problem?.metRequests == false { problem = nil }
     }
@@ -275,7 +284,7 @@ public final class ConnectionPool {
     /// The peer said GOAWAY.
     /// - Parameters:
     ///   - reason: of its debug data, if that could be read.
-    ///   - calm: whether the error code was ENHANCE_YOUR_CALM: the peer finds us too eager.
+    ///   - calm: whether the error code was ENHANCE_YOUR_CALM, which asks us to reduce the load.
     public func goAway(_ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment) {
         guard let at = find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
         connections[at].heard(now)
@@ -294,7 +303,7 @@ public final class ConnectionPool {
         if connections[at].isOpen { refundOpening(at, now) }
         let connection = connections.remove(at: at)
         noteLoss(now.bootMilliseconds)
-        // Only a connection that ends before its first answer indicates trouble at the peer.
+        // Only a connection that ends before its first response indicates a problem at the peer.
         if connection.isLive, !connection.isProven {
             noteFailure(now, isReached: connection.isOpen)
             let reason = connection.isConnecting ? Self.unreachable : "connections close before any request succeeds"
@@ -340,7 +349,7 @@ public final class ConnectionPool {
         if circuit.isTrying { return live == 0 && (waiting > 0 || settings.connectionsMin > 0) }
         if live < settings.connectionsMin { return true }
         guard live < settings.connectionsMax, waiting > room else { return false }
-        // More connections do not cure degradation; `examine` replaces the sick one when its back-off allows.
+        // More connections do not cure degradation. `examine` replaces the degraded one when its backoff allows.
         if connections.contains(where: { $0.isOpen && $0.degradation != nil }) { return false }
         // A connection that is opening, being woken or still unproven may soon have enough room.
         let coming = connections.count {
@@ -402,7 +411,7 @@ public final class ConnectionPool {
         return churn.holds(1)
     }
 
-    /// A connection was made and not needed, because another address was faster.
+    /// Counts a connection that was opened but not used, because another address won the race.
     public func spared(now: Moment) {
         counters.connects += 1
         if mayTryBeside(now: now) { churn.take(1) }
@@ -413,8 +422,8 @@ public final class ConnectionPool {
         lostAt = time
     }
 
-    /// Starts counting the host as missed if requests wait or it was reachable before. The second condition makes idle
-    /// nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
+    /// Records since when the host has been unreachable, if requests wait or it was reachable before. The second
+    /// condition makes idle nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
     private func noteMissed(_ now: Moment) {
         guard missedAt == nil, lostAt != nil, misses > 0, waiting > 0 || hasBeenOpen else { return }
         missedAt = now.bootMilliseconds
@@ -430,7 +439,7 @@ public final class ConnectionPool {
         connectNotBefore = max(connectNotBefore, now.bootMilliseconds + wait)
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
     private func consider(_ verdict: Verdict, _ at: Int, _ now: Moment) {
         let id = connections[at].id
@@ -477,9 +486,8 @@ public final class ConnectionPool {
         drainAll(now)
     }
 
-    // MARK: Sick connections
+    // MARK: Degraded connections
 
-    /// A request was served.
     private func noteServed(_ at: Int, _ now: Moment) {
         guard connections[at].serve(now, settings) else { return }
         if replacementsSinceHealthy > 0, connections[at].health.servedInARow >= settings.proofOfHealth {
@@ -514,7 +522,7 @@ public final class ConnectionPool {
             lastBootMilliseconds: now.bootMilliseconds, metRequests: metRequests || former?.metRequests == true)
     }
 
-    /// Finds out whether an open connection is sick, and replaces it if another may be opened now.
+    /// Checks whether an open connection is degraded, and replaces it if another may be opened now.
     private func examine(_ at: Int, _ response: String?, _ now: Moment) {
         guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
         guard let degradation = connections[at].diagnose(now, settings) else { return }
@@ -536,8 +544,8 @@ public final class ConnectionPool {
             now.bootMilliseconds + settings.replacement.delay(failures: replacementsSinceHealthy, random: &random)
     }
 
-    /// When a sick connection may be replaced. A poor connection is better than none, so the rate limit must allow its
-    /// replacement and one spare.
+    /// When a degraded connection may be replaced. A poor connection is better than none, so the rate limit must allow
+    /// its replacement and one spare.
     private var mayReplaceAt: Int64 { max(replaceNotBefore, connectNotBefore, churn.nextAt(2)) }
 
     private func healthDeadline(_ connection: PooledConnection) -> Int64? {
@@ -545,7 +553,8 @@ public final class ConnectionPool {
         return connection.degradation == nil ? connection.health.deadline(settings) : mayReplaceAt
     }
 
-    /// When the last requests of a sick connection are taken back, because another serves.
+    /// When to close a replaced connection so that its remaining requests are retried; nil until another connection has
+    /// served a request.
     private func takeBackDeadline(_ connection: PooledConnection) -> Int64? {
         guard let givenUpAt = connection.givenUpAt, servedAt > givenUpAt else { return nil }
         return givenUpAt + settings.takeBackAfterMilliseconds
