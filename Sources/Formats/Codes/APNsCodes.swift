@@ -8,11 +8,11 @@ extension Code {
     public static let providerKeyNotPEM = Code(
         "CRL-A101", "provider-key-not-pem", "The APNs key is not a valid, unencrypted private key.",
         "Use the complete .p8 key from Apple, as PEM or base64.", exit: .config)
-    /// The key is no P-256 key.
+    /// The key is not a P-256 key.
     public static let providerKeyNotP256 = Code(
         "CRL-A102", "provider-key-not-p256", "The key is not a P-256 key, which APNs requires.",
         "Use the .p8 key from Apple's developer site.", exit: .config)
-    /// A warning: others than the owner may read the key.
+    /// A warning: users other than the owner can read the key.
     public static let providerKeyExposed = Code(
         "CRL-A103", "provider-key-exposed", "Other users of this machine can read the APNs key.",
         "Run chmod 600 on the file, or chmod 440 if root owns it and the process is in its group.", exit: .config)
@@ -37,7 +37,7 @@ extension Code {
         "CRL-A108", "provider-token-refused", "APNs rejected the provider token.",
         "Check the app's key, key_id, team_id and environment, and this node's clock. Run carillon doctor.",
         retryable: true, exit: .config)
-    /// Nobody answers at the APNs host, or the handshake failed.
+    /// The APNs host does not respond, or the handshake failed.
     public static let apnsUnreachable = Code(
         "CRL-A110", "apns-unreachable", "Cannot connect to APNs.",
         "Run carillon doctor to check DNS, the port and TLS. The node keeps retrying.", retryable: true,
@@ -47,11 +47,11 @@ extension Code {
         "CRL-A111", "apns-goaway", "APNs closed a connection.",
         "If this repeats, look up the reason in Docs/APNs.md, section 3.4.",
         retryable: true, exit: .temporary)
-    /// An answer did not come in time.
+    /// A response did not arrive in time.
     public static let apnsTimeout = Code(
         "CRL-A112", "apns-timeout", "APNs did not respond in time.", "Try again. If this repeats, check the network.",
         retryable: true, exit: .temporary)
-    /// APNs refused the request for good.
+    /// APNs refused the request permanently.
     public static let apnsRefused = Code(
         "CRL-A113", "apns-refused", "APNs rejected the request.",
         "Run carillon doctor, or look up the reason in Docs/APNs.md, section 3.4.")
@@ -60,13 +60,13 @@ extension Code {
         "CRL-A114", "apns-busy", "APNs is temporarily unavailable or is throttling requests.", "Try again later.",
         retryable: true,
         exit: .temporary)
-    /// The connection was lost after the request had left, or a server failed while it made a channel.
+    /// The connection was lost after the request was sent, or APNs failed while it created a channel.
     public static let apnsAnswerLost = Code(
         "CRL-A115", "apns-answer-lost",
         "The outcome is unknown: APNs did not respond, or failed while creating a channel.",
         "Check with carillon channel reconcile --app APP before you retry.", retryable: true,
         exit: .temporary)
-    /// APNs answered something that cannot be understood.
+    /// The response of APNs cannot be parsed.
     public static let apnsAnswerUnreadable = Code(
         "CRL-A116", "apns-answer-unreadable", "The APNs response is malformed.",
         "Check the hosts and ports in [environment.NAME].", exit: .unavailable)
@@ -82,7 +82,7 @@ extension Code {
     public static let apnsSettingsInvalid = Code(
         "CRL-A119", "apns-settings-invalid", "The app's APNs settings are invalid.",
         "Correct the named setting.", exit: .config)
-    /// A token of the other environment, most often.
+    /// Usually the token belongs to the other APNs environment.
     public static let wrongEnvironment = Code(
         "CRL-A120", "wrong-environment", "APNs does not know the device token in this environment.",
         "Debug builds have sandbox tokens; TestFlight and App Store builds have production tokens. Register "
@@ -91,7 +91,7 @@ extension Code {
     /// Connections work again.
     public static let apnsReachable = Code(
         "CRL-A121", "apns-reachable", "APNs is reachable again.", "No action is needed.")
-    /// A channel ID that cannot be one.
+    /// The channel ID is malformed.
     public static let badChannelID = Code(
         "CRL-A122", "bad-channel-id", "The channel ID is not valid base64.",
         "Copy the ID from carillon channel list --app APP.")
@@ -102,14 +102,14 @@ extension Code {
         "Check the log for why connections close. APNs treats frequent reconnects as an attack.", retryable: true,
         exit: .temporary)
 
-    /// A connection that lived was replaced.
+    /// A connection that was still open was replaced.
     public static let apnsConnectionReplaced = Code(
         "CRL-A124", "apns-connection-replaced",
         "An APNs connection was replaced because its requests were failing.",
         "If this repeats, check the reason, the network path to APNs and Apple's system status.",
         retryable: true, exit: .temporary)
 
-    /// The service account's file is missing, or is something else.
+    /// The service account file is missing or invalid.
     public static let fcmKeyInvalid: Code = Code(
         "CRL-A125", "fcm-key-invalid", "The Firebase service account cannot be used.",
         "Set fcm_key_file to the JSON key from Firebase (Project settings, Service accounts).", exit: .config)
@@ -121,12 +121,12 @@ extension Code {
     public static let fcmReachable: Code = Code(
         "CRL-A127", "fcm-reachable", "FCM is reachable again.", "No action is needed.")
 
-    /// A warning: others than the owner may read the service account's key.
+    /// A warning: users other than the owner can read the service account's key.
     public static let fcmKeyExposed: Code = Code(
         "CRL-A128", "fcm-key-exposed", "Other users of this machine can read the Firebase service account's key.",
         "Run chmod 600 on the file, or chmod 440 if root owns it and the process is in its group.", exit: .config)
 
-    /// Area A: what the APNs client may say.
+    /// The codes of area A: the APNs and FCM clients.
     static let apnsCodes: [Code] = [
         providerKeyMissing, providerKeyNotPEM, providerKeyNotP256, providerKeyExposed, providerKeyNotWritten,
         providerTokenNotSigned, clockSkew, clockAgrees, providerTokenRefused, apnsUnreachable, apnsGoAway,

@@ -11,12 +11,12 @@ extension Code {
     public static let rowUnknown = Code(
         "CRL-N102", "row-unknown", "A stored row has a type that this version does not recognize.",
         "Run the version that wrote it, or a newer one.")
-    /// Frames of a major version of the mesh protocol that is over.
+    /// A peer sends frames of an obsolete major version of the mesh protocol.
     public static let peerTooOld = Code(
         "CRL-N103", "peer-too-old", "Another node runs Carillon 0.1; its messages are dropped.",
         "Version 0.1 cannot join this cluster. Restart that node with this version and an empty data directory "
             + "(Docs/Upgrading.md).")
 
-    /// Area N: what the core of a node may say of its own state.
+    /// The codes of area N below 200, which a node's core reports about its own state.
     static let clusterCodes: [Code] = [rowUnreadable, rowTooNew, rowUnknown, peerTooOld]
 }

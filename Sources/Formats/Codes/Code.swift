@@ -1,7 +1,10 @@
-/// One thing that Carillon may have to say to a person: a refusal, a finding, a configuration mistake, a failure.
+/// A stable identifier, with its explanation, for an error, a lint finding or a health condition.
 ///
-/// NACK texts, command-line errors, log fields and Docs/Reference/Errors.md are all made from these values, so that the
-/// same trouble has the same name everywhere. Codes are stable: once released, neither `id` nor `slug` changes meaning.
+/// Nack texts, command-line errors, log fields and Docs/Reference/Errors.md are all generated from these values, so
+/// that a problem has the same name everywhere.
+///
+/// No two codes in `all` share an `id` or a `slug`, and neither changes its meaning once it is released. Only this
+/// module can create a code.
 public struct Code: Hashable, Sendable, CustomStringConvertible {
     /// `CRL-` + area letter + three digits, for example `CRL-P104`.
     public let id: String
@@ -13,7 +16,7 @@ public struct Code: Hashable, Sendable, CustomStringConvertible {
     public let action: String
     /// Whether the same request may succeed later without being changed.
     public let retryable: Bool
-    /// How a command ends that fails for this reason.
+    /// The exit status of a command that fails with this code.
     public let exit: ExitStatus
 
     /// Used only in the area tables of this module.

@@ -4,7 +4,7 @@ extension Code {
         "CRL-C100", "configuration-unreadable", "The configuration file cannot be read.",
         "Set its path with --config FILE or CARILLON_CONFIG and check its permissions, or run carillon init.",
         exit: .noInput)
-    /// The file is no TOML.
+    /// The file is not valid TOML.
     public static let configurationSyntax = Code(
         "CRL-C101", "configuration-syntax", "The configuration file is not valid TOML.",
         "Fix the syntax at that position.", exit: .config)
@@ -20,7 +20,7 @@ extension Code {
     public static let outOfRange = Code(
         "CRL-C104", "out-of-range", "The value is out of range.",
         "Use a value within the range.", exit: .config)
-    /// A key without default is not given.
+    /// A setting that has no default is not set.
     public static let settingMissing = Code(
         "CRL-C105", "setting-missing", "A required setting is missing.",
         "Add it to the configuration.", exit: .config)
@@ -32,7 +32,7 @@ extension Code {
     public static let danglingName = Code(
         "CRL-C107", "dangling-name", "The name refers to a section that does not exist.",
         "Add the section or correct the name.", exit: .config)
-    /// Two values that cannot stand together.
+    /// Two settings contradict each other.
     public static let conflictingSettings = Code(
         "CRL-C108", "conflicting-settings", "Two settings conflict.",
         "Change one of them.", exit: .config)
@@ -44,7 +44,7 @@ extension Code {
     public static let unknownVariable = Code(
         "CRL-C110", "unknown-variable", "The environment variable matches no setting and is ignored.",
         "Correct or remove it.", exit: .config)
-    /// Sockets take connections without certificates. A warning.
+    /// A warning: sockets accept connections without certificates.
     public static let insecure = Code(
         "CRL-C111", "insecure", "Authentication is turned off.",
         "Set cluster.insecure = false before exposing the ports.", exit: .config)
@@ -62,7 +62,7 @@ extension Code {
         "CRL-C114", "secret-misplaced", "A setting or argument contains a key or token.",
         "Remove the secret from there, and rotate it if others could have read it.", exit: .config)
 
-    /// Area C: what the configuration may say.
+    /// The codes of area C: the configuration.
     static let configurationCodes: [Code] = [
         configurationUnreadable, configurationSyntax, unknownSetting, wrongType, outOfRange, settingMissing, badValue,
         danglingName, conflictingSettings, configurationVersion, unknownVariable, insecure,

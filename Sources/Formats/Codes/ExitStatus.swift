@@ -1,10 +1,10 @@
-/// How a process ends, by the convention of sysexits(3); `check` commands use 0 to 3 instead.
+/// The exit status of a process, following sysexits(3). The `check` commands use 0 to 3 instead.
 public enum ExitStatus: Int32, Sendable, CaseIterable {
-    /// Done as asked.
+    /// The command succeeded.
     case success = 0
-    /// Asked and answered: the thing asked about does not hold (a promise broken, a verification that failed).
+    /// The command ran, but what it checks does not hold, as with a violated guarantee or a failed verification.
     case failed = 1
-    /// The cluster answered and is unhealthy; `unavailable` would mean it did not answer.
+    /// The cluster responded and is unhealthy. A cluster that does not respond gives `unavailable`.
     case unhealthy = 5
     /// The command line is wrong.
     case usage = 64
@@ -12,9 +12,9 @@ public enum ExitStatus: Int32, Sendable, CaseIterable {
     case data = 65
     /// An input file is missing or unreadable.
     case noInput = 66
-    /// Nobody answered at the endpoint.
+    /// The endpoint did not respond.
     case unavailable = 69
-    /// A fault of our own.
+    /// A bug in Carillon.
     case internalError = 70
     /// A file could not be created or written.
     case cannotCreate = 73

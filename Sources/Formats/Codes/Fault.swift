@@ -1,10 +1,10 @@
 /// The error value of every module: a stable code with the particulars of this case.
 public struct Fault: Error, Hashable, Sendable, CustomStringConvertible {
-    /// What kind of trouble it is.
+    /// The kind of error.
     public let code: Code
-    /// The particulars: what exactly was wrong, in a few words. Never holds tokens, payloads or keys.
+    /// What exactly was wrong, in a few words. It never contains tokens, payloads or keys.
     public let detail: String
-    /// Where: a file with line and column, a field, an endpoint. Empty when there is nothing to point at.
+    /// The location of the error, such as a file with line and column, a field or an endpoint. It may be empty.
     public let place: String
 
     /// Makes a fault of `code` with what was wrong and where. Secrets in either are redacted.
@@ -15,8 +15,8 @@ public struct Fault: Error, Hashable, Sendable, CustomStringConvertible {
         self.place = isKeyGivenAsPath ? "[redacted]" : SecretKind.redact(place)
     }
 
-    /// `cluster.toml:3:1: unknown key 'portt' (CRL-C102 unknown-setting). Did you mean …`: place, particulars, code,
-    /// next step.
+    /// The location, detail, code and next step, such as `cluster.toml:3:1: unknown key 'portt' (CRL-C102
+    /// unknown-setting). See …`.
     public var description: String {
         let what = detail.isEmpty ? code.meaning : detail
         let prefix = place.isEmpty ? "" : place + ": "

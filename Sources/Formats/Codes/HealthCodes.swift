@@ -1,5 +1,5 @@
-/// The troubles that `carillon status` can report. A trouble with exit status 5 makes the cluster unhealthy, because
-/// devices miss their newest state or the next loss would be one too many; the others are warnings.
+/// The health conditions that `carillon status` can report. One with exit status 5 makes the cluster unhealthy, because
+/// devices miss their newest state or one more failure could not be tolerated. The others are warnings.
 extension Code {
     private static func condition(
         _ number: Int, _ slug: String, _ meaning: String, _ action: String, isWarning: Bool = false
@@ -12,7 +12,7 @@ extension Code {
 
     // MARK: Nodes
 
-    /// Neither the status command nor the other nodes hear the node.
+    /// Neither the status command nor the other nodes can reach the node.
     public static let nodeSilent = condition(
         100, "node-silent", "A node is not responding.",
         "Start it with its existing data directory. If that is lost and all other nodes are up, start it with an empty "
@@ -21,7 +21,7 @@ extension Code {
     /// The node is draining.
     public static let nodeStopping = condition(
         101, "node-stopping", "A node is shutting down.", "Wait for it to restart.")
-    /// The node left for good and was started again.
+    /// The node left the cluster permanently and was started again.
     public static let nodeRemoved = condition(
         102, "node-removed", "A node was started after its removal from the cluster and cannot rejoin.",
         "Empty its data directory so that it joins as a new node, or disable its service.")
@@ -29,7 +29,7 @@ extension Code {
     public static let nodeForgotten = condition(
         103, "node-forgotten", "A member is not responding and is not listed in cluster.toml.",
         "If it is permanently gone, run carillon node remove NAME.", isWarning: true)
-    /// The node's lease lapses again and again.
+    /// The node's lease expires repeatedly.
     public static let nodeFlapping = condition(
         104, "node-flapping", "A node is flapping and is temporarily not assigned any shards.",
         "Check its host, disk and network for long stalls.", isWarning: true)
@@ -38,12 +38,12 @@ extension Code {
         105, "node-unlisted", "A cluster member is not listed in your cluster.toml.",
         "Update cluster.toml on this host.", isWarning: true)
 
-    /// Other nodes still reach both of the two.
+    /// Other nodes can still reach both nodes.
     public static let linkMissing = condition(
         106, "link-missing", "Two running nodes cannot reach each other. Another node relays their requests.",
         "Check their keys and the network in both directions. If a third node fails, both may become unavailable.")
 
-    /// The node answers the status command, but the other nodes do not hear it.
+    /// The node responds to the status command, but not to the other nodes.
     public static let nodeUnheard = condition(
         107, "node-unheard", "A node is running, but its peers cannot reach it.",
         "Check that every node can reach the control and data ports of all others. Keep the node's data directory: it "
@@ -53,7 +53,7 @@ extension Code {
         "Check firewalls, routes and keys: every node must reach the data port ([node.NAME] data) of all others. If "
         + "only small messages get through, check the MTU, especially on tunnels and VPNs."
 
-    /// The control ports of both nodes still answer.
+    /// The control ports of both nodes still respond.
     public static let linkSick = condition(
         108, "link-sick",
         "The data connection between two running nodes is down or drops large messages.",
@@ -63,12 +63,12 @@ extension Code {
         109, "node-stranded",
         "A node cannot replicate because its data connections are down. Its shards move to other nodes if possible.",
         linkAdvice)
-    /// Other nodes hear the node, or it refused to answer the status command.
+    /// Other nodes can reach the node, or it refused the status request.
     public static let nodeUnasked = condition(
         118, "node-unasked", "A node appears to be running, but did not respond to the status request.",
         "Check this host's keys and its route to the node's producers port with carillon doctor. If the node has just "
             + "failed, its peers report that within seconds.")
-    /// The node was never started, or has left for good.
+    /// The node was never started, or has left permanently.
     public static let nodeAbsent = condition(
         119, "node-absent", "A node in cluster.toml is not a member of the cluster.",
         "If it is new, start it. If it was removed, delete its section and its entry in [cluster] voters from every "
@@ -80,7 +80,7 @@ extension Code {
         "Stop the waiting process. To use it instead, stop the active process, then restart the waiting one with an "
             + "empty data directory.")
 
-    /// The nodes stand far apart, or the way between them is congested.
+    /// The nodes are far apart, or the network between them is congested.
     public static let linkSlow = condition(
         126, "link-slow", "Latency between two nodes is so high that leases may expire before they are renewed.",
         "Check for network congestion. If the latency is expected, multiply all durations in [coordinator] and "
@@ -115,7 +115,7 @@ extension Code {
         125, "cluster-refounded", "Existing nodes bootstrapped a new cluster from empty data directories.",
         "Ignore this for a new deployment. Otherwise stop all nodes, mount their original volumes and start them again "
             + "to get the previous cluster back.", isWarning: true)
-    /// Not all voters have met.
+    /// Not all voters have reached each other yet.
     public static let clusterUnmade = condition(
         110, "cluster-unmade", "A node has not joined a cluster yet.",
         "Start all listed nodes and check that they can reach each other's control ports.")
@@ -156,11 +156,11 @@ extension Code {
 
     // MARK: Shards
 
-    /// A take-over is under way.
+    /// A failover is in progress.
     public static let shardsUnserved = condition(
         120, "shards-unserved", "Some shards are not being served yet.",
         "Wait for the failover to finish. If this persists, run carillon shards --stuck.")
-    /// Too few nodes with copies of the shards are alive.
+    /// Too few nodes with replicas of the shards are alive.
     public static let shardsStuck = condition(
         121, "shards-stuck", "Some shards are unavailable because too few of their replicas are online.",
         "Start the missing nodes. If their data is permanently lost, run carillon shard recover --all --accept-loss.")
@@ -169,7 +169,7 @@ extension Code {
         197, "shards-lost", "Some shards are unavailable because their replicas were on removed or replaced nodes.",
         "These replicas will not return. To resume with the remaining data, run carillon shard recover --all "
             + "--accept-loss.")
-    /// All nodes with copies are alive, but the copies cannot be fetched.
+    /// All nodes with replicas are alive, but the replicas cannot be fetched.
     public static let shardsUnread = condition(
         123, "shards-unread", "Some shards are unavailable because running nodes cannot fetch each other's replicas.",
         "No data is lost. Run carillon shards --stuck to find the nodes, then check their data ports ([node.NAME] "
@@ -178,7 +178,7 @@ extension Code {
     public static let copiesFew = condition(
         124, "copies-few", "The replication factor is too low to tolerate a node failure.",
         "Set [cluster] replicas = 3 and restart the nodes one at a time.", isWarning: true)
-    /// The next loss may be one too many.
+    /// One more failure could lose data.
     public static let copiesMissing = condition(
         122, "copies-missing", "Some shards are under-replicated and may not survive another failure.",
         "Wait for the replicas to catch up before you replace another disk.")
@@ -188,7 +188,7 @@ extension Code {
         175, "node-outdated", "A node cannot store or read rows written by a newer version of Carillon.",
         "Upgrade this node. If no node has ever run a newer version, a node may be compromised: see Docs/Security.md.")
 
-    // MARK: The way to devices
+    // MARK: Delivery
 
     /// States are late, and no more specific health condition explains it.
     public static let statesLate = condition(
@@ -208,7 +208,7 @@ extension Code {
         133, "apns-serves-nothing", "All APNs requests of an app have been failing for more than 15 s.",
         "Run carillon doctor to check key_file, key_id, team_id, bundle_id and environment in [app.NAME]. If they are "
             + "correct, check Apple's system status. Docs/APNs.md 3.4 explains each reason.")
-    /// More is published than may be sent.
+    /// The app publishes faster than its budget allows it to send.
     public static let budgetShort = condition(
         134, "budget-short",
         "Updates have been pending for more than 15 s because their app has exhausted its send budget.",
@@ -237,7 +237,7 @@ extension Code {
         177, "fcm-failing", "A node cannot send to an app's Android devices.",
         "Run carillon doctor with the node's variables, to check the service account, project and connection.")
 
-    /// The refusals are doubted, because thousands of people do not delete an app within a minute.
+    /// The rejections are not trusted yet, because thousands of people do not delete an app within a minute.
     public static let tokensDied = condition(
         139, "tokens-died", "APNs suddenly rejected most of an app's previously valid push tokens.",
         "Check Apple's system status. The tokens are kept for 30 minutes and are restored if APNs accepts a sample. "
@@ -261,7 +261,7 @@ extension Code {
         "Send a start to a test phone. If no activity appears, its push-to-start token is stale: users must open the "
             + "app so that it can register a new one.", isWarning: true)
 
-    /// These names have nothing left to send, so they do not count as late.
+    /// These keys have nothing left to send, so they do not count as late.
     public static let statesMissed = condition(
         173, "states-missed",
         "The latest update of a channel or activity was rejected or expired in the last 15 minutes.",
@@ -269,7 +269,7 @@ extension Code {
 
     // MARK: Channels
 
-    /// Events for these names are still accepted, and wait for a new channel.
+    /// Events for these channels are still accepted, and wait for a new APNs channel.
     public static let channelsMissing = condition(
         160, "channels-missing", "Some channels no longer exist at APNs and have not been recreated yet.",
         "Run carillon channel list --app APP. If this persists, check the node's log and run carillon doctor to test "
@@ -294,7 +294,7 @@ extension Code {
     public static let diskFailing = condition(
         140, "disk-failing", "A node cannot write to its disk, or cannot compact its growing database.",
         "Free disk space or replace the disk. A running node recovers automatically; restart it if it has exited.")
-    /// A sweep reads old batches again, so it meets damage before the next start does.
+    /// Compaction rereads old batches, so it finds corruption before the next restart would.
     public static let databaseDamaged = condition(
         174, "database-damaged", "A node's database is corrupt. The node is serving from memory and cannot restart.",
         "If the cluster is otherwise healthy, restart the node with an empty data directory on a working disk. Keep a "
@@ -349,17 +349,17 @@ extension Code {
         "Renew the files in http_certificate_file and http_key_file, or their phones_ counterparts. The node reloads "
         + "them automatically."
 
-    /// Whatever renews the certificate should have done so by now.
+    /// Automatic renewal should have replaced the certificate by now.
     public static let certificateEnds = condition(
         195, "certificate-ends",
         "The HTTPS certificate has less than 30 days and less than a sixth of its lifetime left.",
         certificateAdvice, isWarning: true)
-    /// The node runs and starts all the same, because its other ports and its copies do not need the certificate.
+    /// The node still runs and can restart, because its other ports and replication do not need the certificate.
     public static let certificateExpired = condition(
         196, "certificate-expired", "The HTTPS certificate has expired, so clients reject it.",
         certificateAdvice)
 
-    /// The node dropped an outdated data directory, or its log gave way to another recovered log.
+    /// The node dropped an outdated data directory, or its log was replaced by another recovered log.
     public static let dataGivenUp = condition(
         144, "data-given-up", "A node discarded its local data in favor of its peers' data.",
         "Ignore this if it was intended. If all nodes were restored from backups, or the discarded data was newer, see "
@@ -370,7 +370,7 @@ extension Code {
         "Remove --restored before the next restart, or the events pending at that time are skipped too.",
         isWarning: true)
 
-    /// Nodes that hold copies of the same data fill up together.
+    /// Nodes that hold replicas of the same data fill up together.
     public static let diskFilling = condition(
         146, "disk-filling", "A node's disk is nearly full. Once it is full, the node rejects events.",
         "Free space on the data volume. Check the other nodes too: replicas grow at the same rate.",
@@ -384,7 +384,7 @@ extension Code {
 
     // MARK: Bounds
 
-    /// Existing names and tokens are still served.
+    /// Existing keys and tokens are still served.
     public static let limitReached = condition(
         180, "limit-reached", "A node has reached its limit of channels, activities or tokens and rejects new ones.",
         "Raise the setting in [limits] and restart the nodes one at a time, or delete unused entries.")
@@ -392,7 +392,7 @@ extension Code {
     public static let limitNear = condition(
         181, "limit-near", "A node has used more than 90% of its limit of channels, activities or tokens.",
         "Raise the setting in [limits] before the limit is reached.", isWarning: true)
-    /// Updates, ends and replacement tokens go on.
+    /// Updates, ends and replacement tokens are still accepted.
     public static let memoryFull: Code = condition(
         187, "memory-full", "A node is short of memory, so the cluster refuses new devices, tokens and keys.",
         "Give the nodes more memory, one at a time, or remove devices and activities.")
@@ -408,7 +408,7 @@ extension Code {
     public static let clockUnlikeAPNs = condition(
         182, "clock-unlike-apns", "A node's clock differs from the time in the latest APNs response.",
         "Synchronize the clock with NTP. Timestamps, expiration and provider tokens depend on it.", isWarning: true)
-    /// All clocks were ahead, or a node has lied.
+    /// All clocks were ahead, or a compromised node has forged timestamps.
     public static let stampsAhead = condition(
         183, "stamps-ahead", "A node loaded channels or activities with timestamps more than an hour in the future.",
         "Delivery continues. If no clock was wrong, a node may be compromised: see Docs/Security.md.", isWarning: true)
@@ -429,7 +429,7 @@ extension Code {
         151, "restart-needed", "Some changed settings take effect only after a restart.",
         "Restart the nodes one at a time. carillon status shows which are safe to stop.", isWarning: true)
 
-    /// Some nodes would refuse what others take.
+    /// Some nodes would refuse requests that others accept.
     public static let configurationsDiffer = condition(
         152, "configurations-differ", "Apps, permissions or cluster-wide settings differ between nodes.",
         "Deploy the same cluster.toml to all nodes, run carillon reload, and restart any node that requires it.")
@@ -451,7 +451,7 @@ extension Code {
         "A node cannot send recently acknowledged events because their app is not in its configuration.",
         "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, this becomes "
             + "a warning an hour after its last event was due.")
-    /// An acknowledged event is about to be lost, which is meant only if its producer was removed on purpose.
+    /// An acknowledged event is about to be lost, which is intended only if its producer was removed on purpose.
     public static let eventsWithheld = condition(
         192, "events-withheld",
         "A node is holding events because its configuration does not authorize their producer.",

@@ -1,14 +1,13 @@
-/// One thing that keeps a cluster from being well, as `carillon status` tells it: each comes from one row of
-/// `Code.troubles`.
+/// A problem that `carillon status` reports. Its code is one of `Code.troubles`.
 public struct HealthCondition: Hashable, Sendable {
-    /// What kind it is, and what to do.
+    /// The kind of problem, and what to do about it.
     public let code: Code
-    /// The node, app or name that is to blame; troubles of one kind about the same are one.
+    /// The affected node, app or key. Conditions with the same code and the same `about` count as one.
     public let about: String
-    /// What is wrong, with names and figures; a sentence without its full stop.
+    /// What is wrong, with names and numbers, as a sentence without its final period.
     public let text: String
 
-    /// Makes a trouble.
+    /// Creates a condition.
     public init(_ code: Code, about: String, _ text: String) {
         self.code = code
         self.about = about

@@ -1,4 +1,4 @@
-/// The spelling of JSON strings (RFC 8259 7), for everything that is said in JSON: log lines, command output, answers.
+/// Encodes JSON strings (RFC 8259, section 7) for log lines, command output and responses.
 public enum JSONText {
     /// Appends `text` as a JSON string with its quotes.
     public static func append(_ text: String, to output: inout [UInt8]) {
@@ -11,7 +11,7 @@ public enum JSONText {
         text.withUTF8Buffer { append($0, to: &output) }
     }
 
-    /// Whole runs of bytes that need no escape are copied at once: most strings are one such run.
+    /// Copies each run of bytes that need no escape at once. Most strings are a single such run.
     private static func append(_ bytes: UnsafeBufferPointer<UInt8>, to output: inout [UInt8]) {
         output.append(UInt8(ascii: "\""))
         var start = 0
@@ -30,8 +30,8 @@ public enum JSONText {
         output.append(UInt8(ascii: "\""))
     }
 
-    /// The character that starts here and its bytes, if it has to be escaped: what JSON asks for, and what would drive
-    /// a terminal or turn the text around for whoever reads it.
+    /// Returns the character at `index` and its length in bytes if it must be escaped. Besides what JSON requires, this
+    /// covers characters that would control a terminal or reverse the direction of the text.
     private static func escaped(at index: Int, of bytes: UnsafeBufferPointer<UInt8>) -> (UInt16, Int)? {
         let byte = bytes[index]
         if byte < 0x80 {

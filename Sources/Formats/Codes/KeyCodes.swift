@@ -3,7 +3,7 @@ extension Code {
     public static let certificateMissing = Code(
         "CRL-K100", "certificate-missing", "The certificate file cannot be read.",
         "Check the path, or create a key pair with carillon keys new --role ROLE NAME.", exit: .noInput)
-    /// A certificate file is no zcert file.
+    /// A certificate file is not in the zcert format.
     public static let certificateMalformed = Code(
         "CRL-K101", "certificate-malformed", "The file is not a ZeroMQ CURVE certificate.",
         "Copy it again, or create one with carillon keys new --role ROLE NAME, czmq or pyzmq.", exit: .config)
@@ -43,20 +43,20 @@ extension Code {
     public static let curveUnavailable = Code(
         "CRL-K109", "curve-unavailable", "This libzmq was built without CURVE.",
         "Install a libzmq that was built with libsodium.", exit: .config)
-    /// A public certificate says that its owner is somebody else than its place says.
+    /// The name or role inside a public certificate differs from that in its path.
     public static let certificateMisplaced = Code(
         "CRL-K110", "certificate-misplaced",
         "The certificate's name or role does not match its path, so it is ignored.",
         "Verify where it came from, then save it as ROLE/NAME.key in keys.directory.", exit: .config)
 
-    /// The client's key is nobody's.
+    /// The client's key is not in the allow list.
     public static let keyUnknown = Code(
         "CRL-K111", "key-unknown", "The client's public key is not authorized.",
         """
         Unless the key was revoked, save the client's public certificate as ROLE/NAME.key in keys.directory. It takes \
         effect within two seconds.
         """, exit: .permission)
-    /// The client's key opens another port.
+    /// The client's key is valid only on another port.
     public static let keyElsewhere = Code(
         "CRL-K112", "key-elsewhere", "The client connected to the wrong port for its role.",
         "Producers, readers and admins connect to `producers` of [node.NAME], nodes to `control` and `data`.",
@@ -84,7 +84,7 @@ extension Code {
         "CRL-K116", "key-in-use", "The key to be revoked may still be in use.",
         "Run carillon keys rotate NAME for the remaining steps, or add --force to disconnect its users.",
         exit: .temporary)
-    /// The holder of a node's key fills memory, or connects far more often than a node does.
+    /// A peer with a node's key uses too much memory, or connects far more often than a node does.
     public static let nodeLimit = Code(
         "CRL-K117", "node-limit", "A peer node exceeded its connection or memory limit.",
         """
@@ -95,11 +95,11 @@ extension Code {
     public static let keyWithdrawn = Code(
         "CRL-K118", "key-withdrawn", "The certificate of an open connection was revoked.",
         "If this was a mistake, restore the public certificate. It takes effect within two seconds.", exit: .permission)
-    /// A change of keys would leave its owner with a secret that belongs to no public file.
+    /// Finishing a key rotation would leave a secret key that matches no public certificate.
     public static let secretOfAnother = Code(
         "CRL-K119", "secret-of-another", "The secret key does not match the public certificate.",
         "Replace the secret file with the matching one, or remove it.", exit: .config)
-    /// The secret of a key change has no public file, so its key may have been withdrawn.
+    /// The new secret key of a rotation has no public file, so it may have been revoked.
     public static let secretLeftOver = Code(
         "CRL-K120", "secret-left-over",
         "The new secret key of a rotation has no public certificate and may have been revoked.",
@@ -118,7 +118,7 @@ extension Code {
         "CRL-K122", "not-http", "A ZeroMQ client connected to an HTTP port.",
         "Connect it to `producers` of [node.NAME], not to `http` or `probes`.", exit: .permission)
 
-    /// Area K: what the keys and certificates may say.
+    /// The codes of area K: keys and certificates.
     static let keyCodes: [Code] = [
         certificateMissing, certificateMalformed, certificateNoSecret, secretPermissions, certificateExists,
         certificateNotWritten, badCertificateName, allowListUnreadable, certificateDuplicate, curveUnavailable,

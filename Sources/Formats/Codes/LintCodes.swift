@@ -3,16 +3,16 @@ extension Code {
     // dates and relevance, 7xx input-push, 8xx headers, 9xx schemas and Swift source. Slugs are those of Docs/APNs.md
     // 4.8.
 
-    /// Nothing was sent.
+    /// The payload has no bytes, or only whitespace.
     public static let bodyEmpty = Code(
         "CRL-L100", "body-empty", "The payload is empty.", "Send a JSON object with an aps key.")
-    /// The bytes are no UTF-8.
+    /// The bytes are not UTF-8.
     public static let bodyNotUTF8 = Code(
         "CRL-L101", "body-not-utf8", "The payload is not UTF-8.", "Encode the payload as UTF-8.")
-    /// The bytes are no JSON.
+    /// The bytes are not JSON.
     public static let bodyNotJSON = Code(
         "CRL-L102", "body-not-json", "The payload is not valid JSON.", "Fix the syntax at the reported position.")
-    /// The root is no object.
+    /// The root is not an object.
     public static let bodyNotObject = Code(
         "CRL-L103", "body-not-object", "The payload is not a JSON object.", "Send an object with an aps key.")
     /// A name twice in one object.
@@ -27,11 +27,11 @@ extension Code {
     public static let bodyTooLarge = Code(
         "CRL-L106", "body-too-large", "The payload, including its timestamp, exceeds the APNs size limit.",
         "Send at most 4096 bytes to activities and 5120 to channels.")
-    /// More nesting than is read here.
+    /// The nesting exceeds the scanner's limit.
     public static let bodyTooDeep = Code(
         "CRL-L107", "body-too-deep", "The payload is nested too deeply.",
         "Nest at most 32 objects and arrays.")
-    /// More names in one object than are read here.
+    /// An object has more keys than the scanner allows.
     public static let bodyTooManyKeys = Code(
         "CRL-L108", "body-too-many-keys", "An object has too many keys.",
         "Use at most 256 keys in one object.")
@@ -67,7 +67,7 @@ extension Code {
     public static let timestampMissing = Code(
         "CRL-L300", "timestamp-missing", "aps.timestamp is missing.",
         "Set it to Unix time in seconds. If Carillon sends the payload, lint with --publish instead.")
-    /// The timestamp is no number.
+    /// The timestamp is not a number.
     public static let timestampType = Code(
         "CRL-L301", "timestamp-type", "aps.timestamp is not a number.",
         "Use Unix time in seconds, as a JSON number.")
@@ -75,7 +75,7 @@ extension Code {
     public static let timestampMilliseconds = Code(
         "CRL-L302", "timestamp-milliseconds", "aps.timestamp looks like milliseconds.",
         "Use Unix time in seconds.")
-    /// The timestamp stands beside aps.
+    /// The timestamp is beside `aps` instead of inside it.
     public static let timestampMisplaced = Code(
         "CRL-L303", "timestamp-misplaced", "timestamp is outside aps, where the device ignores it.",
         "Move timestamp into aps.")
@@ -88,7 +88,7 @@ extension Code {
         "CRL-L305", "timestamp-not-newer",
         "aps.timestamp is not later than the previous one for this activity or channel.",
         "Increase the timestamp with every push; the device shows only the newest.")
-    /// The timestamp was copied, or is that of something else.
+    /// The timestamp was probably copied from an example, or is the time of something else.
     public static let timestampPast = Code(
         "CRL-L306", "timestamp-past",
         "aps.timestamp is over 10 minutes old; a device with a newer state drops the push.",
@@ -98,7 +98,7 @@ extension Code {
     public static let contentStateMissing = Code(
         "CRL-L400", "content-state-missing", "A start or update has no aps.content-state.",
         "Add the complete content state.")
-    /// The content state is no object.
+    /// The content state is not an object.
     public static let contentStateType = Code(
         "CRL-L401", "content-state-type", "aps.content-state is not an object.",
         "Send the content state as a JSON object, not as a string that holds JSON.")
@@ -137,7 +137,7 @@ extension Code {
     public static let schemaType = Code(
         "CRL-L421", "schema-type", "A value does not decode as its Swift type; the device drops the update.",
         "See Docs/APNs.md 4.4 for the JSON form of each Swift type.")
-    /// No case of the Swift enum.
+    /// The value is not a case of the Swift enum.
     public static let schemaEnum = Code(
         "CRL-L422", "schema-enum", "A value is not a case of the Swift enum; the device drops the update.",
         "Use one of the cases, spelled exactly.")
@@ -150,7 +150,7 @@ extension Code {
         "CRL-L424", "schema-date-epoch",
         "A Swift Date is after 2040. It decodes, but is probably Unix time and shows 31 years late.",
         "Send seconds since 2001-01-01: Unix time minus 978307200.")
-    /// A misspelt optional is lost without a word.
+    /// Without this warning, a misspelled optional property would be dropped silently.
     public static let schemaUnknownKey = Code(
         "CRL-L425", "schema-unknown-key", "A key is not a property of the app's type; the device ignores it.",
         "Check its spelling, or remove it.")
@@ -159,7 +159,7 @@ extension Code {
     public static let alertMissingOnStart = Code(
         "CRL-L500", "alert-missing-on-start", "A start has no aps.alert; the device drops it.",
         "Add an alert with title and body.")
-    /// The alert is no object, or a part of it is of the wrong type.
+    /// The alert is not an object, or a part of it has the wrong type.
     public static let alertType = Code(
         "CRL-L501", "alert-type", "aps.alert is not an object, or its sound is not a string.",
         "Send an object with title, body and sound.")
@@ -176,7 +176,7 @@ extension Code {
     public static let soundOutsideAlert = Code(
         "CRL-L510", "sound-outside-alert", "aps.sound is ignored in an update or end.", "Move it to aps.alert.sound.")
 
-    /// A date that is no number.
+    /// A date that is not a number.
     public static let dateType = Code(
         "CRL-L600", "date-type", "A date is not a number.", "Use Unix time in seconds, as a JSON number.")
     /// A date that is null.
@@ -198,7 +198,7 @@ extension Code {
     public static let staleInPast = Code(
         "CRL-L612", "stale-in-past", "stale-date is in the past: an update shows as stale, and a start may not appear.",
         "Use a future Unix time in seconds, or omit the key.")
-    /// A relevance score that is no number.
+    /// A relevance score that is not a number.
     public static let relevanceType = Code(
         "CRL-L620", "relevance-type", "aps.relevance-score is not a number.", "Write it as a JSON number.")
 
@@ -209,7 +209,7 @@ extension Code {
     /// Not the number 1.
     public static let inputPushTokenValue = Code(
         "CRL-L701", "input-push-token-value", "aps.input-push-token is not the number 1.", "Set it to 1.")
-    /// No channel ID.
+    /// The value is not a channel ID.
     public static let inputPushChannelFormat = Code(
         "CRL-L702", "input-push-channel-format", "aps.input-push-channel is not a padded base64 channel ID.",
         "Use the channel ID exactly as APNs returned it.")
@@ -235,11 +235,11 @@ extension Code {
     public static let headerExpirationMissing = Code(
         "CRL-L804", "header-expiration-missing", "A broadcast has no apns-expiration.",
         "Send 0, or Unix time in seconds if the channel stores the most recent message.")
-    /// An expiration that is no number of seconds.
+    /// An expiration that is not a number of seconds.
     public static let headerExpirationFormat = Code(
         "CRL-L805", "header-expiration-format", "apns-expiration is not an integer Unix time in seconds.",
         "Send 0 or Unix time in seconds.")
-    /// An expiration where nothing is stored.
+    /// An expiration on a channel that stores no messages.
     public static let headerExpirationPolicy = Code(
         "CRL-L806", "header-expiration-policy",
         "apns-expiration is not 0 on a channel without storage; APNs rejects the request.", "Send 0.")
@@ -248,14 +248,14 @@ extension Code {
         "CRL-L807", "header-expiration-range",
         "apns-expiration is in the past, beyond the APNs storage limit, or 0 for a start.",
         "Stay within 8 hours for channels and 30 days for tokens. Allow a start several minutes.")
-    /// An identifier that is no UUID.
+    /// An identifier that is not a UUID.
     public static let headerID = Code(
         "CRL-L808", "header-id", "apns-id or apns-request-id is not a UUID.", "Send 8-4-4-4-12 hexadecimal digits.")
     /// A collapse ID that is too long.
     public static let headerCollapseID = Code(
         "CRL-L809", "header-collapse-id", "apns-collapse-id is longer than 64 bytes, or sent with a broadcast.",
         "Use at most 64 bytes, and omit it from broadcasts.")
-    /// No channel ID.
+    /// The channel ID is missing or malformed.
     public static let headerChannelID = Code(
         "CRL-L810", "header-channel-id", "apns-channel-id is missing from a broadcast or not padded base64.",
         "Send the channel ID exactly as APNs returned it.")
@@ -270,16 +270,16 @@ extension Code {
     public static let schemaUnreadable = Code(
         "CRL-L900", "schema-unreadable", "The schema file is invalid.",
         "See Docs/Reference/Lint.md for the format, or generate it with carillon schema FILE.swift.")
-    /// A type that the schema file has not, or none named where there are several.
+    /// The schema file lacks the requested type, or has several types and none was selected.
     public static let schemaTypeUnknown = Code(
         "CRL-L901", "schema-type-unknown",
         "The type is not in the schema, or the schema has several types and none was selected.",
         "Select one of the schema's types.", exit: .usage)
-    /// Swift source outside of what is read.
+    /// The Swift source has syntax that the parser does not support.
     public static let sourceNotUnderstood = Code(
         "CRL-L910", "source-not-understood", "The Swift source cannot be parsed.",
         "Check that the file compiles, or write the schema by hand (Docs/Reference/Lint.md).")
-    /// No type to make a schema of.
+    /// The source has no type from which to generate a schema.
     public static let sourceWithoutAttributes = Code(
         "CRL-L911", "source-without-attributes", "No type in the Swift source conforms to ActivityAttributes.",
         "Pass the files that declare the type and its conformance.")
@@ -288,7 +288,7 @@ extension Code {
         "CRL-L912", "source-unchecked", "The schema does not check part of a Swift type.",
         "See \"Unchecked parts\" in Docs/Reference/Lint.md.")
 
-    /// Area L: what the payload linter may say.
+    /// The codes of area L: the payload linter.
     static let lintCodes: [Code] = [
         bodyEmpty, bodyNotUTF8, bodyNotJSON, bodyNotObject, bodyDuplicateKey, bodyCompressed, bodyTooLarge, bodyTooDeep,
         bodyTooManyKeys, apsMissing, apsUnknownKey, eventMissing, eventUnknown, eventStartOnBroadcast,

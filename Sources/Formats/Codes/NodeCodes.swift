@@ -1,5 +1,5 @@
 extension Code {
-    /// No section of this name.
+    /// The configuration has no section for this node.
     public static let unknownNode = Code(
         "CRL-N200", "unknown-node", "The node is not in the configuration.",
         "Use the name of a [node.NAME] section, or add one.", exit: .config)
@@ -8,32 +8,32 @@ extension Code {
         "CRL-N201", "no-randomness", "The system's random number generator is unavailable.",
         "Check that getrandom is allowed in this container.", exit: .internalError)
 
-    /// Nobody has made the cluster yet.
+    /// The cluster has not been bootstrapped yet.
     public static let clusterNotMade = Code(
         "CRL-N202", "cluster-not-made", "The cluster is waiting for all voters to connect before it bootstraps.",
         "Start all nodes in [cluster] voters, then run carillon status.", retryable: true, exit: .temporary)
 
-    /// Nobody of this name, or it was removed already.
+    /// No member has this name, or it was already removed.
     public static let unknownMember = Code(
         "CRL-N203", "unknown-member", "The cluster has no member with this name.", "Run carillon members to list them.")
-    /// Only who does not answer can be removed from outside.
+    /// An admin can remove only a member that does not respond.
     public static let memberLives = Code(
         "CRL-N204", "member-lives", "The member is running, or was a few seconds ago.",
         "Run carillon node drain and stop the node first. If it has just stopped, retry in a few seconds.",
         retryable: true, exit: .temporary)
-    /// Removing it would make a loss final.
+    /// Removing the member would lose data permanently.
     public static let memberNeeded = Code(
         "CRL-N205", "member-needed", "This member may hold the only current replicas of some shards.",
         "Restart it, or pass --accept-loss to discard its data.")
-    /// The directory cannot be the beginning of anything.
+    /// A cluster cannot be recovered from this data directory.
     public static let nothingToRecover = Code(
         "CRL-N206", "nothing-to-recover", "The data directory has no usable cluster log.",
         "Recover from another node's data directory.", exit: .data)
-    /// Two coordinators would send at once.
+    /// Recovering now would create a second coordinator.
     public static let clusterLives = Code(
         "CRL-N207", "cluster-lives", "Another node of the cluster is still running.",
         "Stop all nodes first. Otherwise the cluster would split in two and send outdated states.", exit: .temporary)
-    /// A node was asked to leave, and had to end before the cluster could do without it.
+    /// A node was asked to leave, but had to exit while the cluster still needed it.
     public static let notLeft = Code(
         "CRL-N208", "not-left",
         "The node stopped before it finished leaving the cluster. Shards may still need its replicas.",
@@ -56,7 +56,7 @@ extension Code {
         "Use the address of the HTTP API of version 0.3 or later. For a private certificate authority, pass --ca-file.",
         exit: .config)
 
-    /// Area N, beginning with 200: what a node may say beside its core.
+    /// The codes of area N from 200 on, which a node reports outside its core.
     static let nodeCodes: [Code] = [
         unknownNode, noRandomness, clusterNotMade, unknownMember, memberLives, memberNeeded, nothingToRecover,
         clusterLives, notLeft, placementRefused, movesUnfinished, urlUnusable,

@@ -1,9 +1,9 @@
 extension Code {
-    /// The message is no Carillon message: frame 0, frame count or header cannot be read.
+    /// The message is not a Carillon message: frame 0, the frame count or the header is invalid.
     public static let malformed = Code(
         "CRL-P100", "malformed", "The request cannot be parsed.",
         "See Docs/Protocol/HTTP.md for HTTP bodies, or Docs/Protocol/Producer.md for ZeroMQ frames.")
-    /// The protocol version of frame 0 is not spoken here.
+    /// This node does not support the protocol version in frame 0.
     public static let unsupportedVersion = Code(
         "CRL-P101", "unsupported-version", "The protocol version is not supported.",
         "Use one of the versions listed in the response.")
@@ -24,7 +24,7 @@ extension Code {
     public static let lintFailed = Code(
         "CRL-P105", "lint-failed", "APNs would reject the payload, or the phone would drop it.",
         "Fix the errors listed in the findings.")
-    /// The payload is too large once its timestamp is in.
+    /// The payload is too large once its timestamp is inserted.
     public static let tooLarge = Code(
         "CRL-P106", "too-large", "The payload exceeds the APNs size limit.",
         "Send at most 4096 bytes to activities and 5120 to channels, aps.timestamp included.")
@@ -56,7 +56,7 @@ extension Code {
     public static let badField = Code(
         "CRL-P112", "bad-field", "A field is missing or invalid.",
         "Correct the field and send the request again.")
-    /// The node is going away.
+    /// The node is shutting down.
     public static let draining = Code(
         "CRL-P113", "draining", "This node is shutting down.", "Send to another node.", retryable: true,
         exit: .temporary)
@@ -73,7 +73,7 @@ extension Code {
     public static let helloRequired = Code(
         "CRL-P116", "hello-required", "This connection has no session.",
         "Send `hello`, then resend all unacknowledged requests.", retryable: true, exit: .temporary)
-    /// Nobody answered in time.
+    /// No response arrived in time.
     public static let noAnswer = Code(
         "CRL-P117", "no-answer", "The node did not respond in time.",
         "Check that the node is running and reachable. The request may have been accepted, so retry an event "
@@ -96,26 +96,26 @@ extension Code {
         "CRL-P121", "dismissed", "The user dismissed this activity, so it is not restarted on that device.",
         "If the user wants it back, restart their card (this needs `identify_cards`), or let the app start it and "
             + "register its update token. For a new run under the same name, publish the start with `replace`.")
-    /// The owner of the key's shard changes.
+    /// The key's shard is changing its owner.
     public static let shardMoves = Code(
         "CRL-P122", "shard-moves",
         "The key's shard is temporarily unavailable, usually during a failover or handoff.",
         "Retry with the same event ID after the retry time. If it keeps failing, run carillon status.",
         retryable: true,
         exit: .temporary)
-    /// A limit that holds for each producer's name.
+    /// A limit that applies to each producer separately.
     public static let producerLimit = Code(
         "CRL-P123", "producer-limit", "The producer has reached one of its limits.",
         "Retry only if the response gives a retry time. Configurable limits are in the producer's section of "
             + "cluster.toml.",
         retryable: true, exit: .temporary)
 
-    /// The ID of an event came again with something else in it.
+    /// An event ID was repeated with different content.
     public static let reusedID = Code(
         "CRL-P124", "reused-id", "This event ID was already used with a different payload or audience.",
         "Give each event a unique ID, and retry only with the original request.")
 
-    /// Requests that the coordinator answers were not carried out.
+    /// A request that needs the coordinator was not carried out.
     public static let noCoordinator = Code(
         "CRL-P125", "no-coordinator", "The cluster has no coordinator.",
         "Retry after the retry time. If it keeps failing, start the voters. If a majority of their disks is "
@@ -189,7 +189,7 @@ extension Code {
         "A `timeline` inside the payload is sent to the phones as data, and schedules nothing.",
         "To schedule it, put `timeline` beside `payload`, as in `{\"payload\":{\"aps\":…},\"timeline\":[…]}`.")
 
-    /// Area P: what the producer protocol may answer.
+    /// The codes of area P: the producer protocol.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
         superseded, ended, unknownKey, unknownCommand, badField, draining, notStored, channelFailed,

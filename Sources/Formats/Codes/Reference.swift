@@ -1,5 +1,5 @@
 extension Code {
-    /// Docs/Reference/Errors.md, made from the tables so that it cannot say anything else.
+    /// The text of Docs/Reference/Errors.md, generated from the tables so that the two cannot disagree.
     public static var reference: String {
         var text = """
             # Codes

@@ -1,10 +1,10 @@
-/// Commands that somebody may copy from a page or a message into a shell.
+/// Quotes the words of commands that a user may copy from a page or a message into a shell.
 public enum ShellWord {
-    /// One word of a POSIX shell that means `text`, whoever has written it: names and IDs come from producers.
+    /// Quotes `text` as one word of a POSIX shell. The text may be hostile, because names and IDs come from producers.
     public static func quoted(_ text: String) -> String {
         if !text.isEmpty, text.utf8.allSatisfy(isPlain) { return text }
-        // A shell reads bytes. To Swift, a quote followed by a combining mark is another character.
-        // A backslash goes outside the quotes as well, because fish takes it for an escape inside them.
+        // Work on bytes, as a shell does: to Swift, a quote followed by a combining mark is a different character. A
+        // backslash also goes outside the quotes, because fish treats it as an escape inside them.
         let (quote, backslash) = (UInt8(ascii: "'"), UInt8(ascii: "\\"))
         let bytes: [UInt8] = text.utf8.flatMap {
             $0 == quote || $0 == backslash ? [quote, backslash, $0, quote] : [$0]
@@ -12,7 +12,7 @@ public enum ShellWord {
         return "'" + String(decoding: bytes, as: UTF8.self) + "'"
     }
 
-    /// The last argument of a command, quoted, and behind `--` if it would be taken for an option.
+    /// Quotes the last argument of a command, and puts `--` before it if it would be taken for an option.
     public static func argument(_ text: String) -> String {
         (text.utf8.first == UInt8(ascii: "-") ? "-- " : "") + quoted(text)
     }

@@ -4,7 +4,7 @@ extension Code {
         "CRL-M100", "simulator-unreachable", "No APNs simulator is listening on this control socket.",
         "Start one with carillon apns-simulator, or correct simulator.control_socket.", retryable: true,
         exit: .unavailable)
-    /// The simulator did not answer in time.
+    /// The simulator did not respond in time.
     public static let simulatorTimeout = Code(
         "CRL-M101", "simulator-timeout", "The APNs simulator did not respond in time.",
         "Try again with a longer timeout.", retryable: true, exit: .temporary)
@@ -16,11 +16,11 @@ extension Code {
     public static let simulatorUnknown = Code(
         "CRL-M103", "simulator-unknown", "The APNs simulator has no such app, channel, device, schema or token.",
         "List them with carillon apns-simulator state.")
-    /// A bound of the simulated world is reached.
+    /// The simulator has reached one of its limits.
     public static let simulatorFull = Code(
         "CRL-M104", "simulator-full", "The APNs simulator has reached its limit of devices, activities or tokens.",
         "Use fewer, or raise simulator.devices.")
-    /// What was waited for did not come true.
+    /// The awaited condition did not become true in time.
     public static let simulatorWait = Code(
         "CRL-M105", "simulator-wait", "The wait for a simulator condition timed out.",
         "See what the devices show with carillon apns-simulator state.", exit: .temporary)
@@ -38,7 +38,7 @@ extension Code {
         "CRL-M108", "simulator-socket", "The control socket cannot be opened.",
         "Choose another path (at most 107 bytes), or stop the simulator that uses it.", exit: .config)
 
-    /// Area M: what the APNs simulator may say.
+    /// The codes of area M: the APNs simulator.
     static let simulatorCodes: [Code] = [
         simulatorUnreachable, simulatorTimeout, simulatorCommand, simulatorUnknown, simulatorFull, simulatorWait,
         simulatorCredentials, simulatorSchema, simulatorSocket,

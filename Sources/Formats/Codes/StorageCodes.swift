@@ -12,7 +12,7 @@ extension Code {
         "CRL-S102", "storage-newer", "The database was written by a newer version of Carillon.",
         "Run that version or a later one; no data was changed. To go back, see 'Rolling back' in Docs/Upgrading.md.",
         exit: .config)
-    /// Written by a Carillon whose files this one does not read.
+    /// Written by an older version whose format this one does not read.
     public static let storageTooOld = Code(
         "CRL-S111", "storage-too-old", "The database was written by Carillon 0.1 and must be migrated.",
         "No data was changed. Stop all nodes and run carillon migrate (Docs/Upgrading.md).", exit: .config)
@@ -38,7 +38,7 @@ extension Code {
     public static let storageIO = Code(
         "CRL-S106", "storage-io", "A database read or write failed. The write may not have been stored.",
         "Check the disk and the kernel log.", retryable: true, exit: .io)
-    /// The directory is an older copy.
+    /// The data directory is older than the cluster has last seen it.
     public static let storageOutdated = Code(
         "CRL-S108", "storage-outdated", "The data directory is an outdated copy of this node's data.",
         "No action is needed: the node renames the database to node.old.sqlite and syncs from its peers. To "
@@ -48,7 +48,7 @@ extension Code {
         "CRL-S109", "storage-of-another", "The data directory belongs to another node.",
         "Check data_dir and the volume mounts. Start a new or replacement node with an empty data directory.",
         exit: .config)
-    /// The write-ahead log was spoilt or removed, or files were copied one after the other.
+    /// The write-ahead log is corrupt or was removed, or the files were copied at different times.
     public static let storageShort = Code(
         "CRL-S110", "storage-short", "The database's latest commits are missing or cannot be verified.",
         "In a cluster, start this node with an empty data directory. If it is the only node, or all nodes "
@@ -58,13 +58,13 @@ extension Code {
         "CRL-S112", "backup-missing", "The node was started with --restored, but its data directory has no database.",
         "Copy the backup's files directly into the data directory: cp -a BACKUP/. DATA_DIR/ (Docs/Backup.md). "
             + "If this node has no backup, start it without --restored.", exit: .noInput)
-    /// Any other answer of the database.
+    /// Any other error of the database.
     public static let storageFailed = Code(
         "CRL-S107", "storage-failed", "A database operation failed.",
         "The node resumes when a write succeeds. If the error persists, report it as a bug and include this message.",
         retryable: true, exit: .io)
 
-    /// Area S: what the storage may say.
+    /// The codes of area S: storage.
     static let storageCodes: [Code] = [
         storageLocked, storageUnusable, storageNewer, storageForeign, storageCorrupt, storageFull, storageIO,
         storageFailed, storageOutdated, storageOfAnother, storageShort, storageTooOld, backupMissing,

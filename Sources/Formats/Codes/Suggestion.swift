@@ -1,8 +1,9 @@
 /// Finds what a person may have meant when a name is unknown.
 public enum Suggestion {
-    /// The candidate nearest to `word`, when it is near enough to be worth saying; the first of several equals.
+    /// Returns the candidate closest to `word` if it is close enough, and the first one in a tie.
     ///
-    /// Near enough: at most one slip in three letters, or a candidate that `word` begins (`--out` for `--output`).
+    /// Close enough means at most one edit per three letters, or that `word` is a prefix of it (`--out` for
+    /// `--output`).
     public static func nearest(to word: String, among candidates: some Sequence<String>) -> String? {
         let typed = Array(word.lowercased().utf8)
         guard !typed.isEmpty, typed.count <= 64 else { return nil }
@@ -10,7 +11,7 @@ public enum Suggestion {
         for candidate in candidates {
             let name = Array(candidate.lowercased().utf8)
             let allowed = max(1, max(typed.count, name.count) / 3)
-            // Callers can send thousands of wrong names in one request, so the hopeless ones must cost nothing.
+            // One request can have thousands of wrong names, so skip hopeless candidates without computing a distance.
             guard typed.count - name.count <= allowed else { continue }
             let slips = typed.count >= 3 && name.starts(with: typed) ? 1 : distance(typed, name)
             guard slips <= allowed, slips < best?.slips ?? .max else { continue }
@@ -24,7 +25,7 @@ public enum Suggestion {
         nearest(to: word, among: candidates).map { "; did you mean '\($0)'?" } ?? ""
     }
 
-    /// Insertions, deletions, replacements and swaps of neighbours between two words.
+    /// The edit distance between two words, counting insertions, deletions, replacements and swaps of adjacent bytes.
     static func distance(_ left: [UInt8], _ right: [UInt8]) -> Int {
         var beforeLast = [Int](repeating: 0, count: right.count + 1)
         var last = Array(0...right.count)

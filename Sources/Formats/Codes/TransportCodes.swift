@@ -20,7 +20,7 @@ extension Code {
     public static let wrongServerName = Code(
         "CRL-H104", "wrong-server-name", "The server's certificate does not match the host name.",
         "Correct the host or server_name in [environment.NAME].", exit: .unavailable)
-    /// The server's certificate is outside its validity.
+    /// The server's certificate is outside its validity period.
     public static let serverCertificateExpired = Code(
         "CRL-H105", "server-certificate-expired", "The server's certificate has expired or is not valid yet.",
         "Check this machine's clock, then the server's certificate.", exit: .unavailable)
@@ -28,7 +28,7 @@ extension Code {
     public static let serverCertificateRefused = Code(
         "CRL-H106", "server-certificate-refused", "The server's certificate failed verification.",
         "Inspect the certificate chain with openssl s_client.", exit: .unavailable)
-    /// ALPN did not end in h2.
+    /// ALPN did not negotiate h2.
     public static let noHTTP2 = Code(
         "CRL-H107", "no-http2", "The peer does not offer HTTP/2 (ALPN h2).",
         "Check the host and port, and whether a proxy terminates TLS.", exit: .unavailable)
@@ -72,7 +72,7 @@ extension Code {
         "Check the proxy's log. It must allow CONNECT to APNs on port 443, and on 2195 or 2196 for channels.",
         retryable: true, exit: .unavailable)
 
-    /// Area H: what HTTP/2 and TLS may say.
+    /// The codes of area H: HTTP/2 and TLS.
     static let transportCodes: [Code] = [
         resolveFailed, connectFailed, tlsFailed, unknownAuthority, wrongServerName, serverCertificateExpired,
         serverCertificateRefused, noHTTP2, connectionLost, protocolViolation, tlsSettings, listenFailed,

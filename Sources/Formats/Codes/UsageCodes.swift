@@ -20,7 +20,7 @@ extension Code {
     public static let tooManyArguments = Code(
         "CRL-U105", "too-many-arguments", "Too many arguments.", "See the command's --help.",
         exit: .usage)
-    /// A command that ends where a verb should follow.
+    /// A command that lacks its subcommand.
     public static let incompleteCommand = Code(
         "CRL-U106", "incomplete-command", "A subcommand is required.", "Add one of the listed subcommands.",
         exit: .usage)
@@ -32,7 +32,7 @@ extension Code {
     public static let inputTooLarge = Code(
         "CRL-U111", "input-too-large", "The input exceeds this command's size limit.",
         "Use a smaller file.")
-    /// An export is truncated, or is no export.
+    /// The file is truncated, or is not an export.
     public static let exportInvalid = Code(
         "CRL-U118", "export-invalid", "The input is not a complete export.",
         "Use a complete file from `carillon export`. Docs/Protocol/Export.md describes the format.", exit: .data)
@@ -45,7 +45,7 @@ extension Code {
         "CRL-U112", "output-unwritable", "The output cannot be written.",
         "Check the path, its permissions and free disk space.", exit: .cannotCreate)
 
-    /// A new file would take the place of one that is there.
+    /// Writing would overwrite an existing file.
     public static let outputExists = Code(
         "CRL-U113", "output-exists", "The file already exists and was not overwritten.",
         "Use the existing file, or choose another directory.", exit: .cannotCreate)
@@ -53,15 +53,15 @@ extension Code {
     /// A code that is not in the tables.
     public static let unknownCode = Code(
         "CRL-U120", "unknown-code", "Unknown error code.", "Run carillon errors to list all codes.", exit: .usage)
-    /// Something that cannot happen happened.
+    /// An internal assumption was violated.
     public static let internalTrouble = Code(
         "CRL-U121", "internal-trouble", "Internal error.",
         "Please report it with the command and its output.", exit: .internalError)
-    /// A promise of the demo did not hold.
+    /// A guarantee that the demo checks did not hold.
     public static let promiseBroken = Code(
         "CRL-U122", "promise-broken", "A guarantee was violated.", "See the output above.", exit: .failed)
 
-    /// Area U: what the command line may say.
+    /// The codes of area U: the command line.
     static let usageCodes: [Code] = [
         noSuchCommand, noSuchOption, optionValueMissing, badOptionValue, argumentMissing, tooManyArguments,
         incompleteCommand, inputUnreadable, inputTooLarge, outputUnwritable, outputExists, exportInvalid, unknownCode,

@@ -5,12 +5,12 @@ extension Code {
         "Send `Authorization: Bearer TOKEN`. Create a token with carillon keys new --role producer --http NAME.",
         exit: .permission
     )
-    /// Nobody's token.
+    /// No token file matches the token.
     public static let tokenUnknown = Code(
         "CRL-W101", "token-unknown", "This node does not recognize the token.",
         "Check that keys/ROLE/NAME.token exists on this node and that the token is complete.",
         exit: .permission)
-    /// A token whose time is over.
+    /// The token's expiry time has passed.
     public static let tokenExpired = Code(
         "CRL-W102", "token-expired", "The token has expired.",
         "Create a new one: carillon keys new --role producer --http NAME.", exit: .permission)
@@ -25,7 +25,7 @@ extension Code {
     /// A body above the limit.
     public static let bodyTooLong = Code(
         "CRL-W105", "body-too-long", "The request body is too large.", "Send a smaller body, or split the batch.")
-    /// A token file that says nothing.
+    /// A token file without a valid hash or expiry.
     public static let tokenMalformed = Code(
         "CRL-W106", "token-malformed", "The token file does not contain a valid token hash.",
         "Remove it and create a new token: carillon keys new --role producer --http NAME.", exit: .config)
@@ -55,7 +55,7 @@ extension Code {
         "CRL-W123", "phone-key-unusable", "A key file in phone_keys cannot be used.",
         "Create a secret with openssl rand -hex 32, or a public key with openssl pkey -pubout.", exit: .config)
 
-    /// Area W: what HTTP may say that the producer protocol cannot.
+    /// The codes of area W, which only HTTP requests can get.
     static let webCodes: [Code] = [
         tokenMissing, tokenUnknown, tokenExpired, unknownPath, unknownMethod, bodyTooLong, tokenMalformed, tokenExists,
         unsupportedEncoding, phoneTokenInvalid, phoneNotAllowed, phoneLimit, phoneKeyUnusable,

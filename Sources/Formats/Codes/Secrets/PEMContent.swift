@@ -67,7 +67,7 @@ public enum PEMContent: String, Sendable {
         return found.map { "expected a PEM \(noun), found \($0)" } ?? "no PEM \(noun) found"
     }
 
-    /// What JSON, shells and HTML make of line breaks and of the symbols of base64.
+    /// The escapes that JSON, shells and HTML use for line breaks and for the symbols of base64.
     private static let escapes: KeyValuePairs<String, String> = [
         "\\n": "\n", "\\r": "", "\\u002B": "+", "\\u002b": "+", "\\": "", "<br>": "\n", "<br/>": "\n", "<br />": "\n",
         "&nbsp;": " ", "&#43;": "+",

@@ -25,7 +25,7 @@ public enum SecretKind: String, Sendable {
         self = kind
     }
 
-    /// The error for this secret in a place that takes none.
+    /// The error for a setting or argument that contains this secret but should contain none.
     public func misplaced(at place: String) -> Fault {
         let advice: String =
             switch self {
@@ -47,7 +47,8 @@ public enum SecretKind: String, Sendable {
         return KeyBase64.decode(text) != nil && isRandom(text[...])
     }
 
-    /// Replaces each token with `[redacted]`. A damaged key has no reliable end, so the text after a key goes too.
+    /// Replaces each token with `[redacted]`. A damaged key has no reliable end, so all text after a key is removed
+    /// too.
     public static func redact(_ text: String) -> String {
         guard text.utf8.count >= lengthMin else { return text }
         var rest: ArraySlice<UInt8> = ArraySlice(text.utf8)
