@@ -3,7 +3,7 @@ import Codes
 /// Bounds the phones' requests that wait for the cluster, and spreads the retries of those that it refuses.
 /// Times are in milliseconds since boot.
 package struct PhoneLoad: Sendable {
-    /// Retries are spread for this rate: each refusal adds so much to the period, which shrinks as time passes.
+    /// Each refusal lengthens the period over which retries are spread by this much. The period shrinks as time passes.
     private static let retryMillisecondsEach: Int64 = 1
     private static let retryMillisecondsMin: Int64 = 1_000
     /// iOS gives an app about 30 s in the background, and CarillonKit may add half to the delay.

@@ -3,10 +3,13 @@ import Codes
 /// A rate limit for each device, whichever JWT it uses. A user has the allowance of as many devices as a user may
 /// register, so inventing device IDs does not lift the limit. A whole period's allowance may be spent at once, and
 /// takes memory only until it has refilled. Times are in milliseconds since boot.
+///
+/// Each allowance is a token bucket that is stored as one number, the time at which it is full again. An allowance
+/// without an entry in `fullAt` is full. A request is charged to the device and its user together, or to neither.
 struct PhoneQuota: Sendable {
     private struct Account {
         let subject: String
-        /// The randomly seeded hash of the name.
+        /// A randomly seeded hash of the app, the user and, for a device, its ID.
         let key: Int
         let count: Int64
     }

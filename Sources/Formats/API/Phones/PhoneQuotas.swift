@@ -7,7 +7,8 @@ package struct PhoneQuotas: Sendable {
 
     private var requests: PhoneQuota
     private var newTokens: PhoneQuota
-    /// Every node keeps a sign-out for hours. They have their own allowance, so that tokens cannot use it up.
+    /// Sign-outs are limited because every node keeps each for hours. Their allowance is separate, so that new tokens
+    /// cannot use it up.
     private var signOuts: PhoneQuota
     private var sweepAt: Int64 = 0
 

@@ -128,7 +128,7 @@ package struct PhoneRequest {
     /// The response for the phone.
     package static func response(_ message: GatewayMessage, isAboutCard: Bool = false) -> HTTPResponse {
         if isAboutCard, case .devices(_, let document) = message { return HTTPResponse(200, document) }
-        // A phone drops a request that is refused for good, and nobody would send it again once there is room.
+        // A phone drops a request that is refused permanently, so it must be told to retry when there may be room.
         if let limit = sharedLimit(in: message) {
             return HTTPResponse(
                 refusing: limit.code == .producerLimit ? .overloaded : limit.code, limit.detail,

@@ -1,21 +1,21 @@
 internal import Codes
 public import LiveActivity
 
-/// The health and metrics endpoints. They need no authentication, so their answers reveal no names.
+/// The health and metrics endpoints. They need no authentication, so their responses reveal no names.
 public enum Probe: String, Sendable, CaseIterable {
     /// Whether the loops are running. If they are not, the process should be restarted.
     case live = "/live"
-    /// Whether callers are to be sent here.
+    /// Whether the node is ready to receive requests.
     case ready = "/ready"
-    /// What is wrong, by kind.
+    /// The cluster's health conditions, by code.
     case health = "/health"
-    /// Figures for Prometheus.
+    /// Metrics for Prometheus.
     case metrics = "/metrics"
 
     /// The probe of a path.
     public init?(target: String) { self.init(rawValue: String(target.prefix { $0 != "?" })) }
 
-    /// Whether the node's whole status is needed for the answer.
+    /// Whether the response needs the node's full status document.
     public var needsStatus: Bool { self == .health || self == .metrics }
 
     /// The response to any other path.
@@ -28,8 +28,8 @@ public enum Probe: String, Sendable, CaseIterable {
         HTTPResponse(isWell ? 200 : 503, Array((text + "\n").utf8), contentType: "text/plain; charset=utf-8")
     }
 
-    /// The response to `health`, from the status document of the node: each kind of trouble that there can be, and
-    /// whether it is there. 503 when one of them is not just a warning.
+    /// Builds the response to `health` from the node's status document. It lists every health code as passing, warning
+    /// or failing, and has status 503 if any fails.
     public static func health(_ document: JSONValue) -> HTTPResponse {
         var counts: [String: Int] = [:]
         for condition in document["cluster"]?["troubles"]?.array ?? [] {

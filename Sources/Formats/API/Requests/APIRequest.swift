@@ -9,15 +9,15 @@ public struct APIRequest: Sendable {
     let members: [(name: String, value: String)]
     let query: [(name: String, value: String)]
 
-    /// Whether it needs no token.
+    /// Whether the route needs no token.
     public var isOpen: Bool { route.isOpen }
-    /// Longest body that it takes, in bytes.
+    /// The longest body that the route accepts, in bytes.
     public var bodyBytesMax: Int { route.bodyBytesMax }
 
-    /// What to reserve at first for a body of unknown length, if most are far below the limit.
+    /// The capacity to reserve for a body of unknown length; nil unless most bodies are far below the limit.
     package var usualBodyBytes: Int? { route.takesEventID ? ProducerProtocol.payloadBytesMax : nil }
 
-    /// Finds the route for a method and path. A failure carries the answer to send.
+    /// Finds the route for a method and path. A failure carries the response to send.
     public static func find(method sentMethod: String, target sentTarget: String) -> Result<APIRequest, Refused> {
         guard let target = HTTPTarget(sentTarget) else { return .failure(Refused(noRouteFor: sentMethod, sentTarget)) }
         // HEAD is GET without the body, which the server leaves out.
@@ -42,7 +42,7 @@ public struct APIRequest: Sendable {
         return .failure(Refused(HTTPResponse(refusing: .unknownMethod, header: [allow])))
     }
 
-    /// A request that goes no further, with its answer.
+    /// An error that ends a request with a ready-made response.
     public struct Refused: Error {
         /// What the caller gets.
         public let response: HTTPResponse
@@ -56,17 +56,17 @@ public struct APIRequest: Sendable {
         }
     }
 
-    /// What is to be done.
+    /// What the server has to do for a request.
     public enum Order: Sendable {
-        /// The node is asked; the answers carry the numbers of the requests.
+        /// Submit these requests to the core. Each response carries the sequence number of its request.
         case ask([Item])
-        /// Receipts are sent as they come.
+        /// Stream the caller's receipts, resuming after this `Last-Event-ID`.
         case receipts(after: String)
-        /// The state of a name is sent whenever it has changed.
+        /// Stream the state of a key whenever it changes, resuming after this `Last-Event-ID`.
         case changes(Target, after: String)
-        /// The payload is linted against the schema of the target's app.
+        /// Lint the payload against the schema of the target's app.
         case lint(Target)
-        /// A schema is made of the body.
+        /// Generate a schema from the Swift source in the body.
         case schema
         /// Collect the budgets of all nodes.
         case budget
@@ -74,13 +74,14 @@ public struct APIRequest: Sendable {
         case response(HTTPResponse)
     }
 
-    /// One request of a call, or why it cannot be read.
+    /// One protocol request that the HTTP request contains, or the reason why it is invalid.
     public typealias Item = Result<ProducerMessage, Refused>
 
-    /// Most events of one call.
+    /// The maximum number of events in a batch.
     public static let linesMax = 1000
 
-    /// Makes the requests to the node, numbered from `first` on. `nowMilliseconds` is the time since 1970.
+    /// Validates the request and decides what the server has to do. Protocol requests get sequence numbers from `first`
+    /// on. `nowMilliseconds` is the time since 1970.
     public func order(_ request: HTTPRequest, first: Int64, nowMilliseconds: Int64) -> Result<Order, Refused> {
         if let name = unknownQueryMember {
             if name == AudienceQuery.topic.name, route.takesEventID {

@@ -8,7 +8,7 @@ struct AudienceQuery {
     static let topic: Member = Member(
         name: "topic", kind: .array(.text(128)), meaning: "For a start: the devices that follow these topics.")
 
-    /// The lists that only a batch line has.
+    /// The audience lists, which only an event in a batch can have.
     static let lineMembers: [Member] = [
         Member(name: "topics", kind: topic.kind, meaning: topic.meaning),
         Member(name: "users", kind: .array(.text(128)), meaning: "For a start: all devices of these users."),

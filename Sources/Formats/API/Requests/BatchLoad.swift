@@ -1,20 +1,22 @@
 internal import Codes
 
-/// The lines of batches that are under way at one node. A batch counts as one request, so without this bound one caller
-/// could queue so many events that the others wait behind them and their answers find no room.
+/// Counts the batched events that are in flight on one node.
+///
+/// A batch counts as one request. Without this limit, one caller could queue so many events that other callers would
+/// wait behind them and find no room for their responses.
 public struct BatchLoad: Sendable {
-    /// With this many lines of a name under way, its next batch is refused.
+    /// A caller's next batch is refused once it has this many events in flight.
     public static let nameLinesMax = 8 * APIRequest.linesMax
-    /// With this many lines of all names under way, every batch is refused.
+    /// Every batch is refused once all callers together have this many events in flight.
     public static let linesMax = 4 * nameLinesMax
 
     private var linesByName: [String: Int] = [:]
     private var lines = 0
 
-    /// Begins with nothing under way.
+    /// Starts with no events in flight.
     public init() {}
 
-    /// Why a name may not begin another batch; nil if it may. The batch need not have been parsed.
+    /// Returns the refusal if the caller `name` may not begin another batch. The batch need not have been parsed.
     public func refusal(for name: String) -> HTTPResponse? {
         guard linesByName[name, default: 0] < Self.nameLinesMax else {
             let text = "This producer has reached the fixed limit of \(Self.nameLinesMax) batched events in flight"
@@ -25,10 +27,10 @@ public struct BatchLoad: Sendable {
         return HTTPResponse(refusing: .overloaded, text, retryMilliseconds: 1000)
     }
 
-    /// Counts the lines of a batch that was taken.
+    /// Counts the events of an accepted batch as in flight.
     public mutating func begin(lines count: Int, of name: String) { change(by: count, of: name) }
 
-    /// Gives back the lines of a batch that is over.
+    /// Releases the events of a finished batch.
     public mutating func end(lines count: Int, of name: String) { change(by: -count, of: name) }
 
     private mutating func change(by count: Int, of name: String) {

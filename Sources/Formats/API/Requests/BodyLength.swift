@@ -1,4 +1,4 @@
-/// How long the body of a request is to be, as far as its header tells.
+/// The length of a request's body, as its headers declare it.
 public enum BodyLength: Hashable, Sendable {
     /// A known length, never negative.
     case bytes(Int)

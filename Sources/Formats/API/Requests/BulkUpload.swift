@@ -4,6 +4,9 @@ package import Wire
 
 /// A request body with many devices or update tokens. It goes to the core in batches, a few at a time, so that other
 /// callers do not wait behind it.
+///
+/// A batch is sent only while fewer than `window` are in flight, and `window` stays between 1 and `windowMax`. Once a
+/// batch has been refused as a whole, no further batch is sent, but those in flight are still awaited.
 package struct BulkUpload: Sendable {
     private static let windowMax: Int = 4
     /// A slower response means that batches queue. A cluster refuses changes that have queued for seconds.
@@ -17,7 +20,7 @@ package struct BulkUpload: Sendable {
     private var upcoming: RecordSplitter.Batch?
     /// The line numbers and send time of each unanswered batch, by sequence number.
     private var inFlight: [Int64: (numbers: [Int], sentAt: Int64)] = [:]
-    /// How many batches may be unanswered. It grows while responses are prompt.
+    /// How many batches may be in flight. It doubles after a prompt response, and falls to 1 after a slow one.
     private var window: Int = 1
     private var result: BulkResult = BulkResult()
     /// The earliest batch that was refused as a whole. It ends the upload.

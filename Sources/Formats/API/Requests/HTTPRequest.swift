@@ -24,14 +24,14 @@ public struct HTTPRequest: Sendable {
     }
 }
 
-/// Path and query of a request in their parts, escapes resolved.
+/// The path and query of a request, split into their parts and percent-decoded.
 public struct HTTPTarget {
     /// The parts between the slashes.
     public let path: [String]
     /// What follows the question mark, in its order.
     public let query: [(name: String, value: String)]
 
-    /// Most members of a query.
+    /// The maximum number of query parameters.
     static let queryMax = 2_048
     private static let shownBytesMax: Int = 200
 
@@ -81,7 +81,7 @@ public struct HTTPTarget {
         return target.dropFirst(scheme.count).drop { $0 != "/" && $0 != "?" }
     }
 
-    /// Resolves `%2F` and its like; nil when the result is no UTF-8.
+    /// Decodes percent escapes such as `%2F`; nil if one is malformed or the result is not UTF-8.
     private static func unescaped(_ text: Substring.UTF8View, plusIsSpace: Bool) -> String? {
         guard text.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
             return String(Substring(text))

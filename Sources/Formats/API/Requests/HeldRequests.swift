@@ -5,6 +5,9 @@ package import Wire
 ///
 /// Changes to one key keep their order: later ones queue behind a held one, and a held one that a later one has
 /// overtaken is refused. Times are in milliseconds since boot.
+///
+/// The keys of `applied` are exactly the subjects of the held requests. `nextDeadline` is nil exactly when nothing is
+/// held. A request stops being held only in `release`, which returns it either as due or as refused.
 package struct HeldRequests {
     /// How long after its arrival a request may be resubmitted. The gateway refuses changes older than 2.5 s.
     package static let holdMilliseconds: Int64 = 2000
@@ -39,7 +42,8 @@ package struct HeldRequests {
         return true
     }
 
-    /// Takes every response, and returns whether its request is now held. It is not if `arrivedAt` is nil.
+    /// Holds a request if its response shows that it should be retried, and returns whether it did. Call this with
+    /// every response. A request whose `arrivedAt` is nil is never held.
     package mutating func hold(
         _ request: ProducerMessage, after response: GatewayMessage, arrivedAt: Int64?, now: Int64
     ) -> Bool {
@@ -55,8 +59,8 @@ package struct HeldRequests {
         return true
     }
 
-    /// Returns the numbers of the requests to resubmit, in order, and the refusals of those that wait no longer.
-    /// `unanswered` has all requests without a response, held or not.
+    /// Returns the sequence numbers of the requests to resubmit, in order, and the refusals of those that have timed
+    /// out or been overtaken. `unanswered` has all requests without a response, held or not.
     package mutating func release(unanswered: [ProducerMessage], now: Int64) -> (due: [Int64], refused: [Nack]) {
         var blocked: Set<Subject> = Set(unanswered.filter { entries[$0.sequence] == nil }.flatMap(Self.subjects))
         var result: (due: [Int64], refused: [Nack]) = ([], [])

@@ -1,35 +1,39 @@
 internal import Codes
 public import Wire
 
-/// Bounds over time the work that each caller causes at the HTTP door and that its request rate does not cover: lines
-/// and requests that are refused there, linting, pages and oversized bodies. One thread serves all callers, so without
-/// this bound the others would wait behind one who sends nonsense.
+/// Limits the work that a caller causes in the HTTP listener and that its request rate does not cover.
 ///
-/// Work is counted in bytes of body, and times are in milliseconds since boot. A request that is passed to the core
-/// is free, so a caller who sends valid events within its rate never gets here.
+/// That work is invalid requests and lines, linting, console pages and oversized bodies. One thread serves all callers,
+/// so without this limit they would all wait behind one that sends invalid input. A request that is passed to the core
+/// is free, so valid events within the caller's rate cost nothing.
+///
+/// Each caller has a leaky bucket: work adds to its debt, which drains at a fixed rate and never falls below zero. A
+/// caller without an entry has no debt. Work is charged after it is done, so a debt can exceed `debtMax`; the caller is
+/// then refused until it has drained. Work is counted in bytes of body, and times are in milliseconds since boot.
 public struct WorkBudget: Sendable {
     /// The name of the limit in refusals and metrics.
     public static let limit = "http_work"
-    /// What a line or request costs besides its bytes, because it gets an answer of its own.
+    /// The fixed cost of a line or request, because each gets its own response.
     static let itemCost = 512
     /// What a page of the console costs.
     static let pageCost = 16 << 10
-    /// How many times a byte counts that is linted.
+    /// The factor by which the bytes of a linted payload are multiplied.
     static let lintWeight = 4
     /// The bytes that are free with each request to the core. The largest payload fits with all its members.
     static let freeBytes = 8 << 10
-    /// A name that owes this much is refused.
+    /// A caller with this much debt is refused.
     static let debtMax: Int64 = 8 << 20
-    /// How much of a debt is forgiven in a millisecond.
+    /// How much of a debt drains in a millisecond.
     static let forgivenPerMillisecond: Int64 = 2 << 10
 
-    /// When each name will owe nothing, multiplied by `forgivenPerMillisecond`. Only names of tokens get here.
+    /// When each caller's debt reaches zero, multiplied by `forgivenPerMillisecond`. Only authenticated callers have an
+    /// entry.
     private var clearAt: [String: Int64] = [:]
 
     /// Begins without debts.
     public init() {}
 
-    /// Why a name's request is not to be read; nil if it may be.
+    /// Returns the refusal if the caller `name` has used up its budget, so that its request must not be read.
     public func refusal(for name: String, now: Int64) -> HTTPResponse? {
         guard let clear = clearAt[name] else { return nil }
         let excess = clear - now * Self.forgivenPerMillisecond - Self.debtMax
@@ -54,10 +58,11 @@ public struct WorkBudget: Sendable {
         add(invalid * Self.itemCost + max(0, bytes - free), to: name, now: now)
     }
 
-    /// Charges a line or request of `bytes` after all if the core has found it to be beyond the caller's rate.
+    /// Charges a line or request of `bytes` that was passed to the core for free, if the core has refused it for
+    /// exceeding the caller's rate.
     public mutating func charge(_ nack: Nack, bytes: Int, to name: String, now: Int64) {
         guard nack.known == .producerLimit, nack.field == "requests_per_second" else { return }
-        // These answers come after many batches were let in, and must not lock a hasty backend out for long.
+        // These refusals arrive after many batches were accepted, and must not lock a fast backend out for long.
         guard clearAt[name] ?? .min < now * Self.forgivenPerMillisecond + Self.debtMax else { return }
         add(Self.itemCost + min(bytes, Self.freeBytes), to: name, now: now)
     }
@@ -75,7 +80,7 @@ public struct WorkBudget: Sendable {
     /// Charges a page of the console.
     public mutating func chargePage(to name: String, now: Int64) { add(Self.pageCost, to: name, now: now) }
 
-    /// Forgets the names that owe nothing any more.
+    /// Forgets the callers that have no debt left.
     public mutating func forgetSettled(now: Int64) {
         clearAt = clearAt.filter { $0.value > now * Self.forgivenPerMillisecond }
     }

@@ -2,9 +2,9 @@ internal import Codes
 internal import LiveActivity
 public import Wire
 
-/// Converts a node's messages to HTTP answers.
+/// Converts a node's messages to HTTP responses.
 extension APIRequest {
-    /// Converts a node's response to an HTTP answer.
+    /// Converts a node's message to an HTTP response.
     public func response(_ message: GatewayMessage) -> HTTPResponse {
         if hasEnvelope {
             return HTTPResponse(200, FrameEnvelope.encode(message.frames()), contentType: FrameEnvelope.contentType)
@@ -46,7 +46,7 @@ extension APIRequest {
         return responses.first { $0.response.refusesWholeApp }?.response
     }
 
-    /// Whether the answer has one line per event (NDJSON).
+    /// Whether the response has one line per event (NDJSON).
     public var hasLines: Bool {
         if case .events = route.work { return true }
         return false

@@ -4,7 +4,7 @@ public import Wire
 
 /// The responses of the lint routes.
 extension HTTPResponse {
-    /// Lints a payload for `target` and answers with the findings.
+    /// Lints a payload for `target` and responds with the findings.
     public init(linting payload: [UInt8], for target: Target, _ linter: PayloadLinter, nowMilliseconds: Int64) {
         // For an activity, anything but a start is linted as an update, including unparsable payloads.
         let event = (try? JSONValue(parsing: payload.span))?["aps"]?["event"]?.string
@@ -12,7 +12,7 @@ extension HTTPResponse {
         self.init(linting: payload, as: kind, linter, nowMilliseconds: nowMilliseconds)
     }
 
-    /// Lints a payload and answers with the findings. The default linter has Apple's rules but no app schemas.
+    /// Lints a payload and responds with the findings. The default linter has Apple's rules but no app schemas.
     init(
         linting payload: [UInt8], as kind: RequestKind,
         _ linter: PayloadLinter = PayloadLinter(inspector: PayloadInspector()), nowMilliseconds: Int64

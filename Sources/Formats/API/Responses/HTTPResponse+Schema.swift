@@ -7,7 +7,7 @@ extension HTTPResponse {
     private static let schemaEffortMax = 1 << 18
     private static let sourceFaultsMax = 16
 
-    /// Answers with the schema of the types in a Swift source, or with the parse errors. Hostile input can take long,
+    /// Responds with the schema of the types in a Swift source, or with the parse errors. Hostile input can take long,
     /// so do not call this on a loop thread.
     public static func schema(of source: [UInt8]) -> HTTPResponse {
         let reading = SwiftSource.read([SwiftSource.File(name: "source", bytes: source)], effortMax: schemaEffortMax)

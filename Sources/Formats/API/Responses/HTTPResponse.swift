@@ -2,9 +2,9 @@ public import Codes
 internal import LiveActivity
 public import Wire
 
-/// What goes back over HTTP.
+/// An HTTP response.
 public struct HTTPResponse: Sendable, Hashable {
-    /// A field of the header besides the usual ones.
+    /// A header field besides those that every response has.
     public struct Field: Sendable, Hashable {
         /// The field's name.
         public let name: String
@@ -17,16 +17,16 @@ public struct HTTPResponse: Sendable, Hashable {
 
     /// The status, 200 to 599.
     public var status: Int
-    /// What the body is.
+    /// The media type of the body.
     public var contentType: String
-    /// Fields besides those that every answer has.
+    /// Fields besides those that every response has.
     public var header: [Field]
     /// The body.
     public var body: [UInt8]
-    /// Whether the app is unknown, or closed to the caller whatever the channel or activity.
+    /// Whether the app is unknown, or the caller may use none of its channels and activities.
     private(set) var refusesWholeApp: Bool = false
 
-    /// Makes an answer.
+    /// Makes a response.
     public init(_ status: Int, _ body: [UInt8], contentType: String = "application/json", header: [Field] = []) {
         self.status = status
         self.contentType = contentType
@@ -57,7 +57,7 @@ extension HTTPResponse {
         header.append(Field("Retry-After", "\(max(1, retry / 1000 + (retry % 1000 > 0 ? 1 : 0)))"))
     }
 
-    /// The members of a problem; `type` is a path of this interface that explains the code.
+    /// Encodes the problem details. `type` is the API path that explains the code.
     private static func problem(_ nack: Nack, _ status: Int) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()

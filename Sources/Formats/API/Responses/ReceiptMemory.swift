@@ -2,11 +2,13 @@ public import Wire
 
 /// The newest receipts of one caller, so that a stream that was cut can resume where it ended. Older receipts are
 /// forgotten, and the stream then says that some may be missing.
+///
+/// `receipts` holds at most `capacity` entries, with consecutive numbers that end at `last`.
 public struct ReceiptMemory: Sendable {
     /// Most receipts that are kept.
     public static let capacity = 256
 
-    /// Tells this run of the node from others, whose numbers mean nothing here.
+    /// Distinguishes this run of the node from others, whose receipt numbers are not comparable.
     private let run: String
     private var receipts: [(number: UInt64, event: [UInt8])] = []
     private var last: UInt64 = 0
@@ -38,6 +40,6 @@ public struct ReceiptMemory: Sendable {
     private static let gap = Array(
         "event: gap\ndata: {\"text\":\"receipts may be missing: query the status of pending events\"}\n\n"
             .utf8)
-    /// Sent while nothing happens, so that both sides notice a lost connection.
+    /// A keep-alive comment for an idle stream, so that both sides notice a lost connection.
     public static let pulse = Array(":\n\n".utf8)
 }

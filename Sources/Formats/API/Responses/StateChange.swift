@@ -1,6 +1,6 @@
 public import Wire
 
-/// The newest state of a name as a server-sent event. Its ID is the state's version, so a client can resume with its
+/// The newest state of a key as a server-sent event. Its ID is the state's version, so a client can resume with its
 /// last ID on any node.
 public struct StateChange: Sendable, Hashable {
     /// What `Last-Event-ID` is compared with.
@@ -8,9 +8,9 @@ public struct StateChange: Sendable, Hashable {
     /// The encoded event.
     public let bytes: [UInt8]
 
-    /// Writes a state.
+    /// Encodes a state.
     public init(_ state: RecordState) {
-        // The time is included because versions restart after a name is forgotten.
+        // The time is included because versions restart after a key is forgotten.
         id = "\(state.epoch)-\(state.version)-\(state.storedAtMilliseconds)"
         var bytes = Array("event: state\nid: \(id)\ndata: ".utf8)
         // Line breaks are only whitespace in JSON, but would end the event's `data:` line.
@@ -20,6 +20,6 @@ public struct StateChange: Sendable, Hashable {
         self.bytes = bytes + Array("\n\n".utf8)
     }
 
-    /// What a stream begins with while there is nothing to tell.
+    /// The comment that opens a stream when there is no state to send yet.
     public static let nothing = Array(": nothing yet\n\n".utf8)
 }

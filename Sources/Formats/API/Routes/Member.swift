@@ -1,12 +1,12 @@
 internal import Codes
 internal import LiveActivity
 
-/// A member that a caller may name: in the query, in a JSON body or in a line. The names and meanings are those of the
-/// producer protocol, whose decoder checks the values.
+/// A query parameter, or a field of a JSON body or batch line, that a route accepts. The names and meanings are those
+/// of the producer protocol, whose decoder checks the values.
 struct Member: Sendable, Hashable {
-    /// What the value is.
+    /// The type of the value.
     enum Kind: Sendable, Hashable {
-        /// At most so many bytes.
+        /// A string of at most this many bytes.
         case text(Int)
         case integer(ClosedRange<Int64>)
         case flag
@@ -40,7 +40,7 @@ struct Member: Sendable, Hashable {
         Member(name: name, kind: .word(words), meaning: meaning)
     }
 
-    /// Writes a query value as a member of the request's header. Returns a refusal if it has the wrong type.
+    /// Writes a query value as a field of the protocol header. Returns a refusal if it has the wrong type.
     func write(_ value: String, into json: inout JSONWriter) -> HTTPResponse? {
         switch kind {
         case .array, .object: return HTTPResponse(refusing: .badField, "`\(name)` belongs in the body", field: name)
@@ -67,7 +67,7 @@ struct Member: Sendable, Hashable {
 }
 
 extension HTTPResponse {
-    /// Refuses an unknown member, because a misspelt name would otherwise be silently ignored.
+    /// Refuses an unknown field or parameter, because a misspelled name would otherwise be silently ignored.
     init(unknownMember name: String, among members: [Member], kind: String) {
         let guess = Suggestion.phrase(for: name, among: members.map(\.name))
         let name = String(name.prefix(64))

@@ -9,7 +9,7 @@ extension Route {
     static let instance = Member.integer(
         "instance", 1...Int64(UInt32.max), "The instance number. Default: the latest.")
 
-    /// What an event may say besides its payload.
+    /// The fields that an event may have besides its payload.
     static let eventMembers: [Member] = [
         instance, .word("event", ["start", "update", "end"], "Optional check: must equal `aps.event`."),
         .flag("important", "Do not let a later update replace this event."),
@@ -143,7 +143,7 @@ extension Route {
 
     private static let channelID = Member.text("channel_id", 256, "Apple's ID of the channel, base64.", required: true)
 
-    /// The gateway lets only admins do these, whatever door they come through.
+    /// The gateway allows these only to admins, over HTTP as over ZeroMQ.
     private static let administration: [Route] = [
         Route(
             .get, app + "/reconcile", "List the channels that only APNs or only the cluster has",

@@ -10,7 +10,7 @@ final class Route: Sendable {
         case delete = "DELETE"
     }
 
-    /// What the body is.
+    /// The format of the request body.
     enum Body: Sendable {
         case none
         /// The APNs payload, byte for byte.
@@ -19,7 +19,7 @@ final class Route: Sendable {
         case members([Member])
         /// One JSON object with these members, or many as NDJSON or an array.
         case records([Member])
-        /// JSON objects, one a line: an event each.
+        /// A batch of events, each a JSON object.
         case lines
         /// Swift source.
         case source
@@ -29,17 +29,17 @@ final class Route: Sendable {
 
     /// How the request is handled.
     enum Work: Sendable {
-        /// A command of the producer protocol, with members that follow from the route.
+        /// A command of the producer protocol, with the header fields that the route fixes.
         case command(String, [String: String] = [:])
-        /// Many events, each answered by itself.
+        /// A batch of events, each with its own result.
         case events
-        /// What APNs and phones would say of a payload.
+        /// A check of a payload against the rules of APNs and phones.
         case lint
         /// The schema of the types in a Swift source.
         case schema
         /// An open-ended stream of receipts.
         case receipts
-        /// An open-ended stream of a name's newest state.
+        /// An open-ended stream of a key's newest state.
         case changes
         /// The budgets of all nodes.
         case budget
@@ -47,7 +47,7 @@ final class Route: Sendable {
         case envelope
         /// The OpenAPI document.
         case description
-        /// What a code means.
+        /// The explanation of an error code.
         case code
     }
 
@@ -59,15 +59,15 @@ final class Route: Sendable {
     }
 
     let method: Method
-    /// As people write it: `/v1/apps/{app}/channels/{channel}`.
+    /// The path template, such as `/v1/apps/{app}/channels/{channel}`.
     let path: String
     let parts: [Part]
-    /// What it does, a phrase.
+    /// The summary in the OpenAPI document.
     let summary: String
     let query: [Member]
     let body: Body
     let work: Work
-    /// The status when all went well.
+    /// The HTTP status of a successful response.
     let success: Int
 
     @inline(never)
@@ -87,7 +87,7 @@ final class Route: Sendable {
         self.success = success
     }
 
-    /// Whether it is asked for without a token.
+    /// Whether the route needs no token.
     var isOpen: Bool {
         switch work {
         case .description, .code: true
@@ -123,7 +123,7 @@ final class Route: Sendable {
     /// Extracts the path parameters; nil if `path` does not match this route.
     func members(of path: [String]) -> [(name: String, value: String)]? {
         guard path.count == parts.count else { return nil }
-        // Routes differ near their end.
+        // Compare from the end, where routes differ most.
         for index in parts.indices.reversed() {
             if case .word(let word) = parts[index], word != path[index] { return nil }
         }

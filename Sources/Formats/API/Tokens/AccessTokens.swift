@@ -2,39 +2,39 @@ public import Codes
 
 /// Maps token hashes to their owners and expiry times.
 public struct AccessTokens: Sendable {
-    /// Somebody who has a token.
+    /// The caller to which a token belongs.
     public struct Owner: Sendable, Hashable {
-        /// The name, as in a certificate: rights and limits go by it.
+        /// The caller's name, which determines its permissions and limits, as in a certificate.
         public let name: String
         /// producer, reader or admin.
         public let role: String
-        /// The beginning of the token's hash, by which the audit log tells two tokens of a name apart.
+        /// A prefix of the token's hash, by which the audit log distinguishes a caller's tokens.
         public let mark: String
 
         /// Makes an owner.
         public init(name: String, role: String, mark: String) { (self.name, self.role, self.mark) = (name, role, mark) }
     }
 
-    /// When the last token of a name expires.
+    /// When the last of a caller's tokens expires.
     public struct End: Sendable, Hashable {
-        /// Whose it is.
+        /// The caller's name.
         public let name: String
         /// In milliseconds since 1970.
         public let atMilliseconds: Int64
     }
 
-    /// Most names that `ending` gives.
+    /// The maximum number of callers that `ending` returns.
     private static let endsMax = 100
 
     private var owners: [[UInt8]: (owner: Owner, expiresAtMilliseconds: Int64)] = [:]
 
-    /// Empty.
+    /// Creates an empty table.
     public init() {}
 
     /// How many tokens there are.
     public var count: Int { owners.count }
 
-    /// Adds a token; of two owners with one hash the first counts.
+    /// Adds a token. If its hash is already known, the first owner keeps it.
     public mutating func add(_ file: TokenFile, name: String, role: String) {
         guard owners[file.hash] == nil else { return }
         let owner = Owner(name: name, role: role, mark: String(file.digits.prefix(8)))
@@ -50,7 +50,7 @@ public struct AccessTokens: Sendable {
         return .success(found.owner)
     }
 
-    /// The names whose tokens all expire before `limit`, earliest first. Expired ones are listed for one more week,
+    /// The callers whose tokens all expire before `limit`, earliest first. Expired ones are listed for one more week,
     /// after which they are assumed to be unused.
     public func ending(before limit: Int64, nowMilliseconds now: Int64) -> [End] {
         var last: [String: Int64] = [:]

@@ -1,9 +1,10 @@
-/// What a node keeps of a token: its hash, and until when it is good. `keys/ROLE/NAME.token`, beside the certificates.
+/// What a node stores of an HTTP token: its hash and expiry. The file is `keys/ROLE/NAME.token`, beside the
+/// certificates.
 public struct TokenFile: Sendable, Hashable {
     /// Longest file that is read, in bytes.
     public static let bytesMax = 4096
 
-    /// SHA-256 of the token: 32 bytes. A token is random and long, so nobody finds it by trying.
+    /// The token's SHA-256 hash, of 32 bytes. Tokens are long and random, so they cannot be found by brute force.
     public let hash: [UInt8]
     /// In milliseconds since 1970.
     public let expiresAtMilliseconds: Int64
