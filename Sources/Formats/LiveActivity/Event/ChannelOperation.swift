@@ -2,7 +2,8 @@ public import Codes
 
 /// One request to APNs' channel management host (Docs/APNs.md 3.3). Channel IDs are base64, exactly as APNs gave them.
 public enum ChannelOperation: Hashable, Sendable {
-    /// Makes a channel. Not idempotent at Apple: when the answer is lost, only `list` shows whether it exists.
+    /// Creates a channel. This is not idempotent: if the response is lost, only `list` shows whether the channel
+    /// exists.
     case create(StoragePolicy)
     /// Asks for the policy of a channel, which also tells whether it exists.
     case read(channelID: [UInt8])
@@ -12,7 +13,7 @@ public enum ChannelOperation: Hashable, Sendable {
     case list
 }
 
-/// What came of a `ChannelOperation`.
+/// The result of a `ChannelOperation`.
 public enum ChannelAnswer: Hashable, Sendable {
     /// APNs has made a channel with this ID.
     case created(channelID: [UInt8])
@@ -28,9 +29,10 @@ public enum ChannelAnswer: Hashable, Sendable {
     case refused(reason: String)
     /// The operation was certainly not carried out and may work later: no connection, 429, 503.
     case unavailable(reason: String)
-    /// The answer was lost, or a create met a 5xx other than 503, so the request may have been carried out.
+    /// The response was lost, or a create got a 5xx other than 503, so the request may have been carried out.
     case lost(reason: String)
-    /// A create was answered without a usable ID. A channel may be left, and a retry would probably leave another.
+    /// A create got a response without a usable ID. It may have left an orphaned channel, and a retry would probably
+    /// leave another.
     case unusable(reason: String)
 
     /// What a fault of the management session means for an operation.

@@ -1,5 +1,5 @@
-/// The three kinds of request that carry a Live Activity payload (Docs/APNs.md, opening); they differ in rules and
-/// sizes.
+/// The three kinds of APNs request that carry a Live Activity payload (Docs/APNs.md). Their rules and size limits
+/// differ.
 public enum RequestKind: UInt8, Sendable, CaseIterable {
     /// Update or end to one activity's push token.
     case device = 1

@@ -1,4 +1,4 @@
-/// Strings: eight bytes at a time through plain ASCII, one sequence at a time through the rest.
+/// Validates strings: eight bytes at a time in plain ASCII, and one UTF-8 sequence at a time elsewhere.
 extension JSONBytes {
     /// Checks a string from the byte after its opening quote; returns the offset of the closing quote and whether there
     /// are escapes.
@@ -42,8 +42,8 @@ extension JSONBytes {
         UInt64(littleEndian: UnsafeRawPointer(base + offset).loadUnaligned(as: UInt64.self))
     }
 
-    /// The top bit of every byte that is a quote, a backslash, below 0x20 or above 0x7F. Bytes above a marked one may
-    /// be marked too much (the borrow of the subtraction), the lowest mark is always right.
+    /// Sets the top bit of every byte that is a quote, a backslash, below 0x20 or above 0x7F. The borrow of the
+    /// subtraction can also mark bytes above a marked one, but the lowest mark is always correct.
     @inline(__always)
     static func special(_ word: UInt64) -> UInt64 {
         let ones: UInt64 = 0x0101_0101_0101_0101
@@ -85,7 +85,7 @@ extension JSONBytes {
         return unit
     }
 
-    /// Checks non-ASCII sequences as long as they follow one another; returns the offset of the next ASCII byte.
+    /// Validates consecutive non-ASCII UTF-8 sequences, and returns the offset after them.
     @inline(__always)
     private func sequences(_ start: Int) throws(JSONFault) -> Int {
         var offset = start
@@ -98,7 +98,8 @@ extension JSONBytes {
         return offset
     }
 
-    /// RFC 3629 on a loaded word: the offset after the sequence, nil when it is none.
+    /// Validates one UTF-8 sequence (RFC 3629) with a four-byte load. Returns the offset after it, or nil if it is
+    /// invalid.
     @inline(__always)
     private func isSequenceInWord(_ offset: Int) -> Int? {
         let word = UInt32(littleEndian: UnsafeRawPointer(base + offset).loadUnaligned(as: UInt32.self))

@@ -1,7 +1,7 @@
-/// The document as the scanner's inner loops see it: strings, numbers and words between two offsets.
+/// The bytes of a document, with the scanner's inner loops for strings, numbers and keywords.
 ///
-/// Raw pointers because these loops are the hot path of every event. Each read is at an offset below `count`, or a
-/// whole word whose last byte is; callers pass offsets from 0 through `count` only.
+/// It uses raw pointers because these loops are the hot path of every event. Every read lies below `count`, including
+/// the last byte of a multi-byte load. Callers must pass only offsets from 0 through `count`.
 @usableFromInline
 struct JSONBytes {
     @usableFromInline let base: UnsafePointer<UInt8>
@@ -38,7 +38,7 @@ struct JSONBytes {
         return offset
     }
 
-    /// What to say of a byte that nothing can begin with: bad UTF-8 is said as such.
+    /// The error for a byte that is not allowed at `offset`. Invalid UTF-8 is reported as such.
     @usableFromInline
     func unexpected(_ offset: Int) -> JSONFault {
         guard offset < count else { return JSONFault(.unexpectedEnd, at: count) }
@@ -52,13 +52,13 @@ struct JSONBytes {
     func word(_ start: Int) throws(JSONFault) -> Int {
         guard start + 5 <= count else { return try wordAtEnd(start) }
         let letters = UnsafeRawPointer(base + start).loadUnaligned(as: UInt32.self).littleEndian
-        // "true", "null", and "fals" with its "e", as words.
+        // These are "true", "null" and "fals" as little-endian integers.
         if letters == 0x6575_7274 || letters == 0x6C6C_756E { return start + 4 }
         if letters == 0x736C_6166, base[start + 4] == 0x65 { return start + 5 }
         return try wordAtEnd(start)
     }
 
-    /// The same letter by letter: near the end of the document, and to find the wrong letter.
+    /// Checks a keyword letter by letter. This is used near the end of the document, and to find the wrong letter.
     @usableFromInline
     func wordAtEnd(_ start: Int) throws(JSONFault) -> Int {
         switch base[start] {

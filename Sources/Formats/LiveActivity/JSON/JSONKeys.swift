@@ -1,6 +1,5 @@
-/// The names of all objects that are open, for the search for duplicates. A name takes at least four bytes of the
-/// document (`"":{` inside one another), which bounds the memory; it begins with room for the few that most documents
-/// have.
+/// A stack of the keys of all open objects, used to detect duplicates. Each key takes at least four bytes of the
+/// document (`"":{` when nested), which bounds the memory. The initial capacity suffices for most documents.
 @usableFromInline
 struct JSONKeys {
     @usableFromInline
@@ -11,7 +10,8 @@ struct JSONKeys {
     }
 
     @usableFromInline var entries: UnsafeMutablePointer<Entry>
-    /// Hashes of the names, side by side so that many are compared at once; four more than names.
+    /// The hashes of the keys, contiguous so that four can be compared at once. The array has four spare slots for
+    /// that.
     @usableFromInline var hashes: UnsafeMutablePointer<UInt32>
     @usableFromInline var capacity: Int
     @usableFromInline var count = 0
@@ -29,8 +29,8 @@ struct JSONKeys {
         hashes.deallocate()
     }
 
-    /// Adds a name to the innermost object, whose names begin at `first`; false when it is there already.
-    /// `seen` is that object's filter, which spares most names the search.
+    /// Adds a key to the innermost object, whose keys begin at index `first`. Returns false for a duplicate. `seen` is
+    /// that object's Bloom filter, which lets most keys skip the search.
     @usableFromInline
     mutating func insert(
         _ start: Int, _ end: Int, escaped: Bool, first: Int, seen: inout JSONKeyFilter, in bytes: JSONBytes
@@ -55,8 +55,8 @@ struct JSONKeys {
         (entries, hashes, capacity) = (more.entries, more.hashes, more.capacity)
     }
 
-    /// Whether an equal name is there from `first` on. Four hashes at a time; what is compared beyond the last is no
-    /// name and is filtered out again.
+    /// Whether an equal key exists from index `first` on. Hashes are compared four at a time, so the slots after the
+    /// last are filled with a value that cannot match.
     private func contains(_ entry: Entry, _ hash: UInt32, _ first: Int, _ bytes: JSONBytes) -> Bool {
         (hashes + count).update(repeating: ~hash, count: 4)
         var block = first
@@ -100,7 +100,7 @@ struct JSONKeys {
         }
     }
 
-    /// Mixes whole words; quality matters only for speed, equal names are found by comparing.
+    /// Hashes eight bytes at a time. Collisions cost only speed, because keys with equal hashes are compared.
     @inline(__always)
     private static func hash(_ base: UnsafePointer<UInt8>, _ length: Int) -> UInt32 {
         let factor: UInt64 = 0x9E37_79B9_7F4A_7C15
@@ -130,7 +130,7 @@ struct JSONKeyFilter {
     @usableFromInline
     init() {}
 
-    /// Adds a hash; false when it was surely not there.
+    /// Adds a hash. Returns false if it was certainly absent before.
     @inline(__always)
     mutating func insert(_ hash: UInt32) -> Bool {
         let word = Int(hash >> 30)

@@ -1,4 +1,4 @@
-/// What a value is, as far as its spelling tells.
+/// The type of a JSON value, as its syntax shows it.
 public enum JSONKind: UInt8, Sendable, Hashable {
     /// `{…}`; its range goes from the opening to after the closing brace.
     case object

@@ -1,10 +1,10 @@
-/// Bounds that keep the work on a hostile document small and known beforehand.
+/// Limits that bound the work on a hostile document.
 public struct JSONLimits: Sendable, Hashable {
     /// Most bytes of a document. Never above `UInt32.max`.
     public var bytesMax: Int
-    /// Most containers inside one another; a document of one scalar has depth 0. At most 1024.
+    /// The maximum nesting depth, at most 1024. A document of one scalar has depth 0.
     public var depthMax: Int
-    /// Most members of one object. The search for duplicates costs their square at worst.
+    /// The maximum number of fields in one object. The search for duplicates is quadratic in it at worst.
     public var keysPerObjectMax: Int
 
     /// What a payload or a frame header may need: 64 KiB, depth 32, 256 keys per object.

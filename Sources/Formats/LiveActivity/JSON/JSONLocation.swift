@@ -1,4 +1,4 @@
-/// Where a byte of a document lies, for people.
+/// The line and column of a byte in a document, for messages.
 public struct JSONLocation: Sendable, Hashable, CustomStringConvertible {
     /// Line, from 1.
     public let line: Int

@@ -17,9 +17,8 @@ public struct JSONMember: Sendable, Hashable {
 }
 
 extension JSONScanner {
-    /// Reads a document whose root must be an object and hands over each of its members in order, the last one after
-    /// the whole member was checked. Members of inner objects are checked, not handed over. What was handed over before
-    /// a fault is void.
+    /// Validates a document whose root must be an object, and calls `body` with each top-level field once that field is
+    /// validated. Nested fields are validated but not reported. If this throws, discard the fields reported so far.
     public static func forEachMember(
         _ bytes: Span<UInt8>, limits: JSONLimits = .standard, _ body: (JSONMember) -> Void
     ) throws(JSONFault) {

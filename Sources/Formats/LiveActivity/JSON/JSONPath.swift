@@ -1,10 +1,10 @@
-/// The way from the root to a fault, such as `aps.content-state.rows[3]`, for messages. Reads the document again: only
-/// for documents that were refused.
+/// The path from the root to an error, such as `aps.content-state.rows[3]`, for messages. Building it scans the
+/// document again, so use it only for documents that were refused.
 public struct JSONPath: Sendable, CustomStringConvertible {
     /// Names joined by dots, positions in brackets; empty for the root.
     public let description: String
 
-    /// The place of `fault`, which scanning `bytes` under `limits` gave.
+    /// Finds the path of `fault`, which must have come from scanning `bytes` with `limits`.
     public init(to fault: JSONFault, in bytes: Span<UInt8>, limits: JSONLimits = .standard) {
         var visitor = PathVisitor()
         do throws(JSONFault) {
@@ -24,7 +24,7 @@ private struct PathVisitor: JSONVisitor {
 
     private var steps: [Step] = []
 
-    /// The last steps are the ones that the scan was at when it stopped.
+    /// The path at which the scan stopped, cut to 16 steps.
     var path: String {
         var path = ""
         for step in steps.prefix(16) {
@@ -37,7 +37,7 @@ private struct PathVisitor: JSONVisitor {
         return path
     }
 
-    /// The scan stops before it tells of a duplicate name; it is read here.
+    /// Adds a duplicate key to the path, because the scanner stops before it reports that key.
     mutating func enter(duplicateAt offset: Int, _ bytes: Span<UInt8>) {
         var end = offset + 1
         while end < bytes.count, bytes[end] != 0x22 { end += bytes[end] == 0x5C ? 2 : 1 }

@@ -1,6 +1,6 @@
-/// Finds a member by the names on the way to it, for messages about files. Reads the document again.
+/// Finds the offset of a field by its path, for messages about files. It scans the document again.
 enum JSONPlace {
-    /// Offset of the name of the last member of `path` that is there; 0 when none is.
+    /// The offset of the name of the deepest field of `path` that exists; 0 if none does.
     static func offset(of path: [String], in bytes: Span<UInt8>, limits: JSONLimits) -> Int {
         var visitor = PlaceVisitor(path: path)
         // A fault can be ignored: the caller has already parsed the document, and an offset found earlier is valid.
@@ -12,7 +12,7 @@ enum JSONPlace {
 private struct PlaceVisitor: JSONVisitor {
     let path: [String]
     var offset = 0
-    /// Steps of the path that lead to where the scan is.
+    /// How many leading steps of `path` match the scanner's position.
     private var matched = 0
 
     init(path: [String]) { self.path = path }

@@ -1,4 +1,8 @@
-/// One pass over one document: the grammar, with a stack of open containers in place of recursion.
+/// The parser for one pass over one document. It keeps a stack of open containers instead of recursing.
+///
+/// `frames[0..<depth]` are the open containers, outermost first, and `depth` never exceeds `limits.depthMax`. `keys`
+/// holds only the keys of open objects, and those of the innermost one begin at its frame's `firstKey`. The memory is
+/// managed by hand, so the caller must call `deallocate` exactly once.
 @usableFromInline
 struct JSONRun {
     /// A container that is open.
@@ -20,7 +24,7 @@ struct JSONRun {
 
     @usableFromInline let bytes: JSONBytes
     @usableFromInline let limits: JSONLimits
-    /// Room for a few, and for as many as the limits allow once a document is that deep.
+    /// The stack starts small, and grows once to the full depth limit if a document needs it.
     @usableFromInline var frames: UnsafeMutablePointer<Frame>
     @usableFromInline var framesMax: Int
     @usableFromInline var keys: JSONKeys
@@ -124,7 +128,7 @@ struct JSONRun {
         return true
     }
 
-    /// After a value: closes what closes, up to the next value or the end of the document.
+    /// Consumes the closing brackets after a value, up to the next value or the end of the document.
     @inlinable
     @inline(__always)
     mutating func finish<Visitor: JSONVisitor>(

@@ -3,8 +3,8 @@
 /// Names with escapes are allowed, because common encoders write them (`\/` in Swift, `\u` in Python), and are compared
 /// after unescaping, so that `"a"` and `"\u0061"` in one object are refused as the duplicates they are.
 public enum JSONScanner {
-    /// Reads `bytes` and tells `visitor` about every part in order. Takes any bytes; the time is linear in their number
-    /// but for the search for duplicates, which `limits` bounds.
+    /// Scans `bytes` and reports every part to `visitor` in order. Any input is safe. The time is linear in its size,
+    /// except for the search for duplicate keys, which `limits` bounds.
     @inlinable
     public static func scan<Visitor: JSONVisitor>(
         _ bytes: Span<UInt8>, limits: JSONLimits = .standard, visitor: inout Visitor
@@ -18,7 +18,7 @@ public enum JSONScanner {
         }
     }
 
-    /// Whether `bytes` is a well-formed document within `limits`; the fault when it is not.
+    /// Returns nil if `bytes` is a well-formed document within `limits`, and otherwise the error.
     @_semantics("optimize.no.crossmodule")  // Otherwise every calling module compiles the scanner again.
     public static func validate(_ bytes: Span<UInt8>, limits: JSONLimits = .standard) -> JSONFault? {
         var visitor = JSONValidator()

@@ -1,6 +1,6 @@
-/// Reads single values out of a document that `JSONScanner` has accepted, by the ranges that it told.
+/// Reads single values from a document that `JSONScanner` has accepted, using the ranges that it reported.
 ///
-/// Bytes that were not accepted before give nil or a wrong value, never a trap; a range outside of `bytes` traps.
+/// Unvalidated bytes give nil or a wrong value, but never trap. A range outside `bytes` traps.
 public enum JSONText {
     /// The contents of a string (range without quotes), escapes resolved.
     public static func string(_ bytes: Span<UInt8>, _ range: Range<Int>) -> String {
@@ -59,7 +59,7 @@ public enum JSONText {
         return value == .min ? nil : -value
     }
 
-    /// Any number as the nearest Double; nil when it is above the range of Double or no number.
+    /// Any number as the nearest Double; nil if it overflows or is not a number.
     public static func double(_ bytes: Span<UInt8>, _ range: Range<Int>) -> Double? {
         guard let value = Double(string(bytes, range)), value.isFinite else { return nil }
         return value

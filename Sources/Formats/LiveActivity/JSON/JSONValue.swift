@@ -1,5 +1,5 @@
-/// A whole document as a tree, for the control plane: configuration of the simulator, answers, commands. The data path
-/// never builds one.
+/// A whole document as a tree, for settings of the simulator, responses and commands. The hot path of events scans
+/// payloads instead.
 public indirect enum JSONValue: Sendable, Hashable {
     /// `null`.
     case null
@@ -38,31 +38,31 @@ public indirect enum JSONValue: Sendable, Hashable {
         self = builder.root
     }
 
-    /// The value of a member; nil when this is no object or has no such member.
+    /// The value of a field; nil if this is not an object or has no such field.
     public subscript(_ name: String) -> JSONValue? {
         guard case .object(let members) = self else { return nil }
         return members.first { $0.name == name }?.value
     }
 
-    /// The element of an array; nil when this is no array or too short.
+    /// The element of an array; nil if this is not an array or is too short.
     public subscript(_ index: Int) -> JSONValue? {
         guard case .array(let elements) = self, elements.indices.contains(index) else { return nil }
         return elements[index]
     }
 
-    /// The string; nil when this is none.
+    /// The string; nil for any other type.
     public var string: String? {
         guard case .string(let value) = self else { return nil }
         return value
     }
 
-    /// The integer; nil when this is none.
+    /// The integer; nil for any other type.
     public var integer: Int64? {
         guard case .integer(let value) = self else { return nil }
         return value
     }
 
-    /// Any number; nil when this is none.
+    /// An integer or decimal as a Double; nil for any other type.
     public var double: Double? {
         switch self {
         case .integer(let value): Double(value)
@@ -71,19 +71,19 @@ public indirect enum JSONValue: Sendable, Hashable {
         }
     }
 
-    /// The boolean; nil when this is none.
+    /// The boolean; nil for any other type.
     public var bool: Bool? {
         guard case .bool(let value) = self else { return nil }
         return value
     }
 
-    /// The elements; nil when this is no array.
+    /// The elements; nil if this is not an array.
     public var array: [JSONValue]? {
         guard case .array(let value) = self else { return nil }
         return value
     }
 
-    /// The members; nil when this is no object.
+    /// The fields; nil if this is not an object.
     public var object: [Member]? {
         guard case .object(let value) = self else { return nil }
         return value

@@ -1,10 +1,9 @@
-/// Is told about every part of a document while `JSONScanner` reads it.
+/// Receives every part of a document while `JSONScanner` reads it.
 ///
-/// Everything is named by byte ranges of the document; nothing is copied. Depth counts the containers around a part:
-/// the root has depth 0, members of the root object and their values depth 1. What a visitor was told before a fault is
-/// void.
+/// Parts are given as byte ranges of the document, and nothing is copied. Depth counts the containers around a part:
+/// the root has depth 0, and its fields and their values have depth 1. If the scan throws, discard what was received.
 public protocol JSONVisitor {
-    /// A member's name; its value comes next. `escaped` says that the bytes are not yet the name itself.
+    /// Reports a field's name, whose value comes next. `escaped` says that the bytes contain escapes.
     mutating func name(_ range: Range<Int>, escaped: Bool, depth: Int, in bytes: Span<UInt8>)
     /// A string, number, boolean or null.
     mutating func scalar(_ kind: JSONKind, _ range: Range<Int>, depth: Int, in bytes: Span<UInt8>)
@@ -14,7 +13,7 @@ public protocol JSONVisitor {
     mutating func close(_ kind: JSONKind, _ range: Range<Int>, depth: Int)
 }
 
-/// Wants to know only whether the document is well-formed.
+/// A visitor that ignores everything, for checking only that a document is well-formed.
 public struct JSONValidator: JSONVisitor, Sendable {
     /// Makes one.
     @inlinable

@@ -1,4 +1,4 @@
-/// Writes JSON in the order it is told, without spaces. The caller keeps names apart and brackets balanced.
+/// Writes compact JSON in the order of the calls. The caller must keep keys unique and brackets balanced.
 public struct JSONWriter: Sendable {
     /// What was written so far.
     public private(set) var bytes: [UInt8]
@@ -41,7 +41,7 @@ public struct JSONWriter: Sendable {
     /// Writes an integer.
     public mutating func integer(_ value: Int64) { raw(value.description.utf8) }
 
-    /// Writes a number; what JSON cannot say (infinity, not a number) becomes null.
+    /// Writes a number. Infinity and NaN, which JSON cannot represent, become null.
     public mutating func decimal(_ value: Double) {
         raw((value.isFinite ? value.description : "null").utf8)
     }

@@ -1,7 +1,7 @@
 import Codes
 
 extension LintRule {
-    /// Docs/Reference/Lint.md, made from the rules so that it cannot say anything else.
+    /// The text of Docs/Reference/Lint.md, generated from the rules so that the two cannot disagree.
     public static var reference: String {
         var text = opening
         for rule in all {

@@ -1,7 +1,7 @@
 public import Codes
 
-/// One rule of the linter as its reference tells it: the code with severity, what it needs to be judged, and a payload
-/// that breaks it.
+/// A lint rule as the reference documents it: its code, its severity, the input that it needs and an example that
+/// breaks it.
 public struct LintRule: Sendable {
     /// What a rule needs besides the payload.
     public enum Need: Sendable, Hashable {
@@ -17,7 +17,7 @@ public struct LintRule: Sendable {
 
     /// The code; its meaning and action are the rule's.
     public let code: Code
-    /// How bad it is; some rules are milder in cases that their details name.
+    /// The usual severity. Some rules report a lower one in special cases, which their detail explains.
     public let severity: Finding.Severity
     /// What it needs.
     public let need: Need
@@ -38,7 +38,7 @@ public struct LintRule: Sendable {
         self.need = need
     }
 
-    /// The time as of which the examples are judged, seconds since 1970.
+    /// The time at which the examples are linted, in seconds since 1970.
     public static let exampleNow: Int64 = 1_790_000_000
 
     /// The types that the examples are compared with, as a schema file.

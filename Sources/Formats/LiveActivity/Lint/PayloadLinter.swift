@@ -5,10 +5,10 @@ import Codes
 public struct PayloadLinter: Sendable {
     /// The rules that need the payload only.
     public var inspector: PayloadInspector
-    /// The types that the payload may be of; nil when they are not known and nothing is decoded. Among several, a start
-    /// names its own; an update or end, which names none, is compared only when there is one type.
+    /// The app's types; nil if they are unknown, in which case decoding is not checked. A start names its type. An
+    /// update or end names none, so it is checked only if the set has exactly one.
     public var schemas: SchemaSet?
-    /// Whether keys that the types do not have are warned of. A newer app version may read them.
+    /// Whether to warn of keys that the types do not have. A newer app version may read them.
     public var warnsOfUnknownKeys: Bool
 
     /// Makes a linter.
@@ -21,10 +21,10 @@ public struct PayloadLinter: Sendable {
         self.warnsOfUnknownKeys = warnsOfUnknownKeys
     }
 
-    /// Says all there is to say about one payload for one kind of request.
+    /// Applies all rules to one payload for one kind of request.
     ///
-    /// `nowMilliseconds` is the time since 1970. Takes any bytes; the time is linear in their number, but for names
-    /// that differ from those of the type. Findings of the types come last, in the order of the payload.
+    /// `nowMilliseconds` is the time since 1970. Any input is safe. The time is linear in its size, except for keys
+    /// that do not match those of the type. Schema findings come last, in the order of the payload.
     public func lint(
         _ payload: Span<UInt8>, as kind: RequestKind, nowMilliseconds: Int64, history: SentHistory = SentHistory()
     ) -> PayloadReport {

@@ -1,6 +1,6 @@
-/// What is wrong inside an `alert` object (Docs/APNs.md 4.2): the first place of each kind.
+/// Checks the structure of an `alert` object (Docs/APNs.md 4.2), and records the first violation of each kind.
 ///
-/// Depth 3 holds the alert's members, depth 4 those of a title or body object, depth 5 the elements of `loc-args`.
+/// Depth 3 holds the alert's fields, depth 4 those of a title or body object, and depth 5 the elements of `loc-args`.
 struct AlertShape {
     /// Where a rule is broken.
     struct Place {
@@ -20,7 +20,7 @@ struct AlertShape {
     private(set) var flat: Place?
     /// A title or body that is neither a string nor a loc-key object.
     private(set) var shape: Place?
-    /// A sound that is no string.
+    /// A sound that is not a string.
     private(set) var sound: Place?
 
     private var part = Part.other

@@ -27,13 +27,13 @@ enum ApsKey: Int, CaseIterable {
         }
     }
 
-    /// The key's place for messages.
+    /// The key's path, for messages.
     var path: String { "aps.\(name)" }
 
     /// The key of this name; nil when Apple does not know it.
     static func match(_ range: Range<Int>, escaped: Bool, in bytes: Span<UInt8>) -> ApsKey? {
         if escaped { return allCases.first { JSONText.equals(bytes, range, escaped: true, $0.name) } }
-        // Length and first letter leave one candidate.
+        // The length and the first letter leave only one candidate.
         let candidate: ApsKey
         switch (range.count, bytes[range.isEmpty ? 0 : range.lowerBound]) {
         case (9, _): candidate = .timestamp

@@ -1,12 +1,12 @@
 public import Codes
 
-/// One thing that the inspector has to say about a payload.
+/// An error, warning or note about a payload.
 public struct Finding: Sendable, Hashable {
-    /// How bad it is. Raw values order: a higher one is worse.
+    /// How serious a finding is. A higher raw value is more serious.
     public enum Severity: UInt8, Sendable, Comparable, CaseIterable {
-        /// Allowed and probably meant.
+        /// Valid and probably intended.
         case info = 0
-        /// Allowed and probably not meant.
+        /// Valid, but probably a mistake.
         case warning = 1
         /// APNs refuses it or the device drops it.
         case error = 2
@@ -20,7 +20,7 @@ public struct Finding: Sendable, Hashable {
             }
         }
 
-        /// By badness.
+        /// Orders from the least to the most serious.
         public static func < (left: Severity, right: Severity) -> Bool { left.rawValue < right.rawValue }
     }
 
@@ -32,7 +32,7 @@ public struct Finding: Sendable, Hashable {
     public let offset: Int
     /// The member, such as `aps.content-state`; empty for the whole payload.
     public let path: String
-    /// The particulars, without any value of the payload. Empty when the code's meaning says it all.
+    /// The specifics, which never quote a value of the payload. Empty if the code's meaning is enough.
     public let detail: String
 
     /// Makes a finding.

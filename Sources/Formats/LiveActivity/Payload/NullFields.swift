@@ -1,7 +1,7 @@
 import Codes
 
 /// Drops the null fields of `aps` and of its alerts. JSON libraries write them for values that are not set, and Apple
-/// does not say what a phone makes of them. Nulls in the state and the attributes are the app's, and stay.
+/// does not document how a phone treats them. Nulls in the state and the attributes belong to the app, and are kept.
 struct NullFields {
     /// The payload with spaces in place of the fields, so that every other byte keeps its offset, line and column.
     private(set) var payload: [UInt8]

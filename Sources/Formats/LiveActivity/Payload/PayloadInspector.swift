@@ -1,13 +1,14 @@
 import Codes
 
-/// Reads a payload once and says what it is, where its changeable bytes lie, and which rules it breaks that need
-/// neither the last sent state nor a schema (Docs/APNs.md 4.8).
+/// Scans a payload once to find its event, the positions of its timestamp and alert, and its errors. It applies the
+/// rules that need neither a schema nor what was sent before (Docs/APNs.md 4.8).
 public struct PayloadInspector: Sendable, Hashable {
     /// Most findings in one report; what comes after is left out.
     public static let findingsMax = 32
     /// How far `aps.timestamp` may lie ahead of the clock before it is reported, in seconds.
     public static let futureToleranceSeconds: Int64 = 10
-    /// How far it may lie in the past before it is reported, in seconds: Apple's own sample has a time of 2007.
+    /// How far `aps.timestamp` may lie in the past before it is reported, in seconds. This catches the time from 2007
+    /// in Apple's sample payload.
     public static let pastToleranceSeconds: Int64 = 600
     /// How long the system keeps an ended activity on the Lock Screen, in seconds (Docs/APNs.md 5.7).
     public static let dismissalSecondsMax: Int64 = 4 * 3600
@@ -24,8 +25,8 @@ public struct PayloadInspector: Sendable, Hashable {
 
     /// Inspects one payload for one kind of request.
     ///
-    /// `nowMilliseconds` is the time since 1970 against which dates are judged and with whose digits the size is
-    /// reckoned. Takes any bytes. Allocates nothing that outlives the call unless there is a finding.
+    /// `nowMilliseconds` is the time since 1970. Dates are compared with it, and the size is computed as if it were the
+    /// timestamp. Any input is safe. Nothing that is allocated outlives the call unless there is a finding.
     public func inspect(_ payload: Span<UInt8>, as kind: RequestKind, nowMilliseconds: Int64) -> PayloadReport {
         var rules = PayloadRules(
             inspector: self, kind: kind, nowSeconds: nowMilliseconds / 1000, payloadBytes: payload.count)

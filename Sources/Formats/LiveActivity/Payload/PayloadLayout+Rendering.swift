@@ -9,11 +9,11 @@ extension PayloadLayout {
         return quiet ? bytes - Int(alertLength) : bytes
     }
 
-    /// Appends the payload with its timestamp to `output`. Every other byte is the producer's; `quiet` leaves out the
+    /// Appends the payload with its timestamp to `output`. All other bytes are the producer's, and `quiet` omits the
     /// alert.
     ///
-    /// False, and nothing is appended, when the layout does not belong to a payload of this size or the timestamp is
-    /// negative: both come from disk or from another node and are not trusted.
+    /// Returns false and appends nothing if the layout does not fit the payload or the timestamp is negative. Both come
+    /// from disk or from another node, and are not trusted.
     public func render(_ payload: Span<UInt8>, stampSeconds: Int64, quiet: Bool, into output: inout [UInt8]) -> Bool {
         let timestamp = Int(stampOffset)..<Int(stampOffset) + Int(stampLength)
         let alert = quiet ? Int(alertOffset)..<Int(alertOffset) + Int(alertLength) : 0..<0

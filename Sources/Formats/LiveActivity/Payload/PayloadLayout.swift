@@ -1,20 +1,22 @@
-/// Where in a producer's payload the bytes lie that Carillon may touch. Found once by the scanner and kept with the
-/// record, so that a payload is sent without being read again; every other byte leaves as the producer wrote it.
+/// The positions of the timestamp and the alert in a producer's payload.
+///
+/// The layout is computed once and stored with the record, so that a payload can be sent without being parsed again.
+/// Rendering changes only these two ranges, and all other bytes are sent as the producer wrote them. A layout is valid
+/// only for the payload from which it was computed, although fields may be appended to the end of `aps`.
 public struct PayloadLayout: Hashable, Sendable {
-    /// Bytes to be replaced by the stamp's digits; empty at the place of insertion when the producer left the timestamp
-    /// out.
+    /// The offset of the bytes that the timestamp replaces, or of the insertion point if the payload has no timestamp.
     public var stampOffset: UInt16
     /// Length of the bytes to be replaced.
     public var stampLength: UInt16
     /// Whether the digits need `"timestamp":` before them, and a comma after them when `aps` has other members.
     public var stampInsertion: Insertion
-    /// The `alert` member of `aps` with one adjoining comma: what a replay leaves out so that it cannot ring.
-    /// Both zero when there is none.
+    /// The offset of `aps.alert` with one adjoining comma, which a resend omits so that it does not alert again. Offset
+    /// and length are zero if there is no alert.
     public var alertOffset: UInt16
     /// Length of the alert member with its comma.
     public var alertLength: UInt16
 
-    /// How the stamp goes in.
+    /// How the timestamp is inserted.
     public enum Insertion: UInt8, Sendable {
         /// The digits replace the producer's own timestamp.
         case replace = 0
@@ -36,11 +38,11 @@ public struct PayloadLayout: Hashable, Sendable {
         self.alertLength = alertLength
     }
 
-    /// Whether its places lie within a payload of this size. Ask it of layouts from disk or another node.
+    /// Whether both ranges lie within a payload of this size. Check this for layouts from disk or from another node.
     public func fits(payloadBytes: Int) -> Bool {
         Int(stampOffset) + Int(stampLength) <= payloadBytes && Int(alertOffset) + Int(alertLength) <= payloadBytes
     }
 
-    /// Whether the payload asks the device to light up or sound.
+    /// Whether the payload has an alert.
     public var hasAlert: Bool { alertLength > 0 }
 }

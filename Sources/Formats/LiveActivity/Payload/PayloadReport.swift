@@ -1,14 +1,14 @@
-/// What one pass over a payload found out.
+/// The result of inspecting a payload.
 public struct PayloadReport: Sendable, Hashable {
     /// `aps.event`; nil when it is missing or unknown.
     public internal(set) var event: EventKind?
-    /// Where the stamp and the alert lie; nil when there is an error among the findings.
+    /// The positions of the timestamp and the alert; nil if a finding is an error.
     public internal(set) var layout: PayloadLayout?
     /// What to send instead of a payload that has null fields in `aps`; nil for any other. `layout` belongs to it.
     public internal(set) var payloadWithoutNulls: [UInt8]?
     /// The layout even if there are errors, for payloads that an earlier release has accepted.
     package internal(set) var uncheckedLayout: PayloadLayout?
-    /// All that is wrong or odd, in the order of the rules; at most `PayloadInspector.findingsMax`.
+    /// The findings in the order of the rules, at most `PayloadInspector.findingsMax`.
     public internal(set) var findings: [Finding] = []
     /// `aps.content-state` with its braces; nil when there is no such object.
     public internal(set) var contentStateRange: Range<Int>?
@@ -16,19 +16,20 @@ public struct PayloadReport: Sendable, Hashable {
     public internal(set) var attributesRange: Range<Int>?
     /// `aps.attributes-type` without its quotes; nil when there is no such string.
     public internal(set) var attributesTypeRange: Range<Int>?
-    /// Whether `aps.input-push-channel` is there: the started activity follows a channel and brings no update token.
+    /// Whether the payload has `aps.input-push-channel`, so that the card subscribes to a channel and reports no update
+    /// token.
     public internal(set) var followsChannel = false
     /// Whether there is a `timeline` beside `aps`, where it is only the app's own data.
     package internal(set) var hasRootTimeline: Bool = false
-    /// `aps.timestamp` as the producer wrote it, in whole seconds; nil when left out or no number of seconds.
+    /// `aps.timestamp` as the producer wrote it, in whole seconds; nil if it is missing or not a time in seconds.
     public internal(set) var producerTimestampSeconds: Int64?
-    /// Where `aps.timestamp` stands; 0 when it is left out.
+    /// The offset of `aps.timestamp`; 0 if it is missing.
     var timestampOffset = 0
-    /// `aps.stale-date` in whole seconds since 1970; nil when left out or no number of seconds.
+    /// `aps.stale-date` in whole seconds since 1970; nil if it is missing or not a time in seconds.
     public internal(set) var staleDateSeconds: Int64?
-    /// `aps.dismissal-date` in whole seconds since 1970; nil when left out or no number of seconds.
+    /// `aps.dismissal-date` in whole seconds since 1970; nil if it is missing or not a time in seconds.
     public internal(set) var dismissalDateSeconds: Int64?
-    /// Size of the body in bytes once the stamp is in; the payload's own size when it cannot be put in.
+    /// The size of the body with its timestamp, in bytes; the payload's own size if no timestamp can be inserted.
     public internal(set) var sizeWithStamp: Int
 
     init(payloadBytes: Int) {

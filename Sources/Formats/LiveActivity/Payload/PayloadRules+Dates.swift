@@ -2,7 +2,7 @@ import Codes
 
 /// Rules about times, which are seconds since 1970 everywhere inside `aps`.
 extension PayloadRules {
-    /// From here on a number of seconds would lie in the year 5138: it is milliseconds (Docs/APNs.md 4.8).
+    /// As seconds, this would be the year 5138, so a time from here on is taken for milliseconds (Docs/APNs.md 4.8).
     private static var millisecondsFrom: Double { 1e11 }
 
     mutating func checkTimestamp(_ bytes: Span<UInt8>) {
@@ -65,14 +65,14 @@ extension PayloadRules {
         return seconds
     }
 
-    /// The number; what is above the range of its type is as large as can be, with its sign.
+    /// The field's value as a Double. One that overflows becomes infinity with its sign.
     func number(_ member: ApsMember, _ bytes: Span<UInt8>) -> Double {
         if member.kind == .integer, let value = JSONText.integer(bytes, member.value) { return Double(value) }
         if let value = JSONText.double(bytes, member.value) { return value }
         return bytes[member.value.lowerBound] == 0x2D ? -.infinity : .infinity
     }
 
-    /// Rounded down; by conversion, as `rounded` would need the C library. Nil when far out of any calendar.
+    /// Rounds down by conversion, because `rounded` would need the C library. Returns nil for an absurdly large time.
     private func whole(_ seconds: Double) -> Int64? {
         guard seconds.magnitude < 1e15 else { return nil }
         let whole = Int64(seconds)

@@ -1,6 +1,6 @@
 import Codes
 
-/// Rules about what a started activity shall follow.
+/// Rules about `input-push-token` and `input-push-channel`, which choose how a started activity gets its updates.
 extension PayloadRules {
     mutating func checkInputPush(_ bytes: Span<UInt8>) {
         let token = visitor[.inputPushToken]

@@ -1,6 +1,6 @@
 import Codes
 
-/// The size with the timestamp in, and where timestamp and alert lie.
+/// Computes the layout, and checks the size of the payload with its timestamp.
 extension PayloadRules {
     mutating func checkSize(_ aps: Range<Int>, _ bytes: Span<UInt8>) {
         let layout = layout(aps, bytes)

@@ -29,7 +29,7 @@ struct PayloadRules {
         checkDates(bytes)
         checkInputPush(bytes)
         checkSize(aps.range, bytes)
-        // Last, because there may be many of them: they must not crowd out an error.
+        // These come last, because there may be many of them and they must not crowd out an error.
         checkUnknownKeys(bytes)
     }
 
@@ -54,7 +54,7 @@ struct PayloadRules {
 
     private mutating func checkUnknownKeys(_ bytes: Span<UInt8>) {
         for range in visitor.unknown.prefix(PayloadInspector.findingsMax) {
-            // The reader needs the beginning of a long name only.
+            // A message needs only the beginning of a long name.
             let name = String(JSONText.string(bytes, range).prefix(64))
             if name == "interruption-level" { continue }
             if name == "localized-alerts" {

@@ -26,7 +26,7 @@ struct PayloadVisitor: JSONVisitor {
 
     subscript(_ key: ApsKey) -> ApsMember { members[key.rawValue] }
 
-    // Most of a payload lies deep inside content-state: the way past it is inlined into the scanner's loop.
+    // Most of a payload lies inside content-state, so the check that skips it is inlined into the scanner's loop.
 
     @inline(__always)
     private func isIgnored(_ depth: Int) -> Bool { depth > 2 && key != .alert }

@@ -43,7 +43,8 @@ package struct TimelinePayload: Hashable, Sendable {
         func fitting(_ base: ScannedPayload?, _ fields: [UInt8]) -> (bytes: [UInt8], layout: PayloadLayout)? {
             base?.adding(fields + date, within: kind) ?? base?.adding(fields, within: kind)
         }
-        // The rest of the entry may not fit either. An end then does without the state, and an update keeps only it.
+        // The rest of the entry may not fit either. An end is then sent without the state, and an update with nothing
+        // else.
         func lastResort() -> (bytes: [UInt8], layout: PayloadLayout)? {
             if own.event == .end { return fitting(own.withoutAlert, []) }
             return state.isEmpty ? nil : fitting(ScannedPayload(Array(#"{"aps":{"event":"update"}}"#.utf8)), state)

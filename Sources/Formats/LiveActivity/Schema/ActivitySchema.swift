@@ -6,7 +6,8 @@ public struct ActivitySchema: Hashable, Sendable {
     public let attributes: [Shape.Property]
     /// Shape of `ContentState`, without unchecked properties.
     public let contentState: [Shape.Property]
-    /// A number of the content state that never falls in right operation, such as a ball or a sequence number.
+    /// A numeric field of the content state that should never decrease, such as a sequence number. The simulator tracks
+    /// it on each phone.
     public let monotoneField: String?
     let attributesType: ValueType
     let contentStateType: ValueType

@@ -1,7 +1,7 @@
 import Codes
 
 extension SchemaTable {
-    /// Whether the document decodes. A date after 2040 does, it only shows the wrong time.
+    /// Whether the document decodes. A date after 2040 does decode, although it shows the wrong time.
     func decodes(_ bytes: Span<UInt8>) -> Bool {
         var check = SchemaCheck(self)
         do throws(JSONFault) { try JSONScanner.scan(bytes, visitor: &check) } catch { return false }
@@ -41,7 +41,8 @@ extension SchemaTable {
         return path
     }
 
-    /// One finding for each member of the struct that the object lacks, at the key that looks like it or at the object.
+    /// Returns a finding for each required property that the object lacks. It points at a similar key, or else at the
+    /// object.
     private func missing(
         _ node: Int, _ object: Range<Int>, _ path: String, _ bytes: Span<UInt8>, base: Int
     ) -> [Finding] {
@@ -65,7 +66,7 @@ extension SchemaTable {
     }
 }
 
-/// Names that differ only in case, `_` and `-`: what key conversions make of each other.
+/// Matches names that differ only in case, `_` and `-`, as snake-case and camel-case spellings do.
 enum Lookalike {
     static func isLike(_ left: String, _ right: String) -> Bool {
         left != right && letters(left) == letters(right)

@@ -27,7 +27,7 @@ extension SchemaCheck {
         if isBound, let value = Self.number(kind, range, bytes) { checkBound(value, range) }
     }
 
-    /// Whether the value is one of the two of a range.
+    /// Whether the current value is a bound of a range.
     private var isBound: Bool {
         if depth > 0, case .range = top.node.kind { true } else { false }
     }
@@ -44,7 +44,7 @@ extension SchemaCheck {
         return JSONText.double(bytes, range) != nil
     }
 
-    /// Any number as a Double; nil for what is none or too large.
+    /// Any number as a Double; nil if the value is not a number or overflows.
     private static func number(_ kind: JSONKind, _ range: Range<Int>, _ bytes: Span<UInt8>) -> Double? {
         guard kind.isNumber else { return nil }
         if kind == .integer, let value = JSONText.integer(bytes, range) { return Double(value) }
@@ -121,7 +121,7 @@ extension SchemaCheck {
         guard kind.isNumber else { return false }
         if let value = JSONText.integer(bytes, range) { return type.bounds.contains(value) }
         if kind == .integer { return type == .uint && UInt64(JSONText.string(bytes, range)) != nil }
-        // By conversion, as the library's rounding would need the C library.
+        // Test for a whole number by conversion, because rounding would need the C library.
         guard let value = JSONText.double(bytes, range) else { return false }
         guard value.magnitude < 0x1p63 else { return type == .uint && value > 0 && value < 0x1p64 }
         let whole = Int64(value)

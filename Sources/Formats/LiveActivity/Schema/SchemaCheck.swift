@@ -4,8 +4,12 @@ import Codes
 ///
 /// The check decides as a plain `JSONDecoder` does (Docs/APNs.md 4.4). It skips the contents of a value that is already
 /// wrong, or that the shape does not know.
+///
+/// `top` is the innermost checked container only while `depth` is above 0, and `outer` then holds the `depth - 1`
+/// containers around it. While `passedOver` is set, everything is ignored until that container closes. There are at
+/// most `mismatchesMax` mismatches, and a warning never keeps an error out of that list.
 struct SchemaCheck: JSONVisitor {
-    /// A step of the way to a value.
+    /// One step of the path to a value.
     enum Step {
         case name(Range<Int>)
         case position(Int)
@@ -24,41 +28,41 @@ struct SchemaCheck: JSONVisitor {
         var isError: Bool { code != .schemaUnknownKey && code != .schemaDateEpoch }
     }
 
-    /// A container that is open and of interest.
+    /// An open container that is being checked.
     struct Frame {
         let node: SchemaTable.Node
         let index: Int
         let offset: Int
-        /// Elements so far, members so far.
+        /// How many elements or fields have been read.
         var position = 0
-        /// The node of the next value; negative: passed over.
+        /// The node of the next value; negative if the value is skipped.
         var expected: Int
         var name = 0..<0
         var hint = 0
-        /// Members that are there and may not be missing.
+        /// How many required fields have been found.
         var found = 0
         var lower = 0.0
         var lowerIsKnown = false
     }
 
-    /// From here on a `Date` was surely counted from 1970: 2040-01-01 (Docs/APNs.md 4.8).
+    /// 2040-01-01 in seconds since 2001. A later `Date` is probably Unix time (Docs/APNs.md 4.8).
     static let epochFrom = 1_230_681_600.0
     /// `Date.distantFuture`, give or take the days by which calendars differ. Apps use it to mean "never".
     static let distantFuture: ClosedRange<Double> = 63_113_000_000...63_115_000_000
-    /// Nothing more is noted after this many troubles.
+    /// The maximum number of mismatches that are recorded.
     static let mismatchesMax = PayloadInspector.findingsMax
 
     let table: SchemaTable
-    /// Whether members that a struct does not have are noted, which a decoder passes over.
+    /// Whether to warn of fields that the struct does not have, which a decoder ignores.
     var notesUnknownKeys = false
     private(set) var mismatches: [Mismatch] = []
     /// The innermost container; kept out of the array because every name and value looks at it.
     var top: Frame
-    /// Number of containers that are open and of interest.
+    /// The number of open containers that are being checked.
     private(set) var depth = 0
     /// The containers around the innermost one.
     private var outer: [Frame] = []
-    /// Depth of the container that is passed over.
+    /// The scanner's depth of the container that is being skipped, if any.
     private var passedOver: Int?
 
     init(_ table: SchemaTable) {
@@ -86,7 +90,7 @@ struct SchemaCheck: JSONVisitor {
         }
     }
 
-    /// The member that comes next; nil when the shape does not know it.
+    /// Prepares for the value of the field with index `found`, which is nil if the shape has no such field.
     @inline(__always)
     private mutating func enter(_ found: Int?, _ range: Range<Int>) {
         let node = top.node
@@ -142,7 +146,7 @@ struct SchemaCheck: JSONVisitor {
         finish(frame, range)
     }
 
-    /// The node of the value that begins; nil when it is passed over.
+    /// Advances to the next value and returns its node; nil if the value is skipped.
     @inline(__always)
     private mutating func next() -> Int? {
         guard depth > 0 else { return 0 }
@@ -150,7 +154,7 @@ struct SchemaCheck: JSONVisitor {
         case .array: top.position += 1
         case .range, .duration:
             top.position += 1
-            // A decoder takes the two that it needs and looks no further.
+            // A decoder reads the first two elements and ignores the rest.
             if top.position > 2 { return nil }
             if case .duration = top.node.kind, top.position == 2 { return top.node.count }
         case .pairs:
@@ -182,9 +186,9 @@ struct SchemaCheck: JSONVisitor {
         }
     }
 
-    // MARK: - What there is to say
+    // MARK: - Mismatches
 
-    /// Notes trouble with the value at hand.
+    /// Records a mismatch at the current value.
     mutating func note(_ code: Code, at offset: Int, _ detail: String) {
         add(Mismatch(code: code, offset: offset, steps: steps(), detail: detail))
     }

@@ -1,6 +1,6 @@
 public import Codes
 
-/// Why a schema cannot be read, with the place as a path of member names.
+/// Why a schema cannot be read, with the path of the invalid field.
 public struct SchemaFault: Error, Hashable, Sendable {
     /// For example `types.MatchAttributes.contentState.phase`.
     public var path: String { steps.joined(separator: ".") }

@@ -1,5 +1,8 @@
-/// A shape laid flat, so that checking a payload follows indices instead of boxes: nodes refer to each other by
-/// position, children of one node stand together.
+/// A type flattened into arrays, so that checking a payload follows indices instead of heap references.
+///
+/// `nodes[0]` is the root. For a struct or an enum, `first..<first + count` is a range of `members`, or of `numbers` if
+/// the enum has integer raw values. For an array, a range or a dictionary, `first` is the node of the element. For
+/// pairs and durations, `first` and `count` are the nodes of the two parts. The table never changes after `init`.
 struct SchemaTable: Sendable {
     /// What a value must be.
     enum Kind: Sendable {
@@ -16,10 +19,10 @@ struct SchemaTable: Sendable {
     struct Node: Sendable {
         var kind: Kind
         var isOptional = false
-        /// Children: the element; key and value; members; names or numbers of an enum.
+        /// The node's children. See `SchemaTable` for what the two numbers mean for each kind.
         var first = 0
         var count = 0
-        /// Members that may not be missing.
+        /// The number of required members.
         var required = 0
     }
 
@@ -42,12 +45,12 @@ struct SchemaTable: Sendable {
         _ = add(shape)
     }
 
-    /// The name of a member, for messages: members themselves hold nothing that needs counting.
+    /// The name of a member, for messages. Members store only offsets, so that they need no reference counting.
     func name(of member: Member) -> String {
         String(decoding: names[member.nameStart..<member.nameEnd], as: UTF8.self)
     }
 
-    /// The member of `node` with this name; `hint` is where it is looked for first, as encoders keep their order.
+    /// Finds the member of `node` with this name. The search begins at `hint`, because encoders usually keep the order.
     @inline(__always)
     func member(of node: Node, named range: Range<Int>, in bytes: Span<UInt8>, hint: Int) -> Int? {
         var index = hint
@@ -85,7 +88,7 @@ struct SchemaTable: Sendable {
             node.first = add(.integer(.int))
             node.count = add(.integer(.uint))
         case .pairs(let key, let value):
-            // Children of a pair need not be neighbours: the value's position stands in `count`.
+            // The nodes of key and value need not be adjacent, so `count` holds the index of the value's node.
             node.first = add(key)
             node.count = add(value)
         case .structure(let properties): addMembers(properties.map { ($0.name, $0.shape) }, to: &node)

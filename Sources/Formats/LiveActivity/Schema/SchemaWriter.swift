@@ -1,5 +1,5 @@
 extension SchemaSet {
-    /// The schema file that says the same: `ActivitySchema.read` gives these types again.
+    /// The schema file for these types, from which `ActivitySchema.read` returns them again.
     public var document: JSONValue {
         .object([
             JSONValue.Member("format", .integer(1)),
@@ -63,7 +63,7 @@ extension ValueType {
         compound("dictionary", .object([JSONValue.Member("key", key), JSONValue.Member("value", value)]))
     }
 
-    /// The type in Swift, where a schema file takes it so; nil for what needs an object.
+    /// The Swift spelling of the type, if a schema file accepts one; nil if the type must be written as an object.
     private var spelling: String? {
         switch self {
         case .integer(let type): type.rawValue

@@ -66,7 +66,7 @@ public indirect enum Shape: Hashable, Sendable {
             }
         }
 
-        /// Least and largest value; the largest of `UInt` lies beyond and is looked at apart.
+        /// The type's range. Values of `UInt` above `Int64.max` are checked separately.
         var bounds: ClosedRange<Int64> {
             switch self {
             case .int: Int64.min...Int64.max

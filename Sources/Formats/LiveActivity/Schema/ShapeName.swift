@@ -1,5 +1,5 @@
 extension Shape {
-    /// Reads a Swift type by its spelling, such as `[String: Int]?`; nil for what the schema language has not.
+    /// Parses a Swift type such as `[String: Int]?`; nil if the schema language cannot express it.
     public init?(named text: String) {
         guard let shape = ValueType(named: text)?.publicShape else { return nil }
         self = shape

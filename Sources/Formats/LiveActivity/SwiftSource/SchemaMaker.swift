@@ -2,7 +2,7 @@
 struct SchemaMaker {
     typealias Scope = SourceModule.Scope
 
-    /// Limits for one activity type, so that structs that repeat structs stay finite.
+    /// Limits for one activity type, because structs that each use another several times expand exponentially.
     private static let shapesMax: Int = 4096
     private static let depthMax: Int = 24
     private static let argumentShapesMax: Int = 128

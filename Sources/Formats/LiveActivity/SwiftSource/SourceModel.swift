@@ -1,4 +1,4 @@
-/// Where something stands.
+/// A position in a source file.
 struct SourcePlace: Hashable {
     let file: Int
     let offset: Int
@@ -13,16 +13,16 @@ struct SourcePlace: Hashable {
 
 /// A type as it is spelled.
 indirect enum TypeSpelling {
-    /// `KeyState`, `Outer.Inner`, `Name<Argument>`.
+    /// `Name`, `Outer.Inner`, `Name<Argument>`.
     case named([String], arguments: [TypeSpelling], SourcePlace)
     case optional(TypeSpelling)
     case array(TypeSpelling)
     case dictionary(key: TypeSpelling, value: TypeSpelling)
-    /// What no schema can be made of: a tuple, a function, …
+    /// A type that a schema cannot express, such as a tuple or a function.
     case other(String, SourcePlace)
     /// The type of the initial value `Name(…)`.
     case call(TypeSpelling, hasArguments: Bool)
-    /// The type of the initial value `KeyState.member`.
+    /// The type of the initial value `Name.member`.
     case member(String, of: TypeSpelling)
 
     /// The name of the outermost type, ignoring optionals.
@@ -40,7 +40,7 @@ indirect enum TypeSpelling {
 /// A stored property.
 struct SourceProperty {
     let name: String
-    /// Nil when only the initial value tells it and does not tell enough.
+    /// Nil if the property has no annotation and its type cannot be inferred from the initial value.
     var type: TypeSpelling?
     /// A constant with a value is never decoded.
     var isDecoded: Bool
@@ -53,7 +53,7 @@ struct SourceProperty {
 /// A case of an enum.
 struct SourceCase {
     let name: String
-    /// The literal behind `=`.
+    /// The literal after `=`.
     let rawValue: SourceToken?
     let isNegative: Bool
     let values: [(label: String?, type: TypeSpelling)]
@@ -76,7 +76,7 @@ struct SourceType {
     }
 
     var kind: Kind
-    /// The last part of it for an extension of an inner type.
+    /// The type's name. For an extension of a nested type, this is the last component.
     var name: String
     /// Names of what it inherits from or conforms to.
     var parents: [String] = []
@@ -100,7 +100,7 @@ struct SourceType {
     /// For an extension: the path of what it extends.
     var extended: [String] = []
 
-    /// What each use of it costs: about the bytes of the names that it brings into a schema.
+    /// The effort that each use of the type costs, which is roughly the bytes of the names that it adds to a schema.
     var weight: Int {
         var sum = parents.count + types.count
         for property in properties { sum += 1 + property.name.utf8.count }

@@ -65,7 +65,7 @@ extension SourceParser {
         return property
     }
 
-    /// Reads a literal, `Name(…)` or `KeyState.member`. The result holds only if that is the whole expression.
+    /// Reads a literal, `Name(…)` or `Name.member`. The result holds only if that is the whole expression.
     private mutating func inferredType() -> TypeSpelling? {
         let start = place
         _ = take("-")
@@ -149,8 +149,8 @@ extension SourceParser {
         return values
     }
 
-    /// Skips a value up to what ends it: a comma, a semicolon, a closing bracket, accessors, or a line that does not
-    /// go on with it.
+    /// Skips an expression. It ends at a comma, a semicolon, a closing bracket, accessors, or a line that does not
+    /// continue it.
     mutating func skipExpression(inBrackets: Bool = false) throws(SourceFailure) {
         var previousJoins = true
         while token.kind != .end {
@@ -176,10 +176,10 @@ extension SourceParser {
         }
     }
 
-    /// `{ didSet { … } }` behind a value.
+    /// Whether the brace after a value opens observers, as in `{ didSet { … } }`.
     private var isAccessors: Bool { ahead().isWord("willSet") || ahead().isWord("didSet") }
 
-    /// Operators and what goes on with the value of the line before.
+    /// Whether the token continues an expression, as an operator does.
     private func joins(_ token: SourceToken) -> Bool {
         switch token.kind {
         case .mark: !"@#{}()[];".contains(token.text)

@@ -21,7 +21,7 @@ extension SourceParser {
         let start = place
         var type = try base(depth)
         while token.isMark("?") || token.isMark("!"), !token.startsLine {
-            // More than one mean the same, and what is nested a million deep ends the process.
+            // Repeated marks decode like one, and a million nested optionals would overflow the stack.
             if case .optional = type {} else { type = .optional(type) }
             advance()
         }

@@ -8,7 +8,7 @@ struct SourceParser {
         "nonisolated", "isolated", "prefix", "postfix", "infix", "async", "distributed", "consuming", "borrowing",
     ]
 
-    /// What stands before a declaration.
+    /// The attributes and modifiers before a declaration.
     struct Prefix {
         var attributes: [String] = []
         var modifiers: Set<String> = []
@@ -29,7 +29,7 @@ struct SourceParser {
     var token: SourceToken { tokens[index] }
     var place: SourcePlace { SourcePlace(file: file, offset: token.offset, branch: token.branch) }
 
-    /// The token after; `end` for ever at the end.
+    /// The token `count` positions ahead, or the `end` token if that is beyond the file.
     func ahead(_ count: Int = 1) -> SourceToken { tokens[min(index + count, tokens.count - 1)] }
 
     mutating func advance() { if index < tokens.count - 1 { index += 1 } }
@@ -51,7 +51,7 @@ struct SourceParser {
         SourceFailure(file: file, offset: token.offset, problem: problem)
     }
 
-    /// The whole file as the members of expected a type name.
+    /// Parses the whole file as the members of one unnamed type.
     mutating func parseFile() throws(SourceFailure) -> SourceType {
         var scope = SourceType(kind: .other("file"), name: "", place: place)
         while token.kind != .end {
@@ -62,7 +62,7 @@ struct SourceParser {
         return scope
     }
 
-    /// One declaration, or one token of what is none.
+    /// Parses one declaration, or skips one token or bracketed group that begins none.
     mutating func declaration(_ scope: inout SourceType, depth: Int) throws(SourceFailure) {
         let prefix = try self.prefix()
         guard token.kind == .word else {

@@ -1,9 +1,9 @@
-/// A piece of Swift source that means something; comments and conditional compilation are left out.
+/// A token of Swift source. Comments and `#if` lines produce none.
 struct SourceToken: Hashable {
     enum Kind: Hashable {
         /// A word that may be a keyword.
         case word
-        /// A word in backticks, which is none.
+        /// A word in backticks, which is never a keyword.
         case quoted
         case number
         /// A string literal without escapes; the text is its contents.
@@ -22,7 +22,7 @@ struct SourceToken: Hashable {
     let offset: Int
     /// Whether it is the first of its line.
     let startsLine: Bool
-    /// Whether it stands right behind the token before.
+    /// Whether it follows the previous token without whitespace.
     let touches: Bool
     /// The innermost `#if` branch around it that depends on the build; 0 if there is none.
     var branch: Int = 0

@@ -1,4 +1,4 @@
-/// Takes Swift source apart. Any bytes are taken; what cannot be Swift ends in a trouble, never in a trap.
+/// Splits Swift source into tokens. Any input is safe: invalid source throws an error and never traps.
 struct SourceTokeniser {
     private static let directives: Set<String> = [
         "if", "elseif", "else", "endif", "sourceLocation", "warning", "error",
@@ -91,7 +91,7 @@ struct SourceTokeniser {
 
     private static func isDigit(_ byte: UInt8) -> Bool { byte >= 0x30 && byte <= 0x39 }
 
-    // MARK: - What means nothing
+    // MARK: - Whitespace, comments and directives
 
     /// Skips one blank, comment or directive; false when there is none.
     private mutating func skipBlank() throws(SourceFailure) -> Bool {

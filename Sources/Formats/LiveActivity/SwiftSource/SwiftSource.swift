@@ -31,10 +31,10 @@ public enum SwiftSource {
         public let warnings: [Fault]
     }
 
-    /// Reads files that belong together. Takes any bytes.
+    /// Reads files that belong together. Any input is safe.
     ///
-    /// Types that repeat types make gigabytes of a short source. `effortMax` bounds that for all of them together; it
-    /// is counted roughly in bytes of the schema.
+    /// Types that use other types repeatedly can expand a short source to gigabytes. `effortMax` bounds that for all
+    /// files together, and is counted roughly in bytes of the schema.
     public static func read(_ files: [File], effortMax: Int = .max) -> Reading {
         let files = files.map { File(name: $0.name, bytes: SavedText($0.bytes).bytes) }
         var root = SourceType(kind: .other("module"), name: "", place: SourcePlace(file: 0, offset: 0))
