@@ -2,7 +2,7 @@
 public enum ProducerProtocol {
     /// Frame 0 of every message.
     public static let tag: [UInt8] = Array("CRL1".utf8)
-    /// The versions this code speaks, as told in `unsupported-version`.
+    /// The supported versions, which `unsupported-version` lists.
     public static let versions = ["CRL1"]
     /// Most frames of a message, the routing identity not counted.
     public static let framesMax = 3
@@ -19,8 +19,8 @@ public enum ProducerProtocol {
     public static let publishHeaderBytesMax: Int = 65_000
     /// Longest header a node may send, in bytes.
     public static let answerHeaderBytesMax = 262_144
-    /// Longest payload frame of a request, in bytes: above what APNs takes, so that the refusal can say how much is too
-    /// much.
+    /// The longest payload frame of a request, in bytes. It exceeds the APNs limit, so that a refusal can state the
+    /// excess.
     public static let payloadBytesMax = 32_768
     /// Longest status document, in bytes.
     public static let documentBytesMax = 1_048_576
@@ -35,15 +35,15 @@ public enum ProducerProtocol {
     public static let textBytesMax = 512
     /// Most findings in a refusal.
     public static let findingsMax = 32
-    /// Longest channel ID of Apple's, in bytes; those that were seen have 24.
+    /// The longest APNs channel ID, in bytes. Those observed so far have 24.
     public static let channelIDBytesMax = 256
-    /// Most channels in one answer.
+    /// Most channels in one response.
     public static let channelsPerAnswerMax = 500
     /// Most entries in any other list (capabilities, endpoints).
     public static let listEntriesMax = 32
     /// Longest name of an attributes type in bytes.
     public static let attributesTypeBytesMax = 128
-    /// Most tokens, and most starts, in one answer about an activity.
+    /// Most tokens, and most starts, in one response about an activity.
     public static let activityEntriesMax = 100
     /// Largest credit.
     public static let creditMax = 65_535

@@ -1,6 +1,6 @@
 public import Codes
 
-/// Why a message could not be decoded, with what an answer needs.
+/// Why a message could not be decoded, with the details that a `nack` needs.
 public struct WireFault: Error, Hashable, Sendable {
     /// `malformed`, `unsupported-version`, `unknown-command`, `bad-field` or `too-large`; on the mesh also
     /// `peer-too-old`.

@@ -16,7 +16,7 @@ package struct ActivityListPart: Hashable, Sendable {
     package var items: [Item] = []
     /// The shards that the node has read.
     package var shards: [UInt16] = []
-    /// The first place that it has left unread.
+    /// The first position that the node has not read.
     package var stop: ActivityListing.Cursor = .end
 
     package init() {}
@@ -36,8 +36,8 @@ package struct ActivityListPart: Hashable, Sendable {
         ]
     }
 
-    /// The page ends at the first place that nobody has read, so a move or an outage never hides an activity. Nil if
-    /// that is the cursor itself.
+    /// Merges the nodes' parts into a page. The page ends at the first position that no node has read, so a shard move
+    /// or an outage never hides an activity. Returns nil if that is the cursor itself.
     package static func merge(_ parts: [ActivityListPart], for listing: ActivityListing) -> ActivityList? {
         let read: Set<UInt16> = Set(parts.flatMap(\.shards))
         let gap: UInt16 = (listing.cursor.shard..<Shard.count).first { !read.contains($0) } ?? Shard.count

@@ -1,13 +1,13 @@
 /// The command `activities`: selects a page of an app's activities.
 package struct ActivityListing: Hashable, Sendable {
-    /// A place in the order of shards and names. All owners agree on it, so it stays valid when shards move.
+    /// A position in the order of shards and names. All owners agree on it, so it stays valid when shards move.
     package struct Cursor: Hashable, Comparable, Sendable {
         package static let end: Cursor = Cursor(shard: Shard.count)
 
         package let shard: UInt16
         package let name: [UInt8]
 
-        /// A channel follows the activity of the same name.
+        /// A channel sorts after the activity of the same name.
         package init(shard: UInt16, name: [UInt8] = [], isChannel: Bool = false) {
             (self.shard, self.name) = (shard, isChannel ? name + [0] : name)
         }
@@ -41,7 +41,7 @@ package struct ActivityListing: Hashable, Sendable {
 
     package var prefix: String
     package var status: Status?
-    /// The first place that the page may have.
+    /// The position at which the page begins.
     package var cursor: Cursor
     package var limit: Int
     /// Set between nodes: the owner of this shard responds with an `ActivityListPart` for all its shards.

@@ -1,6 +1,6 @@
 package import LiveActivity
 
-/// Something that was acknowledged for a later time, as a recovery or an import names it.
+/// A scheduled start, event or timeline entry, as the report of a recovery or an import lists it.
 package struct PlanView: Hashable, Sendable {
     package enum Kind: String, Sendable {
         case start, update, end
@@ -33,7 +33,7 @@ package struct PlanView: Hashable, Sendable {
     package var json: JSONValue { ["kind": .string(kind.rawValue), "id": .string(id), "due_at_ms": .integer(dueAt)] }
 }
 
-/// What an import has done with a plan of its file.
+/// What an import has done with a scheduled item of its file.
 package struct ImportedPlan: Hashable, Sendable {
     /// The line in the batch, counted from 1.
     package let line: Int

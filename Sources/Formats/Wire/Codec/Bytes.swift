@@ -2,10 +2,10 @@ extension [UInt8] {
     /// The most bytes that `withUnsafeTemporaryAllocation` takes from the stack.
     static var stackBytesMax: Int { 1_024 }
 
-    /// Makes an array of the bytes that `fill` writes, at most `capacity`; it returns their number.
+    /// Creates an array from the bytes that `fill` writes. `fill` returns their number, which is at most `capacity`.
     ///
-    /// Short ones are written on the stack and copied. That is faster than `init(unsafeUninitializedCapacity:)`, which
-    /// looks up its type's metadata on every call, and it leaves no room unused.
+    /// Short arrays are written on the stack and copied. That is faster than `init(unsafeUninitializedCapacity:)`,
+    /// which looks up its type's metadata on every call, and it leaves no capacity unused.
     init(atMost capacity: Int, fill: (UnsafeMutableRawBufferPointer) -> Int) {
         guard capacity <= Self.stackBytesMax else {
             self.init(unsafeUninitializedCapacity: capacity) { $1 = fill(UnsafeMutableRawBufferPointer($0)) }
@@ -39,6 +39,7 @@ extension UnsafeRawBufferPointer {
 }
 
 extension Collection<UInt8> {
-    /// Whether the bytes are valid UTF-8. The standard library's check is not specialised, so ASCII goes round it.
+    /// Whether the bytes are valid UTF-8. ASCII bypasses the standard library's check, which is not specialized and so
+    /// is slow.
     @inline(__always) var isUTF8: Bool { allSatisfy { $0 < 0x80 } || String(validating: self, as: UTF8.self) != nil }
 }

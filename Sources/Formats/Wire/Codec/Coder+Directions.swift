@@ -1,4 +1,4 @@
-/// The halves that the fields are made of.
+/// The one-way reads and writes on which the two-way field methods are built.
 extension Coder {
     // MARK: Reading
 
@@ -10,7 +10,7 @@ extension Coder {
         return value
     }
 
-    /// Reads bytes behind their count; empty after a problem.
+    /// Reads length-prefixed bytes; empty after a problem.
     public mutating func readBytes(limit: Int, prefix: Prefix = .twoBytes) -> [UInt8] {
         readCopy(readCount(prefix, limit: limit, smallest: 1))
     }
@@ -36,7 +36,7 @@ extension Coder {
 
     mutating func readCopy(_ count: Int) -> [UInt8] { [UInt8](readRaw(count)) }
 
-    /// Joins the bytes at two places that have been read.
+    /// Concatenates two ranges of the bytes that have been read.
     func copy(_ first: Range<Int>, _ second: Range<Int>) -> [UInt8] {
         [UInt8](
             joining: UnsafeRawBufferPointer(rebasing: memory[first]), UnsafeRawBufferPointer(rebasing: memory[second]))
@@ -64,7 +64,7 @@ extension Coder {
         bytes.withUnsafeBytes { write(UnsafeRawBufferPointer(rebasing: $0[part])) }
     }
 
-    /// Writes bytes behind their count.
+    /// Writes length-prefixed bytes.
     mutating func writeBytes(_ value: [UInt8], prefix: Prefix = .twoBytes) {
         value.withUnsafeBytes { writeRaw($0, count: writeCount($0.count, prefix)) }
     }

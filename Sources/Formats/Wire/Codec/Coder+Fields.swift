@@ -18,7 +18,7 @@ extension Coder {
         }
     }
 
-    /// An integer with its lowest byte first, as the store's entries have them.
+    /// A little-endian integer, as the store's entries use it.
     @inlinable @inline(__always)
     public mutating func littleEndian(_ value: inout UInt32) { value = coded(value.byteSwapped).byteSwapped }
 
@@ -45,7 +45,8 @@ extension Coder {
         require(version == current)
     }
 
-    /// An integer in seven bits a byte, the lowest first. The top bit says that more follow, up to ten bytes.
+    /// A variable-length integer (LEB128) of up to ten bytes. Each byte has seven bits, the lowest first, and its top
+    /// bit says that more follow.
     @inlinable
     public mutating func scaled(_ value: inout UInt64) {
         guard isReading else {
@@ -67,20 +68,20 @@ extension Coder {
 
     // MARK: Bytes and text
 
-    /// Bytes behind their count.
+    /// Length-prefixed bytes.
     public mutating func bytes(_ value: inout [UInt8], limit: Int, prefix: Prefix = .twoBytes) {
         if isReading { value = readBytes(limit: limit, prefix: prefix) } else { writeBytes(value, prefix: prefix) }
     }
 
-    /// The same for bytes that are to stay where they are: writes `value`, or steps over the field when reading.
-    /// Returns where the bytes lie, so that the caller can share the memory of the whole.
+    /// Length-prefixed bytes that are not copied when reading. This writes `value`, or skips the field when reading. It
+    /// returns the range of the bytes, so that the caller can refer to them in the whole buffer.
     public mutating func place(of value: UnsafeRawBufferPointer, limit: Int, prefix: Prefix = .twoBytes) -> Range<Int> {
         let count = coded(count: value.count, limit: limit, smallest: 1, prefix: prefix)
         if isReading { _ = advance(count) } else { writeRaw(value, count: count) }
         return position - count..<position
     }
 
-    /// Valid UTF-8 behind a two-byte count.
+    /// Valid UTF-8 with a two-byte length prefix.
     public mutating func text(_ value: inout String, limit: Int) {
         if isReading { value = readText(limit: limit) } else { writeText(value) }
     }
@@ -107,8 +108,8 @@ extension Coder {
     /// A flag, followed by the number if there is one.
     public mutating func optional(_ value: inout Int64?) { optional(&value, blank: 0) { $1.field(&$0) } }
 
-    /// Elements behind their count. No element takes fewer than `smallest` bytes, so a false count is refused before
-    /// memory is reserved for it.
+    /// A count, followed by the elements. No element takes fewer than `smallest` bytes, so a false count is refused
+    /// before memory is reserved for it.
     @inlinable
     public mutating func list<Element>(
         _ elements: inout [Element], limit: Int, smallest: Int, prefix: Prefix = .twoBytes, blank: Element,

@@ -20,7 +20,7 @@ extension Coder {
         return value
     }
 
-    /// Bytes behind their count.
+    /// Length-prefixed bytes.
     public mutating func coded(_ value: consuming [UInt8], limit: Int, prefix: Prefix = .twoBytes) -> [UInt8] {
         bytes(&value, limit: limit, prefix: prefix)
         return value

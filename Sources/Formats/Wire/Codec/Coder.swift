@@ -10,6 +10,10 @@
 ///
 /// Reading fills in a blank value and never traps. The coder remembers the first problem and reads nothing after it, so
 /// the remaining fields stay blank or zero and the caller discards the value. Writing checks nothing.
+///
+/// In a reader, `position` never exceeds `end`, and `memory` is never changed. After a problem, `end` equals
+/// `position`, which is why later reads find nothing. In a writer, `position` is the size of all fields so far,
+/// including those that did not fit into `memory`.
 public struct Coder {
     /// Whether fields are filled from bytes, rather than written to them.
     public let isReading: Bool
@@ -126,7 +130,7 @@ public struct Coder {
         if isReading { position = end }
     }
 
-    /// Fields behind their total length, so that a later version may append to them.
+    /// Fields prefixed with their total length, so that a later version may append to them.
     mutating func nested(prefix: Prefix = .twoBytes, _ fields: (inout Coder) -> Void) {
         guard isReading else {
             // The length is known only afterwards. A copy of the coder stays behind to fill it in.

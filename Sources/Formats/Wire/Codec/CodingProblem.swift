@@ -10,7 +10,7 @@ public enum CodingProblem: Sendable {
     case tooLong
     /// A value outside its valid range.
     case outOfRange
-    /// Text that is no UTF-8.
+    /// Text that is not UTF-8.
     case badText
 
     /// The problem as a readable fault; `field` is the kind of the message.

@@ -1,4 +1,4 @@
-/// The frames of one protocol message as an HTTP body: a 2-byte count, then each frame behind its 4-byte length.
+/// The frames of one protocol message as an HTTP body: a 2-byte count, then each frame prefixed with its 4-byte length.
 package enum FrameEnvelope {
     package static let path: String = "/v1/requests"
     package static let contentType: String = "application/octet-stream"

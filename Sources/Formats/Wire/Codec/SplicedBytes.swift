@@ -1,7 +1,7 @@
-/// Immutable bytes, of which one run may lie in another array that they keep alive.
+/// Immutable bytes, of which one range may be borrowed from another array that they keep alive.
 ///
-/// Two stored rows that contain the same long token then hold it in memory once. Readers see one run of bytes either
-/// way. A value is as large as an array, and so is the header of its allocation.
+/// Two stored rows that contain the same long token then hold it in memory once. Readers see contiguous bytes either
+/// way. The value is as small as an array, and its heap allocation has a header of the same size as an array's.
 public struct SplicedBytes: Hashable, Sendable {
     @usableFromInline struct Splice {
         let lender: [UInt8]
@@ -41,7 +41,7 @@ public struct SplicedBytes: Hashable, Sendable {
         }
     }
 
-    /// Lends the bytes. Spliced ones are joined on the stack.
+    /// Calls `body` with the bytes. Spliced ones are first joined on the stack.
     @inlinable public func withUnsafeBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         switch form {
         case .whole(let bytes): bytes.withUnsafeBytes(body)

@@ -26,7 +26,7 @@ struct LineField {
         JSONText.equals(field.bytes.span, field.member.name, escaped: field.member.nameEscaped, name)
     }
 
-    /// Shortened, because a misplaced token may stand in for a name.
+    /// The field's name, shortened because a secret token may have been written there by mistake.
     private var name: String { String(decoding: JSONText.bytes(bytes.span, member.name).prefix(20), as: UTF8.self) }
 
     func fault(_ rule: String) -> WireFault { WireFault(.badField, "`\(name)` \(rule)", field: name) }

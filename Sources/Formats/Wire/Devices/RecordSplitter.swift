@@ -11,7 +11,7 @@ package struct RecordSplitter: Sendable {
         package var numbers: [Int] = []
     }
 
-    /// The part of the input from one record on, of which no batch has anything.
+    /// The rest of the input, from the record at which reading stopped.
     package struct Unread: Sendable {
         /// The record's line, or its position in the array.
         package let number: Int

@@ -1,15 +1,18 @@
-/// The node's side of a session's flow control: whether the producer may publish, and when a lowered credit takes
-/// effect.
+/// The node's side of a session's flow control, which limits how many publishes may await a response.
 ///
 /// After the credit is lowered, up to `old credit - unanswered` publishes may arrive that were sent before the producer
-/// knew. That many are judged by the old credit, and then the new one applies. The `credit` message needs no
+/// knew. That many are checked against the old credit, and then the new one applies. The `credit` message needs no
 /// acknowledgement, because messages stay in order in both directions.
+///
+/// `credit` is always between 0 and `ProducerProtocol.creditMax`. `unanswered` can exceed it only after it has been
+/// lowered. The caller must report exactly one response for each request that was counted, and none for one that was
+/// not.
 public struct NodeCredit: Hashable, Sendable {
     /// The credit last sent to the producer.
     public private(set) var credit: Int
-    /// Publishes taken and not yet answered.
+    /// The number of counted publishes that await a response.
     public private(set) var unanswered = 0
-    /// Other requests taken and not yet answered.
+    /// The number of other counted requests that await a response.
     public private(set) var unansweredRequests = 0
     private var underWay = 0
     private var former: Int
@@ -23,7 +26,8 @@ public struct NodeCredit: Hashable, Sendable {
 
     private static func clamped(_ credit: Int) -> Int { min(max(credit, 0), ProducerProtocol.creditMax) }
 
-    /// Takes a publish; false when it exceeds the credit: it is then not counted and must be refused with `overloaded`.
+    /// Counts a publish. Returns false if it exceeds the credit; it is then not counted, and must be refused with
+    /// `overloaded`.
     public mutating func takePublish() -> Bool {
         let limit = underWay > 0 ? max(former, credit) : credit
         underWay = max(0, underWay - 1)
@@ -38,7 +42,8 @@ public struct NodeCredit: Hashable, Sendable {
         unanswered -= 1
     }
 
-    /// Takes another request; false when too many wait: refuse it with `overloaded`.
+    /// Counts a request other than a publish. Returns false if too many are pending; it must then be refused with
+    /// `overloaded`.
     public mutating func takeRequest() -> Bool {
         guard unansweredRequests < ProducerProtocol.unansweredRequestsMax else { return false }
         unansweredRequests += 1
@@ -56,7 +61,7 @@ public struct NodeCredit: Hashable, Sendable {
         let new = Self.clamped(new)
         guard new != credit else { return false }
         if new < credit {
-            // A limit that is still being phased out goes on to bound what may be under way.
+            // An earlier, higher credit that is still being phased out also bounds what may be in transit.
             former = underWay > 0 ? max(former, credit) : credit
             underWay = max(0, former - unanswered)
         }

@@ -1,4 +1,7 @@
 /// The producer's side of the credit: whether another publish may be sent now.
+///
+/// `send` must be called only while `available` is above 0, so `unanswered` exceeds `credit` only after the node has
+/// lowered the credit. Both are 0 while there is no session.
 public struct ProducerCredit: Hashable, Sendable {
     /// The credit last received; 0 before `ready`.
     public private(set) var credit = 0
@@ -11,7 +14,8 @@ public struct ProducerCredit: Hashable, Sendable {
     /// How many publishes may be sent now.
     public var available: Int { max(0, credit - unanswered) }
 
-    /// A session begins: whatever was unanswered in the one before is to be sent again and counts anew.
+    /// Starts a new session. Publishes that got no response in the previous one must be sent again, and are counted
+    /// again.
     public mutating func begin(credit: Int) {
         self.credit = credit
         unanswered = 0
@@ -32,7 +36,7 @@ public struct ProducerCredit: Hashable, Sendable {
         unanswered += 1
     }
 
-    /// Call with every `ack` or `nack` of a publish; answers of a former session are ignored by the caller.
+    /// Call with every `ack` or `nack` of a publish; responses of a former session are ignored by the caller.
     public mutating func answer() {
         unanswered = max(0, unanswered - 1)
     }

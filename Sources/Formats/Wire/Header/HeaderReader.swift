@@ -1,19 +1,21 @@
 import Codes
 import LiveActivity
 
-/// Reads the members of one header by name, with the bounds of each; every failure is a `WireFault` that names the
-/// member.
+/// Reads the fields of one protocol header by name, and checks their bounds. Every failure is a `WireFault` that names
+/// the field.
 ///
-/// Members that are not asked for are ignored, so that a newer peer may send more than this code knows.
+/// Fields that are not asked for are ignored unless the header sets `strict`, so that a newer peer may send more than
+/// this code knows. `HeaderScanner` allows at most 64 fields in an object, so `found` has a bit for each.
 struct HeaderReader {
     let bytes: [UInt8]
     let members: [HeaderMember]
     /// Sequence number of the request, for faults; nil until `sequence` was read.
     private(set) var sequence: Int64?
     private var next = 0
-    /// Members that were asked for, a bit each.
+    /// One bit for each field that has been read, by its index in `members`.
     private var found: UInt64 = 0
-    /// The `bit` of each member's name. Most members that are asked for are absent, and need no search.
+    /// A Bloom filter of the fields' names. Most fields that are asked for are absent, and this saves the search for
+    /// them.
     private let present: UInt64
 
     /// Takes the members that `HeaderScanner` found.
@@ -35,7 +37,8 @@ struct HeaderReader {
 
     private func missing(_ name: StaticString) -> WireFault { fault(name, "missing") }
 
-    /// Finds a member. Peers write members in the documented order, so the search goes on where the last one ended.
+    /// Finds a field; nil if it is absent or null. Peers write fields in the documented order, so the search resumes
+    /// where the last one ended.
     private mutating func find(_ name: StaticString) -> HeaderMember? {
         guard present & Self.bit(first: name.utf8Start[0], name.utf8CodeUnitCount) != 0 else { return nil }
         var index = next
@@ -55,7 +58,7 @@ struct HeaderReader {
     /// Whether the member is there and not null.
     mutating func has(_ name: StaticString) -> Bool { find(name) != nil }
 
-    /// Whether there are members that nobody has asked for so far.
+    /// Whether the header has fields that have not been read yet.
     var hasUnreadMembers: Bool { found.nonzeroBitCount < members.count }
 
     /// If the header sets `strict`, refuses members that were not read. Otherwise a misspelt name is silently ignored.
@@ -76,7 +79,7 @@ struct HeaderReader {
 
     // MARK: Numbers and flags
 
-    /// Reads `seq`, which every request and every answer to one carries.
+    /// Reads `seq`, which every request and every response to one carries.
     mutating func requireSequence() throws(WireFault) -> Int64 {
         let value = try require("seq", in: 0...ProducerProtocol.sequenceMax)
         sequence = value

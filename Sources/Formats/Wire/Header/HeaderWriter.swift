@@ -1,7 +1,7 @@
-/// Writes a header: one JSON object on one line, the command first.
+/// Writes a header: one JSON object on one line, with the command first.
 ///
-/// Member names are ours and need no escaping; values are escaped. Nothing is checked here: bounds are the callers' and
-/// are checked again by every decoder.
+/// Field names are constants that need no escaping; values are escaped. Nothing is validated here: callers keep to the
+/// limits, and every decoder checks them.
 struct HeaderWriter {
     private(set) var bytes: [UInt8]
 

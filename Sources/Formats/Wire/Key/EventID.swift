@@ -1,5 +1,5 @@
-/// The caller's name for one event, 1…64 bytes of printable UTF-8. The last 16 of every key are remembered, so a
-/// repeated one gets the answer of the first.
+/// The caller's ID for an event: 1 to 64 bytes of printable UTF-8. Each key remembers its last 16, so a repeated event
+/// is acknowledged without being sent again.
 public struct EventID: Hashable, Sendable, CustomStringConvertible {
     /// Longest identifier in bytes.
     public static let bytesMax = 64

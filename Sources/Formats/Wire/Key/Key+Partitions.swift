@@ -1,7 +1,7 @@
 /// The keys of the partitions of a large activity (Docs/Internals/Starts.md).
 ///
-/// Such a key has `0x8000` plus its shard in place of the version and the kind. So it has rows of its own, lies in the
-/// shard that was chosen for it, and cannot be named by a producer.
+/// In such a key, the first two bytes hold `0x8000` plus its shard instead of the version and the kind. It therefore
+/// has rows of its own, lies in the shard that was chosen for it, and cannot be named by a producer.
 extension Key {
     static func isPartition(_ bytes: [UInt8]) -> Bool { bytes[0] & 0xF0 == 0x80 }
 
@@ -19,7 +19,7 @@ extension Key {
         return Key(checked: bytes)
     }
 
-    /// The activity that a partition belongs to; any other key is its own.
+    /// The activity that a partition belongs to. Any other key returns itself.
     package var whole: Key { with(partitionShard: nil) }
 }
 

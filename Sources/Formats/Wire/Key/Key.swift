@@ -16,7 +16,7 @@ public struct Key: Hashable, Sendable {
     public enum Kind: UInt8, Sendable, CaseIterable {
         /// An APNs broadcast channel.
         case channel = 1
-        /// An activity followed by tokens.
+        /// An activity, whose subscribers are tokens.
         case activity = 2
 
         /// `channel` or `activity`.
@@ -89,7 +89,7 @@ public struct Key: Hashable, Sendable {
     public var nameBytes: ArraySlice<UInt8> { bytes[..<nameEnd] }
     /// Grows by one each time an ended name is started again.
     public var instance: UInt32 { bytes[nameEnd..<nameEnd + 4].reduce(0) { $0 << 8 | UInt32($1) } }
-    /// Unused.
+    /// The last two bytes, which are unused. See `partitionShard` for the partitions of a large activity.
     public var partition: UInt16 { bytes[(nameEnd + 4)...].reduce(0) { $0 << 8 | UInt16($1) } }
 
     /// The same name with another instance; itself when `instance` is 0, which no key has.

@@ -3,7 +3,8 @@ public struct KeyStem: Sendable {
     /// Instance 1 and partition 0.
     static let firstInstance: [UInt8] = [0, 0, 0, 1, 0, 0]
 
-    /// It begins with version, kind, app and name, as `Key` lays them out. A row's value may follow them.
+    /// The version, kind, app and name, as `Key` lays them out. If it is shared with a row, the row's value follows
+    /// them.
     private var storage: [UInt8]
 
     /// Copies the stem of a key.
@@ -24,7 +25,7 @@ public struct KeyStem: Sendable {
     /// Whether the key is that of an instance of this name.
     public func begins(_ key: Key) -> Bool { key.nameBytes.withUnsafeBytes(equals) }
 
-    /// Gives up its own memory for that of a row, if it is that row's key.
+    /// Shares the row's memory instead of keeping its own, if the row's key equals this stem.
     public mutating func share(_ row: RowContent) {
         if row.withKey(equals) { storage = row.bytes }
     }

@@ -1,14 +1,15 @@
-/// The fixed hash ranges that keys are placed by.
+/// The fixed hash ranges into which keys are divided.
 public enum Shard {
-    /// How many shards a cluster has, for ever.
+    /// The number of shards, which is the same in every cluster and can never change.
     public static let count: UInt16 = 4096
-    /// The number of the extra shard that holds device tokens. Every node has a copy of it.
+    /// The number of the extra shard that holds device tokens. Every node has a replica of it.
     public static let registry: UInt16 = 4096
 }
 
-/// The shard of a key, 0…4095: the same for every instance of a name.
+/// The shard of a key, 0…4095, which is the same for every instance of a name.
 ///
-/// The top 12 bits of SipHash-2-4 over `Key.nameBytes`; `seed` is made once per cluster and is no secret.
+/// It is the top 12 bits of SipHash-2-4 over `Key.nameBytes`, unless the key names a partition. `seed` is created once
+/// per cluster and is not secret.
 public func shard(of key: Key, seed: (UInt64, UInt64)) -> UInt16 {
     key.partitionShard ?? UInt16(truncatingIfNeeded: SipHash.hash(key.nameBytes, seed: seed) >> 52)
 }

@@ -13,7 +13,7 @@ public struct BootstrapConfiguration: Hashable, Sendable {
     public struct Voter: Hashable, Sendable {
         /// The voter's node ID.
         public var id: NodeID
-        /// What the configuration calls it.
+        /// The voter's name in the configuration.
         public var name: String
 
         /// Makes a voter.

@@ -1,6 +1,6 @@
 /// A part of an app's `cluster_per_second`. Parts are relative, so the coordinator needs no settings to divide them.
 public struct BudgetShare: Hashable, Sendable {
-    /// The whole ceiling.
+    /// The parts that make up the whole of `cluster_per_second`.
     public static let whole: UInt32 = 1_000_000
     /// The most apps in one message.
     static let appsMax: Int = 65_535
@@ -14,7 +14,7 @@ public struct BudgetShare: Hashable, Sendable {
     public init(app: String, parts: UInt32) { (self.app, self.parts) = (app, parts) }
 }
 
-/// What a lease request says about the apps that have a cluster ceiling.
+/// What a lease request says about the apps that have a `cluster_per_second` limit.
 public struct BudgetDemand: Hashable, Sendable {
     /// The lease request whose shares the node uses. It will never use those of an earlier one again.
     public var appliedRequest: UInt64

@@ -9,7 +9,7 @@ public struct LogEntry: Hashable, Sendable {
         case nothing = 0
         /// A command of the cluster state.
         case command = 1
-        /// A new set of voters and learners; `payload` is `VoterSet`'s form.
+        /// A new set of voters and learners. `payload` is the output of `VoterSet.encoded`.
         case voters = 2
     }
 
@@ -50,13 +50,14 @@ public enum ConsensusMessage: Hashable, Sendable {
     /// Requests a vote, or a pre-vote with `isTrial`. `isTransfer` means that the leader asked for this election, so
     /// the receiver may vote even though it has recently heard from the leader.
     case voteRequest(term: UInt64, lastIndex: UInt64, lastTerm: UInt64, isTrial: Bool, isTransfer: Bool)
-    /// The answer.
+    /// The response to `voteRequest`.
     case vote(term: UInt64, isGranted: Bool, isTrial: Bool)
-    /// The entries after (`previousIndex`, `previousTerm`); an empty list is a heartbeat. The answer echoes `round`.
+    /// The entries after (`previousIndex`, `previousTerm`); an empty list is a heartbeat. The response echoes `round`.
     case append(
         term: UInt64, previousIndex: UInt64, previousTerm: UInt64, entries: [LogEntry], committed: UInt64, round: UInt64
     )
-    /// The answer: everything up to `matched` agrees, or `hint` says where to try.
+    /// The response to `append`. Either the log matches up to `matched`, or `isRejected` is set and `hint` says where
+    /// to retry.
     case appended(term: UInt64, matched: UInt64, isRejected: Bool, hint: UInt64, round: UInt64)
     /// A piece of a snapshot of the state at (`index`, `lastTerm`); `offset` counts from 0.
     case snapshot(

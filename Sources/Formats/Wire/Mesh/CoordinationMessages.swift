@@ -1,8 +1,8 @@
 /// The messages between members and the coordinator.
 public enum CoordinationMessage: Hashable, Sendable {
-    /// The cluster's bootstrap configuration, in answer to a join from a node that belongs to no cluster yet.
+    /// The cluster's bootstrap configuration, in response to a join from a node that belongs to no cluster yet.
     case bootstrapConfig(BootstrapConfiguration)
-    /// Asks to renew the sender's lease; the answer echoes `request`. The member describes itself so that the
+    /// Asks to renew the sender's lease; the response echoes `request`. The member describes itself so that the
     /// coordinator can enrol it. `wallMilliseconds` is its wall clock, and `isProven` says whether it has held a lease
     /// with this clock.
     case leaseRequest(
@@ -20,18 +20,19 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// The coordinator tells an owner to release these shards for another replica to own. It is repeated until the
     /// owner reports `released`. Entries with a past epoch are ignored.
     case handoff(term: UInt64, [Progress.ShardEpoch])
-    /// The coordinator tells an owner that waits for missing copies that an operator has accepted their loss. The owner
-    /// starts these shards with the data that it could read. It is repeated until then; past epochs are ignored.
+    /// The coordinator tells an owner that waits for missing replicas that an operator has accepted their loss. The
+    /// owner starts these shards with the data that it could read. It is repeated until then; past epochs are ignored.
     case acceptLoss(term: UInt64, [Progress.ShardEpoch])
-    /// To the coordinator: the sender owns these shards at these epochs and waits for copies to read; repeated.
+    /// To the coordinator: the sender owns these shards at these epochs, but is waiting to read their replicas. It is
+    /// repeated.
     case waiting([Progress.ShardEpoch])
     /// Tells the previous owner, if alive, that the sender now serves these shards at these epochs, so that it can
     /// release the next ones. It is sent once; if it is lost, the previous owner continues after a short wait.
     case served([Progress.ShardEpoch])
     /// A node that starts with an existing data directory asks what the receiver's log records about that directory.
     case directoryAsked
-    /// The newest run and mark that the sender's log records for the asker's data directory (zero if none), and the
-    /// standing of the sender's own directory.
+    /// The response to `directoryAsked`. It has the newest generation and `Member.mark` that the sender's log records
+    /// for the requester's data directory (zero if none), and the standing of the sender's own directory.
     case directoryKnown(Incarnation, DirectoryStanding)
     /// To the coordinator: APNs says that the channel of this name (`Key.nameBytes`) does not exist.
     case channelLost(name: [UInt8])
@@ -41,7 +42,8 @@ public enum CoordinationMessage: Hashable, Sendable {
     case channelWanted(name: [UInt8], storesMessage: Bool, producer: [UInt8], channelsMax: UInt32)
     /// To the coordinator: delete this channel if it exists. Since 2.2.
     case channelUnwanted(name: [UInt8])
-    /// To the owner of the registry: APNs refused a device's token of this kind and app; `fault` 0: it is dead.
+    /// To the owner of the registry: APNs refused a device token of this kind and app. A `fault` of 0 means that the
+    /// token is dead.
     case tokenRefused(kind: UInt8, app: String, address: [UInt8], fault: UInt8)
     /// To the owner of the registry: APNs has accepted a push for a device token that was registered long ago.
     case tokenUsed(kind: UInt8, app: String, address: [UInt8])
@@ -52,7 +54,7 @@ public enum CoordinationMessage: Hashable, Sendable {
 
 /// What a node knows of its own data directory. Raw values are on the wire: never renumber.
 public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
-    /// The directory is the newest that the cluster has seen of the node.
+    /// The directory is the newest one of this node that the cluster has seen.
     case confirmed = 1
     /// The node is still checking the directory with its peers.
     case unconfirmed = 2
@@ -70,17 +72,17 @@ public enum LeaseRefusal: UInt8, Hashable, Sendable, CaseIterable {
     case clockOff = 2
     /// The node was removed.
     case removed = 3
-    /// The coordinator has just been elected and waits for the leases of the old one to end.
+    /// The coordinator cannot judge the node's clock yet, or is withholding its lease for now. The node asks again.
     case tooEarly = 4
 }
 
-/// What a node tells the coordinator of its shards.
+/// What a node reports to the coordinator about its shards.
 public struct Progress: Hashable, Sendable {
     /// Shards that the sender owns and serves, with the epoch.
     public var active: [ShardEpoch]
     /// Learners and replicas that hold everything the sender (the owner) holds.
     public var synced: [ShardMember]
-    /// Shards that the sender owned and has let go: nothing of them is in flight any more.
+    /// Shards that the sender has released, and for which it has nothing in flight any more.
     public var released: [ShardEpoch]
 
     /// Makes a report.
@@ -104,13 +106,13 @@ public struct Progress: Hashable, Sendable {
         }
     }
 
-    /// A member that is in step with a shard's owner.
+    /// A member that is in sync with a shard's owner.
     public struct ShardMember: Hashable, Sendable {
         /// The shard.
         public var shard: UInt16
         /// The owner's epoch.
         public var epoch: UInt64
-        /// The member that is in step.
+        /// The member that is in sync.
         public var member: NodeID
 
         /// Makes a triple.

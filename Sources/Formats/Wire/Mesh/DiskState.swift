@@ -1,10 +1,10 @@
-/// What a node says of the disk under its data directory. Raw values are on the wire: never renumber.
+/// The state of the disk that holds a node's data directory. Raw values are on the wire: never renumber.
 public enum DiskState: UInt8, Hashable, Sendable, CaseIterable {
     /// The disk takes writes.
     case well = 0
     /// There is no room.
     case full = 1
-    /// Nothing may be written there.
+    /// The file system is read-only.
     case readOnly = 2
     /// Reading or writing gives errors.
     case failing = 3

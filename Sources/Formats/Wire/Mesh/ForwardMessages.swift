@@ -1,7 +1,7 @@
-/// A producer's or admin's request on its way to the node that can answer it. The sender has authenticated the caller,
-/// checked what it may do and inspected the payload.
+/// A producer's or admin's request on its way to the node that can handle it. The sender has authenticated the caller,
+/// checked its permissions and inspected the payload.
 public struct Forward: Hashable, Sendable {
-    /// The sender's number; comes back with the answer and with receipts.
+    /// The sender's ID for the request, which the response and the receipts echo.
     public var request: UInt64
     /// How many nodes have forwarded the request; the gateway limits this. The value 128 means that the sender cannot
     /// reach the responsible node and asks the receiver to relay the request.
@@ -34,7 +34,7 @@ public struct Forward: Hashable, Sendable {
     }
 }
 
-/// An answer or a receipt for a forwarded request.
+/// A response or a receipt for a forwarded request.
 public struct Forwarded: Hashable, Sendable {
     /// The number from `Forward.request`.
     public var request: UInt64
@@ -56,10 +56,10 @@ public struct Forwarded: Hashable, Sendable {
 
 /// Everything that travels on the data plane.
 public enum DataMessage: Hashable, Sendable {
-    /// Copies and catch-up.
+    /// Replication and catch-up.
     case replication(ReplicationMessage)
     /// A request for another node.
     case forward(Forward)
-    /// The answer to a forwarded request, or a receipt.
+    /// The response to a forwarded request, or a receipt.
     case forwarded(Forwarded)
 }

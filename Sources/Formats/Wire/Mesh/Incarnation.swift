@@ -1,10 +1,10 @@
-/// Which run of a node a verdict is about, and how often that run has contradicted one.
+/// Orders the gossip about a node: which run of the node it concerns, and how many suspicions that run has refuted.
 public struct Incarnation: Hashable, Comparable, Sendable {
     /// The highest generation accepted from a peer. Generations are milliseconds since 1970, and this is beyond the
     /// year 9999.
     public static let generationMax: UInt64 = 1 << 48
 
-    /// Grows with every start of the node; durable before its first packet.
+    /// Increases with every start of the node, and is durable before the node sends its first message.
     public var generation: UInt64
     /// Grows each time the node refutes a suspicion.
     public var counter: UInt32

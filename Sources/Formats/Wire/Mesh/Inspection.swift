@@ -6,7 +6,7 @@ public import LiveActivity
 public struct Inspection: Hashable, Sendable {
     /// `aps.event` of the payload.
     public var event: EventKind
-    /// The positions of the stamp and the alert in the payload.
+    /// The positions of the timestamp and the alert in the payload.
     public var layout: PayloadLayout
     /// `aps.attributes-type`, for a start.
     public var attributesType: [UInt8]

@@ -9,7 +9,7 @@ public struct Member: Hashable, Sendable {
         var name, zone, control, data, producers: String
     }
 
-    /// A member is copied several times for each message to it, so its copies share their texts.
+    /// A member is copied several times for each message to it, so its strings share one reference-counted box.
     private final class SharedTexts: Hashable, Sendable, CustomStringConvertible {
         let texts: Texts
 
@@ -30,7 +30,7 @@ public struct Member: Hashable, Sendable {
     public var id: NodeID
     /// The node's current run and refutation count.
     public var incarnation: Incarnation
-    /// What the configuration calls it; its certificate carries the same name.
+    /// The node's name in the configuration and in its certificate.
     public var name: String {
         get { shared.texts.name }
         set { texts.name = newValue }
@@ -40,7 +40,7 @@ public struct Member: Hashable, Sendable {
         get { shared.texts.zone }
         set { texts.zone = newValue }
     }
-    /// Share of the keys that it takes relative to others, in per cent; 100 is usual, 0 takes none.
+    /// The node's share of the shards relative to other nodes. The default is 100, and a node with 0 takes none.
     public var weight: UInt16
     /// Where its control plane listens, `tcp://HOST:PORT`.
     public var control: String {
@@ -52,31 +52,32 @@ public struct Member: Hashable, Sendable {
         get { shared.texts.data }
         set { texts.data = newValue }
     }
-    /// Where producers reach it; for `goaway` and people.
+    /// The endpoint for producers, which `goaway` and status reports name.
     public var producers: String {
         get { shared.texts.producers }
         set { texts.producers = newValue }
     }
     /// Highest minor version of the mesh protocol that it speaks.
     public var minor: UInt8
-    /// Whether the node wants to hand over its shards and leave, for good or until its next start.
+    /// Whether the node wants to hand off its shards and leave, permanently or until its next start.
     public var isDraining: Bool
     /// The node reaches its peers but not APNs. Other nodes should own its shards meanwhile.
     public var isCutOff: Bool
     /// The state of the node's disk. While it cannot write, other nodes should own its shards.
     public var disk = DiskState.well
-    /// The node cannot replicate its changes, because peers' data ports do not answer. Others should own its shards.
+    /// The node cannot replicate its changes, because its peers' data ports do not respond. Others should own its
+    /// shards.
     public var isStranded = false
     /// The node was told that another process has its name, and has not been enrolled since. Only `join` carries this.
     public var isDuplicate = false
-    /// How often this run has marked its data directory. A directory with a lower mark than the cluster's log records
-    /// is an outdated copy.
+    /// A counter that this run advances and stores in its data directory. A directory with a lower mark than the
+    /// cluster's log records is outdated.
     public var mark: UInt32 = 0
 
     /// The node is alive but cannot serve its shards.
     public var isHindered: Bool { isCutOff || isStranded || disk != .well }
 
-    /// The node is leaving for good: its copies move to other nodes, and then it is removed. This is encoded as
+    /// The node is leaving permanently: its replicas move to other nodes, and then it is removed. This is encoded as
     /// draining with weight 0, which `drain` produces in no other case.
     public var isLeaving: Bool { isDraining && weight == 0 }
 
@@ -102,7 +103,7 @@ public struct Member: Hashable, Sendable {
         self.isCutOff = isCutOff
     }
 
-    /// Whether a byte can be `marks`.
+    /// Whether a byte is a valid value of `marks`.
     public static func areMarks(_ byte: UInt8) -> Bool { byte < 128 && DiskState(rawValue: byte >> 2 & 7) != nil }
 
     /// `isDraining` (1), `isCutOff` (2), `disk` (times 4), `isStranded` (32) and `isDuplicate` (64) in one byte, as
@@ -123,9 +124,9 @@ public struct Member: Hashable, Sendable {
     }
 }
 
-/// What membership thinks of a node. Raw values are on the wire: never renumber.
+/// A node's state in the failure detector. Raw values are on the wire: never renumber.
 public enum MemberState: UInt8, Hashable, Sendable, CaseIterable {
-    /// The node answers.
+    /// The node responds to probes.
     case alive = 1
     /// A probe went unanswered. The node may refute the suspicion.
     case suspect = 2

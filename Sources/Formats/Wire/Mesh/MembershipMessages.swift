@@ -1,15 +1,15 @@
-/// Rides on every ping and ack: what is worth telling to everybody, and the sender's own state.
+/// The updates and the sender's own state that are piggybacked on every ping and ack.
 public struct Gossip: Hashable, Sendable {
     /// Most updates in one message.
     public static let updatesMax = 6
 
-    /// News, at most `updatesMax`.
+    /// Recent changes of membership, at most `updatesMax`.
     public var updates: [MemberUpdate]
     /// Index of the last log entry that the sender has applied to the cluster state.
     public var stateIndex: UInt64
     /// The sender's clock, in milliseconds since 1970.
     public var wallMilliseconds: Int64
-    /// The sender's local health, 0 (well) to 8.
+    /// The sender's local health score, from 0 (healthy) to 8.
     public var health: UInt8
 
     /// Makes gossip.
@@ -45,11 +45,11 @@ public enum MembershipMessage: Hashable, Sendable {
     case pingRequest(sequence: UInt32, node: NodeID, Gossip)
     /// The target of a `pingRequest` has not answered yet. This shows the requester that the relay itself is reachable.
     case nack(sequence: UInt32)
-    /// News outside of probes.
+    /// Gossip that is sent without a probe.
     case gossip(Gossip)
     /// The sender's full member list. Unless `isReply` is set, the receiver answers with its own.
     case exchange(rows: [MemberRow], isReply: Bool, Gossip)
-    /// Asks to join the cluster; sent to a configured address. The answer is `exchange` or `refused`.
+    /// Asks to join the cluster; sent to a configured address. The response is `exchange` or `refused`.
     case join(clusterName: String, Member)
     /// Refuses a node, for example because it belongs to another cluster or a live node has the same name.
     case refused(code: RefusalReason, detail: String)
@@ -65,7 +65,8 @@ public enum RefusalReason: UInt8, Hashable, Sendable, CaseIterable {
     case otherName = 1
     /// Both belong to clusters, and to different ones.
     case otherCluster = 2
-    /// A living member has the same name and another ID: a copy was started, or its disk was replaced while it lives.
+    /// A live member has the same name but another ID: a second node was started under that name, or its disk was
+    /// replaced.
     case nameTaken = 3
     /// The coordinator removed this node for good.
     case removed = 4

@@ -4,7 +4,8 @@ public struct MeshHeader: Hashable, Sendable {
     public static let major: UInt8 = 2
     /// The highest minor version that this program speaks; fields of higher ones are skipped.
     public static let minor: UInt8 = 5
-    /// The version of 0.2, which it can be told to speak instead. A cluster then stores nothing that 0.2 cannot read.
+    /// The minor version of release 0.2, which a node can be configured to speak. A cluster then stores nothing that
+    /// 0.2 cannot read.
     public static let previousMinor: UInt8 = 1
 
     /// Minor version of the sender.
@@ -13,11 +14,11 @@ public struct MeshHeader: Hashable, Sendable {
     public var cluster: NodeID
     /// The sending node. The receiver checks it against the certificate's name.
     public var sender: NodeID
-    /// Which run of the sender.
+    /// The sender's generation, which identifies its run.
     public var generation: UInt64
     /// The node that the frame is for; all zero when the sender knows only an address.
     public var target: NodeID
-    /// Which run of the target the sender believes to talk to; 0: any.
+    /// The generation of the target that the sender expects; 0 matches any.
     public var targetGeneration: UInt64
     /// The program that the sender runs. Since minor version 1: nil when sender or receiver speaks a lower one.
     public var release: ProgramVersion?
@@ -41,6 +42,6 @@ public struct MeshHeader: Hashable, Sendable {
 }
 
 extension NodeID {
-    /// All zero: nobody, no cluster.
+    /// The all-zero ID, which stands for no node or no cluster.
     public static let none = NodeID(high: 0, low: 0)
 }

@@ -1,4 +1,8 @@
 /// Collects a turn's data messages into one frame per peer, which is sent when it is full or the turn ends.
+///
+/// Messages to one peer are sent in the order in which they were added. `positions` maps each peer to its index in
+/// `outgoing`, and `dirty` contains the index of every frame that has messages. If a frame cannot be sent, its messages
+/// are dropped and its forwarded requests are listed in `unsent`.
 public struct MeshOutbox: Sendable {
     private struct Outgoing {
         var member: Member
@@ -12,7 +16,7 @@ public struct MeshOutbox: Sendable {
     private var outgoing: [Outgoing] = []
     private var positions: [NodeID: Int] = [:]
     private var dirty: [Int] = []
-    /// Messages that no frame can hold.
+    /// How many messages were dropped because no frame can hold them.
     public private(set) var tooLarge: UInt64 = 0
     /// Requests that could not be sent, to be taken by the owner of the outbox.
     public private(set) var unsent: [UInt64] = []
@@ -20,7 +24,8 @@ public struct MeshOutbox: Sendable {
     /// Makes an empty outbox.
     public init() {}
 
-    /// Adds a message; `send` gets frames that are full and says whether they left. `header` is made for the member.
+    /// Adds a message for `member`, whose frames begin with `header`. `send` is called with each frame that has to be
+    /// sent now, and returns whether it was sent.
     public mutating func add(
         _ message: DataMessage, to member: Member, header: MeshHeader, send: (Member, [UInt8]) -> Bool
     ) {
@@ -69,7 +74,8 @@ public struct MeshOutbox: Sendable {
         dirty.removeAll(keepingCapacity: true)
     }
 
-    /// Forgets the memory kept for nodes that are not wanted any more. After `flush`.
+    /// Frees the buffers of nodes that are no longer wanted. Call it after `flush`, because it does nothing while
+    /// frames are pending.
     public mutating func keep(only isWanted: (NodeID) -> Bool) {
         guard dirty.isEmpty, outgoing.contains(where: { !isWanted($0.member.id) }) else { return }
         outgoing.removeAll { !isWanted($0.member.id) }

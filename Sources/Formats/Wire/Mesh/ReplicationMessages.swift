@@ -1,11 +1,11 @@
-/// Which change of a shard: the epoch of the owner that made it, then the owner's count within the epoch.
+/// Identifies a change to a shard by the epoch of the owner that made it and that owner's count within the epoch.
 public struct ShardVersion: Hashable, Comparable, Sendable {
     /// Ownership epoch, from 1; 0 is "nothing yet".
     public var epoch: UInt64
     /// Counts the owner's changes from 1; (e, 1) opens the epoch and holds no row.
     public var count: UInt64
 
-    /// Before everything.
+    /// The version before all changes.
     public static let zero = ShardVersion(epoch: 0, count: 0)
 
     /// Makes a version.
@@ -33,7 +33,7 @@ public struct ShardRow: Hashable, Sendable {
         self.content = content
     }
 
-    /// Makes a row of copies of a key and a value; nil makes a tombstone.
+    /// Creates a row by copying a key and a value. A nil value creates a tombstone.
     public init(kind: UInt8, key: [UInt8], version: ShardVersion, value: [UInt8]?) {
         self.init(RowContent(kind: kind, key: key, value: value), version: version)
     }
@@ -47,14 +47,14 @@ public enum ReplicationMessage: Hashable, Sendable {
     case copies(stream: UInt64, sections: [ReplicationSection])
     /// Everything up to `stream` is durable, except the refused sections.
     case copied(stream: UInt64, refused: [SectionRefusal])
-    /// New owners ask for promises.
+    /// A new owner asks a replica to refuse changes from earlier epochs.
     case promise([PromiseRequest])
-    /// Promises made, durably.
+    /// The responses to `promise`, which are sent once the promises are durable.
     case promised([PromiseResponse])
-    /// Rows of a shard, towards a replica that is behind or to a new owner that asked. `from`…`to`; when `isWhole` the
-    /// receiver drops every row that is not among the pieces. `piece` counts from 0.
+    /// Rows of a shard, for a replica that is behind or a new owner that has asked for them. If `isWhole` is set, the
+    /// receiver drops every row that is in none of the pieces.
     case rows(RowsPiece)
-    /// A piece was taken; after the last one the rows up to `to` are durable.
+    /// Acknowledges a piece. After the last one, the rows up to `to` are durable.
     case rowsTaken(shard: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion)
     /// Requests missing rows: a replica or learner asks the owner, or a new owner asks a replica that is ahead.
     case rowsWanted([RowsRequest])
@@ -62,7 +62,7 @@ public enum ReplicationMessage: Hashable, Sendable {
     case digests([ShardDigest])
     /// Probes whether the data link works in both directions. The padding tests large messages.
     case linkAsked(number: UInt64, padding: [UInt8])
-    /// The answer, as large as the question.
+    /// The response to `linkAsked`, with padding of the same size.
     case linkHeard(number: UInt64, padding: [UInt8])
     /// A message between a large activity and one of its partitions, for the owner of `shard`. With `wantsRelay`, the
     /// receiver passes it on to that owner.
@@ -94,7 +94,7 @@ public struct ReplicationSection: Hashable, Sendable {
     }
 }
 
-/// A section that was not taken.
+/// A replica's refusal of a section.
 public struct SectionRefusal: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
@@ -129,14 +129,14 @@ public struct PromiseRequest: Hashable, Sendable {
 public struct PromiseResponse: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
-    /// The promised epoch. One higher than the requested epoch means that the request is refused.
+    /// The promised epoch. If it is higher than the requested epoch, the request is refused.
     public var epoch: UInt64
     /// The latest version that the replica has.
     public var watermark: ShardVersion
-    /// Whether the replica's copy is usable; false for a learner that was never synced.
+    /// Whether the replica's data is usable; false for a learner that was never synced.
     public var isValid: Bool
 
-    /// Makes an answer.
+    /// Makes a response.
     public init(shard: UInt16, epoch: UInt64, watermark: ShardVersion, isValid: Bool) {
         self.shard = shard
         self.epoch = epoch
@@ -213,7 +213,7 @@ public struct ShardDigest: Hashable, Sendable {
     public var shard: UInt16
     /// The sender's watermark.
     public var watermark: ShardVersion
-    /// Rows, tombstones among them.
+    /// The number of rows, including tombstones.
     public var count: UInt32
     /// XOR of the rows' hashes.
     public var hash: UInt64

@@ -1,7 +1,7 @@
 /// The kind, key and value of a shard's row.
 ///
-/// Key and value lie in one array. The shard's table holds it, and the owner's names, records and tokens point into it
-/// instead of keeping copies (Docs/Decisions/0017).
+/// The key and the value are stored in one array. The shard's table holds it, and the owner's keys, records and tokens
+/// point into it instead of keeping copies (Docs/Decisions/0017).
 public struct RowContent: Hashable, Sendable {
     /// The key, followed by the value.
     public let storage: SplicedBytes
@@ -48,12 +48,12 @@ public struct RowContent: Hashable, Sendable {
     /// The row that deletes this one.
     public var tombstone: Self { Self(kind: kind, bytes: key, keyCount: keyCount, hasValue: false) }
 
-    /// Lends the key.
+    /// Calls `body` with the key.
     @inlinable public func withKey<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[..<keyCount])) }
     }
 
-    /// Lends the value, which is empty in a tombstone.
+    /// Calls `body` with the value, which is empty in a tombstone.
     @inlinable public func withValue<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[keyCount...])) }
     }

@@ -1,9 +1,10 @@
 import Codes
 
-/// `batch`: many publishes and registrations in one message. Each is answered by itself with its own `seq`, as if it
-/// had come alone; the batch has no answer of its own unless it cannot be read.
+/// `batch`: many publishes and registrations in one message. Each gets its own response with its own `seq`, as if it
+/// had come alone. The batch itself gets a response only if it cannot be read.
 ///
-/// Frames: tag, the batch's header, and for each item its header, followed by the payloads where it is a `publish`.
+/// The frames are the tag, the batch's header, and then each item's header, followed by its payloads if it is a
+/// `publish`.
 public struct Batch: Hashable, Sendable {
     /// One request of a batch, or why it cannot be read.
     public typealias Item = Result<ProducerMessage, WireFault>
@@ -41,7 +42,7 @@ public struct Batch: Hashable, Sendable {
     }
 
     private static func item(_ frames: [[UInt8]], _ next: inout Int, _ sequence: Int64) throws(WireFault) -> Item {
-        // Without the command nobody can tell where the next item begins: then the whole batch is refused.
+        // Without its command, the end of an item is unknown, so the whole batch is refused.
         var header = try HeaderReader.open(
             [ProducerProtocol.tag, frames[next]], headerBytesMax: ProducerProtocol.publishHeaderBytesMax)
         guard let command = try header.name("command", limit: 32) else {

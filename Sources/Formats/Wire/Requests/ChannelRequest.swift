@@ -1,13 +1,13 @@
 internal import Codes
 public import LiveActivity
 
-/// `channel`: asks for a channel by name, or about channels; answered by `channel`.
+/// `channel`: asks for a channel by name, or about channels. The response is `channel`.
 public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "channel"
 
     /// What is to be done.
     public enum Action: String, Sendable, CaseIterable {
-        /// Makes the channel, or gives the one there is.
+        /// Creates the channel, or returns the existing one.
         case create
         /// Deletes the channel at APNs and forgets its name.
         case delete
@@ -19,7 +19,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         case reconcile
         /// Deletes, by ID, a channel that exists at APNs but has no name in the catalogue. Admin.
         case discard
-        /// Gives a name a channel that it had before, by its ID. Admin.
+        /// Gives a channel back an APNs ID that it had before. Admin.
         case restore
 
         /// Whether it is about the channel of one name.
@@ -31,7 +31,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         }
     }
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// What is to be done.
     public var action: Action

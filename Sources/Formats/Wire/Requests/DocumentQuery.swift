@@ -1,24 +1,26 @@
-/// `node-status`: an admin asks a node for a JSON document about itself, answered by `node-status`.
+/// `node-status`: an admin asks a node for a JSON document about itself. The response is `node-status`.
 public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "node-status"
 
     /// What the document is about.
     public enum Subject: Hashable, Sendable {
-        /// How the node is, and what it knows of its cluster.
+        /// The node's status, and what it knows of its cluster.
         case status
         /// The owner and replicas of each shard and, if a target is given, which shard it belongs to.
         case shards(of: Target?)
-        /// What the node remembers of an event's way.
+        /// The node's trace of an event.
         case trace(EventID)
-        /// Which keys the node lets in under a name, and who uses them.
+        /// The authentication keys that the node accepts for this name, and who uses them.
         case keys(of: String)
-        /// The names whose devices have lacked their newest state for longest, and what each waits for.
+        /// The channels and activities whose devices have lacked the newest state longest, and what each is waiting
+        /// for.
         case waiting
-        /// The names that contain a text. The node scans in pages; `after` is where the previous page ended.
+        /// The channels and activities whose names contain a text. The node scans in pages; `after` is where the
+        /// previous page ended.
         case names(holding: String, after: Int64)
-        /// Everything about a name that may be seen, and what its devices showed `at` a time in milliseconds since
-        /// 1970. Its owner answers, whoever is asked. It lists one page of the followers whose user or device holds a
-        /// text: `after` is where the page before ended.
+        /// The details of a channel or activity, and what its devices showed `at` a time in milliseconds since 1970.
+        /// Its owner responds, whichever node is asked. The document lists one page of the subscribers whose user or
+        /// device contains the text `holding`; `after` is where the previous page ended.
         case name(Target, at: Int64? = nil, holding: String = "", after: Int64 = 0)
         /// What is known of a token, a user or a device.
         case phone(String)
@@ -37,11 +39,11 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         case status, shards, trace, keys, waiting, names, name, phone
     }
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// What is asked for.
     public var subject: Subject
-    /// The name of the node that is to answer; nil: the one that is asked.
+    /// The name of the node that should respond; nil for the node that receives the request.
     public var node: String?
     /// Whether to include payloads. Nodes ignore this for callers that may not see them.
     public var wantsPayloads = false

@@ -1,5 +1,4 @@
-/// `hello`: opens a session. Every connection needs its own; a node that does not know the sender answers
-/// `hello-required`.
+/// `hello`: opens a session. Every connection needs its own, and other requests get `hello-required` until it has one.
 public struct Hello: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "hello"
 

@@ -1,13 +1,13 @@
-/// `member-remove`: an admin says that a member does not come back; answered by `node-status` with a document that
-/// names it.
+/// `member-remove`: an admin removes a member that will not return. The response is a `node-status` document that names
+/// it.
 public struct MemberRemoval: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "member-remove"
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// Name of the member.
     public var node: String
-    /// Whether to remove the member even if it may hold the only copies of some data.
+    /// Whether to remove the member even if it may hold the only replicas of some data.
     public var acceptsLoss: Bool
 
     /// Makes the message; `CarillonProducer` sets the number itself.

@@ -6,7 +6,7 @@ public enum ProducerMessage: Hashable, Sendable {
     case hello(Hello)
     /// An event.
     case publish(Publish)
-    /// Many publishes and registrations, each answered by itself.
+    /// Many publishes and registrations, each with its own response.
     case batch(Batch)
     /// Asks for the most recent message.
     case get(Get)
@@ -14,11 +14,11 @@ public enum ProducerMessage: Hashable, Sendable {
     case status(StatusQuery)
     /// Adds a token to an activity.
     case register(Registration)
-    /// Takes a token off an activity.
+    /// Removes a registered token.
     case unregister(Registration)
     /// Asks for an activity's tokens and starts.
     case activity(ActivityQuery)
-    /// Forgets everything known of a name.
+    /// Deletes everything that is stored for a channel or activity.
     case forget(Forget)
     /// Creates, deletes, lists or shows channels.
     case channel(ChannelRequest)
@@ -26,9 +26,9 @@ public enum ProducerMessage: Hashable, Sendable {
     case ping(sequence: Int64)
     /// Closes the session; answered by `bye` once everything before it is answered.
     case bye(sequence: Int64)
-    /// Reader or admin: asks for a document about the node: its status, its shards, an event's way.
+    /// Reader or admin: asks for a document, such as the node's status, its shards or an event's trace.
     case nodeStatus(DocumentQuery)
-    /// Admin: accepts the loss of the data in stuck shards' missing copies.
+    /// Admin: accepts the loss of the data in stuck shards' missing replicas.
     case recover(ShardRecovery)
     /// Admin: removes a member that will never return.
     case remove(MemberRemoval)
@@ -63,8 +63,7 @@ public enum ProducerMessage: Hashable, Sendable {
 }
 
 extension ProducerMessage {
-    /// Reads a message from its frames, the routing identity not among them. Total: any input gives a message or a
-    /// fault.
+    /// Decodes a message from its frames, excluding the routing identity. Invalid input gives a fault and never traps.
     public static func decode(_ frames: [[UInt8]]) -> Result<ProducerMessage, WireFault> {
         do throws(WireFault) {
             return .success(try read(frames))

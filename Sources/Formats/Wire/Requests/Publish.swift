@@ -10,19 +10,20 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var target: Target
     /// The activity that gets the event too, when `target` is a channel; nil: none. It names no instance.
     public var activity: Target?
-    /// The caller's name for the event; a repeated one is answered, not sent again.
+    /// The caller's ID for the event. A repeated one is acknowledged, but not sent again.
     public var id: EventID
-    /// What the payload says in `aps.event`, to be checked against it; nil: not said.
+    /// The expected `aps.event`, which is checked against the payload; nil skips the check.
     public var event: EventKind?
-    /// Not to be conflated away by the next event until it was sent or expired; may use the reserved budget.
+    /// Keeps later updates from replacing the event until it is sent or expires, and lets it use the reserved budget.
     public var important: Bool
     /// `apns-priority`, 5 or 10; nil: the node's choice.
     public var priority: UInt8?
-    /// The producer's own version of the state; one lower than the record's is refused as superseded.
+    /// The producer's own version of the state. An event with a lower revision than the stored one is refused as
+    /// superseded.
     public var revision: Int64?
     /// Not to be sent before this time, in milliseconds since 1970.
     public var notBeforeMilliseconds: Int64?
-    /// Of no use after this time, in milliseconds since 1970.
+    /// When the event expires, in milliseconds since 1970.
     public var expiresAtMilliseconds: Int64?
     /// For a `start`: the user on whose devices the activity starts; empty when only the device is named.
     public var user: String
@@ -100,7 +101,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         // Most events have no further members, and skip the look-ups.
         guard header.hasUnreadMembers else { return }
         let limit = ProducerProtocol.subjectBytesMax
-        // Some producers write every member, and leave those empty that do not apply.
+        // Some producers write every field, and leave those that do not apply empty.
         user = event == .start ? try header.subject("user") : try header.text("user", limit: limit)
         device = event == .start ? try header.subject("device") : try header.text("device", limit: limit)
         fallback = try header.flag("fallback")

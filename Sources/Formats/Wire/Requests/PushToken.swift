@@ -1,6 +1,6 @@
-/// A push token, 2…512 hexadecimal digits. Apple says the length may change, so nothing depends on it.
+/// A push token of 2 to 512 hexadecimal digits. Apple says that the length may change, so nothing depends on it.
 ///
-/// Whoever has a token and an app's key can push, so descriptions never show it.
+/// Anyone with a token and the app's key can push to the phone, so descriptions never show the whole token.
 public struct PushToken: Hashable, Sendable, CustomStringConvertible, CustomDebugStringConvertible {
     /// The digits in lower case, as ASCII.
     public let digits: [UInt8]
@@ -20,7 +20,7 @@ public struct PushToken: Hashable, Sendable, CustomStringConvertible, CustomDebu
         self.digits = digits
     }
 
-    /// Takes text, see above.
+    /// Parses hexadecimal text; nil if it is not a valid token.
     public init?(_ text: String) { self.init(text.utf8) }
 
     /// `a1b2…9f`: enough to tell two apart, too little to use.
@@ -30,6 +30,6 @@ public struct PushToken: Hashable, Sendable, CustomStringConvertible, CustomDebu
             + String(decoding: digits.suffix(2), as: UTF8.self)
     }
 
-    /// The same: a debugger's output is pasted into tickets too.
+    /// The same as `description`, because debugger output is pasted into tickets too.
     public var debugDescription: String { description }
 }

@@ -1,8 +1,8 @@
-/// `get`: asks for the most recent message of a key, answered by `state`.
+/// `get`: asks for the most recent message of a key. The response is `state`.
 public struct Get: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "get"
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// What is asked for.
     public var target: Target
@@ -24,11 +24,11 @@ public struct Get: Hashable, Sendable, HeaderCoded {
     }
 }
 
-/// `status`: asks what became of an event, answered by `outcome`.
+/// `status`: asks what became of an event. The response is `outcome`.
 public struct StatusQuery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "status"
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// What the event was for.
     public var target: Target
@@ -55,11 +55,12 @@ public struct StatusQuery: Hashable, Sendable, HeaderCoded {
     }
 }
 
-/// `activity`: asks for the tokens that follow an activity and for the starts of its devices, answered by `activity`.
+/// `activity`: asks for the tokens that follow an activity and for the starts of its devices. The response is
+/// `activity`.
 public struct ActivityQuery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "activity"
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// The activity.
     public var target: Target
@@ -82,11 +83,11 @@ public struct ActivityQuery: Hashable, Sendable, HeaderCoded {
     }
 }
 
-/// `forget`: deletes everything known about a name; answered by `registered`.
+/// `forget`: deletes everything that is stored for a channel or activity. The response is `registered`.
 public struct Forget: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "forget"
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// The channel or activity; its instance is not looked at.
     public var target: Target

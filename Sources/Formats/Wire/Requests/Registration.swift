@@ -10,7 +10,7 @@ public struct Registration: Hashable, Sendable {
         case ordinary
     }
 
-    /// Why a token is taken off.
+    /// Why a token is unregistered.
     public enum Reason: String, Sendable, CaseIterable {
         /// The user took the activity off the screen: it is not started there again.
         case dismissed
@@ -18,7 +18,7 @@ public struct Registration: Hashable, Sendable {
         case ended
     }
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// The app.
     public var app: String
@@ -34,12 +34,12 @@ public struct Registration: Hashable, Sendable {
     public var kind: TokenKind
     /// The attributes type that a push-to-start token starts; empty for the other kinds.
     public var attributesType: String
-    /// The caller's name for the user; empty when not told.
+    /// The caller's ID for the user; empty if none was given.
     public var user: String
     /// The caller's name for the device; a new token of the same user and device replaces the old one. It may be empty
     /// only for an update token.
     public var device: String
-    /// For `unregister` of an update token: why; nil when not told.
+    /// For `unregister` of an update token: the reason, if one was given.
     public var reason: Reason?
 
     /// Makes the registration of an update token; `CarillonProducer` sets the number itself.

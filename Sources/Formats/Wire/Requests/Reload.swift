@@ -1,9 +1,9 @@
-/// `reload`: an admin asks a node to read its configuration again; answered by `node-status` with a document that says
-/// what came of it.
+/// `reload`: an admin asks a node to read its configuration again. The response is a `node-status` document with the
+/// result.
 public struct Reload: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "reload"
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// Report what the reload would do, without applying it.
     public var isTrial: Bool

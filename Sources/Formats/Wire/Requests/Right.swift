@@ -1,12 +1,12 @@
 /// The permission that a request needs. Each request needs exactly one, and each role has a set of them. The
 /// configuration separately limits which apps and names a producer may use.
 public enum Right: Hashable, Sendable, CaseIterable {
-    /// To have a session. The requests of a batch are judged one by one.
+    /// To open a session. The requests of a batch are authorized one by one.
     case speak
     /// To read the cluster's status and queues. This changes nothing and reveals no complete token; payloads need a
     /// separate permission.
     case look
-    /// To publish, register and ask, and to make and delete channels.
+    /// To publish, register and query, and to create and delete channels.
     case publish
     /// To make cluster-wide decisions about lost data, members, and channels that have no name.
     case administer

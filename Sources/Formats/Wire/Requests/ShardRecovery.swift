@@ -1,9 +1,9 @@
-/// `shard-recover`: an admin accepts the loss of the data in stuck shards' missing copies. It is answered by
-/// `node-status` with a document that lists the affected shards.
+/// `shard-recover`: an admin accepts the loss of the data in stuck shards' missing replicas. The response is a
+/// `node-status` document that lists the affected shards.
 public struct ShardRecovery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "shard-recover"
 
-    /// Echoed by the answer.
+    /// Echoed by the response.
     public var sequence: Int64
     /// 0…4096; nil: every shard that is stuck.
     public var shard: UInt16?

@@ -1,6 +1,6 @@
 /// Which channel or activity a message is about, as a producer names it: without an instance it means the newest.
 public struct Target: Hashable, Sendable {
-    /// App, kind and name; its own instance is 1 and means nothing.
+    /// The app, kind and name. The instance in this key is always 1, and has no meaning.
     public let name: Key
     /// The instance asked for; nil: the newest.
     public let instance: UInt32?

@@ -43,7 +43,8 @@ public struct TimelineEntry: Hashable, Sendable {
 extension TimelineEntry {
     private static let aheadMillisecondsMax: Int64 = 366 * 24 * 3_600_000
 
-    /// The first implausible time or early end. Past times pass, because a retry may arrive after its first entry.
+    /// Returns a fault for the first implausible time or premature end. Past times are allowed, because a retry may
+    /// arrive after its first entry is due.
     package static func orderFault(in entries: [TimelineEntry], notBefore: Int64?, now: Int64) -> Fault? {
         for (index, entry) in entries.enumerated() {
             func fault(_ detail: String) -> Fault { Fault(.badField, detail, at: path(index, "at_ms")) }

@@ -10,17 +10,17 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
     public var epoch: Int64
     /// Second half of the record's version: grows with every event of the key.
     public var version: Int64
-    /// On how many disks it is.
+    /// The number of replicas that have written the event.
     public var copies: Int
-    /// What became of the activity's half when the event was for a channel and an activity; nil otherwise.
+    /// The activity's result if the event was for both a channel and an activity; nil otherwise.
     public var activity: Half?
-    /// The event ID was known: this is the answer of the first time, and nothing was stored or sent again.
+    /// Whether the event ID was already known, so that nothing was stored or sent again.
     public var repeated: Bool
     /// Why the accepted event may not do what was intended, such as a misspelled key or a stale date in the past.
     public var warnings: [WireFinding] = []
 
-    /// The activity's instance and version where the publish named a channel and an activity: the other members are the
-    /// channel's.
+    /// The activity's instance and version for a publish that named both a channel and an activity. The ack's own
+    /// fields are then the channel's.
     public struct Half: Hashable, Sendable {
         /// The instance that took the event.
         public var instance: UInt32

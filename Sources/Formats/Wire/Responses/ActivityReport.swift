@@ -1,6 +1,6 @@
 import LiveActivity
 
-/// `activity`: who follows an activity and on which devices it was started. No token is shown whole.
+/// `activity`: the tokens of an activity, and the devices on which it was started. Tokens are abbreviated.
 public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "activity"
 
@@ -75,7 +75,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     }
 }
 
-/// A token as people may see it.
+/// A token as reports show it, in abbreviated form.
 public struct TokenView: Hashable, Sendable {
     /// Which of APNs' tokens it is.
     public var kind: Registration.TokenKind
@@ -140,7 +140,7 @@ public struct TokenView: Hashable, Sendable {
     }
 }
 
-/// A start of an activity on one device as people may see it.
+/// The start of an activity on one device, as reports show it.
 public struct StartView: Hashable, Sendable {
     /// The caller's name for the user.
     public var user: String
@@ -148,7 +148,7 @@ public struct StartView: Hashable, Sendable {
     public var device: String
     /// Which instance of the activity.
     public var instance: UInt32
-    /// A word of section 5.1 of the protocol: `sending`, `pending`, `unknown`, `joined` …
+    /// A start state from section 5 of Docs/Protocol/Producer.md, such as `sending`, `pending`, `unknown` or `joined`.
     public var state: String
     /// Since when, in milliseconds since 1970.
     public var sinceMilliseconds: Int64

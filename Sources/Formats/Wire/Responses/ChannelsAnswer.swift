@@ -70,7 +70,7 @@ public struct ChannelDescription: Hashable, Sendable {
     }
 }
 
-/// `channel`: the answer to every `channel` request.
+/// `channel`: the response to every `channel` request.
 public struct ChannelsAnswer: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "channel"
 

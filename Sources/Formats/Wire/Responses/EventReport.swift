@@ -1,10 +1,10 @@
 /// An event's outcome with its numbers: what `receipt` and `outcome` carry.
 public struct EventReport: Hashable, Sendable {
-    /// How the event's channel or tokens fared.
+    /// The results for the event's channel or tokens.
     public struct Counts: Hashable, Sendable {
         /// How many channels or tokens it was for.
         public var destinations: UInt32 = 0
-        /// For how many of them APNs answered 200.
+        /// For how many of them APNs responded with 200.
         public var reached: UInt32 = 0
         /// For how many a newer event took its place.
         public var superseded: UInt32 = 0
@@ -14,7 +14,7 @@ public struct EventReport: Hashable, Sendable {
         public var failed: UInt32 = 0
         /// How many turned out to be dead.
         public var gone: UInt32 = 0
-        /// For how many the answer was lost.
+        /// For how many the response was lost.
         public var unknown: UInt32 = 0
         /// How many fallback notifications APNs accepted.
         public var fallbacks: UInt32 = 0
@@ -29,21 +29,21 @@ public struct EventReport: Hashable, Sendable {
     public var id: EventID
     /// What became of it.
     public var outcome: Outcome
-    /// Why, in Apple's words where they are Apple's; empty when there is nothing to add.
+    /// The reason for the outcome, which is Apple's own if it comes from APNs. It may be empty.
     public var reason: String
     /// When that was known, in milliseconds since 1970; 0 when that is not known.
     public var atMilliseconds: Int64
-    /// How its channel or tokens fared.
+    /// The results for its channel or tokens.
     public var counts: Counts
     /// With `isMoved`: whether the former owner has made a request to APNs that may have arrived.
     public var mayHaveArrived = false
     /// Whether its priority was lowered from 10 to 5, because its key had used `priority_10_per_hour`.
     public var isDemoted: Bool = false
 
-    /// The reason in receipts of an event whose name has left the node that acknowledged it.
+    /// The reason in the receipt of an event whose key has moved away from the node that acknowledged it.
     public static let movedReason = "moved"
 
-    /// Whether it says that the event is not settled, and that its name has left the node that acknowledged it.
+    /// Whether the event is not settled yet, and its key has moved away from the node that acknowledged it.
     public var isMoved: Bool { outcome == .accepted && reason == Self.movedReason }
 
     /// Makes a report.

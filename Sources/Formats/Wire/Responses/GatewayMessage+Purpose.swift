@@ -3,8 +3,8 @@ extension GatewayMessage {
     /// Whether the frames are a receipt, which may arrive unsolicited.
     public static func isReceipt(_ frames: [[UInt8]]) -> Bool { purpose(frames)?.command == "receipt" }
 
-    /// The report of a receipt that says `isMoved`. Such a receipt has neither time nor counts, so its reason comes
-    /// last, and other receipts need not be decoded.
+    /// Returns the report if the frames are a receipt with `isMoved`. Such a receipt has neither a time nor counts, so
+    /// its reason comes last, and other receipts can be ruled out without decoding them.
     public static func movedReport(_ frames: [[UInt8]]) -> EventReport? {
         guard frames.last?.suffix(movedEnding.count) == movedEnding,
             case .success(.receipt(let report)) = decode(frames), report.isMoved
@@ -17,7 +17,7 @@ extension GatewayMessage {
     /// Whether the frames answer request `sequence` and are neither a receipt nor a session message.
     public static func isAnswer(_ frames: [[UInt8]], to sequence: Int64) -> Bool {
         guard let purpose = purpose(frames), purpose.sequence == sequence else { return false }
-        // A peer must not pass off receipts, or messages about the caller's session, as answers.
+        // A peer must not pass off receipts, or messages about the caller's session, as responses.
         return !["receipt", "credit", "ready", "goaway", "bye", "pong"].contains(purpose.command)
     }
 

@@ -16,13 +16,13 @@ public enum GatewayMessage: Hashable, Sendable {
     case state(RecordState)
     /// What became of an event, as asked.
     case outcome(sequence: Int64, EventReport)
-    /// A token was added or taken off.
+    /// A token was added or removed.
     case registered(Registered)
-    /// An activity's followers and starts.
+    /// An activity's subscribers and starts.
     case activity(ActivityReport)
-    /// About channels.
+    /// The response to a request about channels.
     case channel(ChannelsAnswer)
-    /// The node is there; its clock in milliseconds since 1970.
+    /// The response to `ping`, with the node's clock in milliseconds since 1970.
     case pong(sequence: Int64, nowMilliseconds: Int64)
     /// The node stops.
     case goAway(GoAway)
@@ -33,7 +33,7 @@ public enum GatewayMessage: Hashable, Sendable {
     /// The response to a request about devices, a JSON object in frame 2.
     case devices(sequence: Int64, document: [UInt8])
 
-    /// The number of the request that this answers; nil for what comes unasked.
+    /// The sequence number of the request that this responds to; nil for an unsolicited message.
     public var sequence: Int64? {
         switch self {
         case .ready(let message): message.sequence
@@ -100,7 +100,7 @@ extension GatewayMessage {
 }
 
 extension GatewayMessage {
-    /// Reads a message from its frames. Total: any input gives a message or a fault.
+    /// Decodes a message from its frames. Invalid input gives a fault and never traps.
     public static func decode(_ frames: [[UInt8]]) -> Result<GatewayMessage, WireFault> {
         do throws(WireFault) {
             return .success(try read(frames))

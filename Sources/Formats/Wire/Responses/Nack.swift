@@ -37,22 +37,22 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
         versions = code == .unsupportedVersion ? ProducerProtocol.versions : []
     }
 
-    /// Makes the answer to a message that could not be decoded.
+    /// Makes the response to a message that could not be decoded.
     public init(_ fault: WireFault) {
         self.init(fault.code, sequence: fault.sequence, detail: fault.detail, field: fault.field)
     }
 
-    /// Makes the refusal of a request whose only line, or every line, was refused.
+    /// Creates the refusal of a request from the fault of one of its lines.
     package init(line fault: Fault, prefix: String = "") {
         self.init(
             fault.code, sequence: nil, detail: prefix + fault.detail, field: fault.place,
             retryMilliseconds: fault.code == .memoryLimit ? ProducerProtocol.capacityRetryMilliseconds : nil)
     }
 
-    /// The code in this program's table; nil when the node is newer.
+    /// The code in this program's table; nil if it comes from a newer node and is unknown here.
     public var known: Code? { Code.named(code) }
 
-    /// The known code, or else one that asks the same of the caller: to send again later, or to change the request.
+    /// The known code, or else a substitute that asks the same of the caller: to retry later, or to change the request.
     public var nearest: Code { known ?? (retryMilliseconds == nil ? .malformed : .overloaded) }
 
     /// Whether the code is usually temporary, but this refusal lasts until a limit or an APNs setting changes.

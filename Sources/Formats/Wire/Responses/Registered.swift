@@ -1,4 +1,4 @@
-/// `registered`: the answer to `register`, `unregister` and `forget`, once it is on disk.
+/// `registered`: the response to `register`, `unregister` and `forget`, once it is on disk.
 public struct Registered: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "registered"
 

@@ -1,14 +1,18 @@
 /// Where an export continues. It travels with the requests, so nodes keep nothing between pages.
+///
+/// `advance` moves through the phases in their order, and never back. In the `shards` phase, `shard` is the shard that
+/// is being exported, and `finished` has a bit set for each completed one. In all other phases, `shard` is
+/// `Shard.registry`.
 package struct ExportCursor: Hashable, Sendable {
     package enum Phase: UInt8, Sendable {
         case channels, shards, devices, finished
     }
 
-    /// The place within the channel catalog, a shard or the device registry.
+    /// The position within the channel catalog, a shard or the device registry.
     package struct Position: Hashable, Sendable {
         /// Items that sort before this one are done.
         package var item: [UInt8] = []
-        /// The ownership epoch in which the numbers below hold.
+        /// The ownership epoch in which the numbers below are valid.
         package var epoch: UInt64 = 0
         /// The instance that the item had when it was begun.
         package var instance: UInt32 = 0
@@ -31,7 +35,7 @@ package struct ExportCursor: Hashable, Sendable {
 
     package init() {}
 
-    /// Moves on from a finished part. It prefers shards for which `isLocal` holds, which saves requests.
+    /// Moves on from a finished phase or shard. It prefers shards for which `isLocal` holds, which saves requests.
     package mutating func advance(isLocal: (UInt16) -> Bool) {
         position = Position()
         guard phase == .channels || phase == .shards else { return phase = .finished }

@@ -35,7 +35,7 @@ extension TransferRecord.Card {
         case endedForUser = "ended-for-user"
     }
 
-    /// What only a card that was muted, repeated, restarted or taken away has.
+    /// The extra state of a card that was muted, repeated, restarted or withdrawn.
     package struct Control: LineCoded, Hashable, Sendable {
         package var isMuted: Bool = false
         package var floor: UInt16 = 0

@@ -2,7 +2,7 @@ extension TransferRecord {
     /// How the devices of a large activity are divided. The activity and each of its partitions begin with this line.
     package struct Split: LineCoded, Hashable, Sendable {
         package static let partitionsMax: Int = 30
-        /// So many fit into a line.
+        /// The most entries of `residents` that fit into a line.
         package static let residentsMax: Int = 30_000
 
         package var key: Key = LineCoder.blankKey

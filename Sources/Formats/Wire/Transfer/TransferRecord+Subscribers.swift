@@ -104,7 +104,7 @@ extension TransferRecord {
 
     /// A topic that a device has left together with its cards.
     package struct EndedTopic: LineCoded, Hashable, Sendable {
-        /// A line has room for only the latest.
+        /// Only this many of the latest are exported, so that a device fits into a line.
         package static let countMax: Int = 64
 
         package var topic: [UInt8] = []

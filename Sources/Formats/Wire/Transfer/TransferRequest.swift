@@ -54,7 +54,8 @@ package struct ImportOptions: Hashable, Sendable {
 
     package init() {}
 
-    /// Whether an event may still be sent. Without `resumes`, phones may show something newer than any that was due.
+    /// Whether an imported event may still be sent. Without `resumes`, only unsent future events may, because phones
+    /// may already show something newer than an event that was due.
     package func keepsAlive(_ event: TransferRecord.Event, now: Int64) -> Bool {
         guard event.expiresAt ?? .max > event.acceptedAt else { return false }
         return resumes || event.outcome == "accepted" && !event.mayBeSent && event.notBefore ?? .min > now
@@ -69,7 +70,7 @@ package struct ImportResult: Hashable, Sendable {
     package var remaining: [Int] = []
     package var plans: [ImportedPlan] = []
 
-    /// Once it has this many plans, the further lines remain, so that the response fits a document.
+    /// After this many `plans`, the further lines go into `remaining`, so that the response fits a document.
     package static let plansMax: Int = 2_000
 
     package init() {}

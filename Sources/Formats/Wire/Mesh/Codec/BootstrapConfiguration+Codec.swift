@@ -4,13 +4,13 @@ extension BootstrapConfiguration {
     public static let votersMax = 15
     /// Words of the shard seed.
     public static let shardSeedWords = 2
-    /// Number of the byte form that `encoded` writes.
+    /// The version of the format that `encoded` writes.
     private static let form: UInt8 = 1
 
-    /// The bootstrap configuration's bytes, to be stored: a form number, then what mesh frames carry.
+    /// Encodes the configuration for storage: a format version, followed by the mesh encoding.
     public func encoded() -> [UInt8] { encoded(form: Self.form) }
 
-    /// Reads the bytes of `encoded`. Total: any bytes give a bootstrap configuration or a fault.
+    /// Decodes the output of `encoded`. Invalid input gives a fault and never traps.
     public static func decode(_ bytes: [UInt8]) -> Result<BootstrapConfiguration, WireFault> {
         decode(bytes, form: form, field: "charter")
     }

@@ -15,7 +15,8 @@ extension Progress: MeshCoded {
 }
 
 extension Progress {
-    /// The report within the limits of a frame. A shard may be noted twice in a turn, and its last entry counts.
+    /// The report, reduced to the limits of a frame. A list that is too long keeps only the last of its repeated
+    /// entries.
     public var fitted: Progress {
         Progress(
             active: Self.last(Self.shardsMax, of: active, by: \.shard),

@@ -1,12 +1,15 @@
 /// Collects data messages for one peer into one frame.
 ///
-/// It keeps its memory from frame to frame, and writes each message straight into that.
+/// It reuses its buffer from frame to frame, and encodes each message directly into it.
+///
+/// `bytes` is always a complete frame: a header followed by `messageCount` whole messages. It never exceeds
+/// `MeshFrame.bytesMax` or `MeshFrame.messagesMax`, and exceeds `bytesWanted` only if it has a single message.
 public struct DataFrameWriter: Sendable {
     /// The size at which a frame is full, kept small because encrypting it delays other traffic. It equals two of
     /// `MeshPort`'s ZeroMQ frames. A single message may be larger.
     public static let bytesWanted = 2 * 65_280
 
-    /// What became of a message.
+    /// The result of `append`.
     public enum AppendResult: Sendable, Equatable {
         /// The message is in the frame.
         case taken
@@ -40,7 +43,8 @@ public struct DataFrameWriter: Sendable {
 
     /// Adds a message.
     public mutating func append(_ message: DataMessage) -> AppendResult {
-        // A message that fits into the memory that the frame has already is written at once. Others are only measured.
+        // A message that fits into the buffer's spare capacity is written at once. For others, this only measures the
+        // size.
         let room =
             messageCount < MeshFrame.messagesMax ? max(0, min(bytes.capacity, Self.bytesWanted) - bytes.count) : 0
         let size = write(within: room) { [minor] in MeshFrame.write(message, minor: minor, to: &$0) }

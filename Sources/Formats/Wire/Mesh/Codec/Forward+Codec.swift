@@ -1,13 +1,14 @@
-/// The mesh encoding of forwarded requests and their answers.
+/// The mesh encoding of forwarded requests and their responses.
 extension Forward {
     /// Longest name of a caller in bytes.
     public static let userBytesMax = 255
-    /// Most frames of a request or answer.
+    /// The maximum number of frames in a request or response.
     public static let framesMax = ProducerProtocol.batchFramesMax
     /// Longest frame in bytes.
     public static let frameBytesMax = ProducerProtocol.documentBytesMax
 
-    /// The request that reading fills in. Only the message's kind tells which case its content has.
+    /// A blank request for the decoder to fill in. The case of its content is not encoded, but follows from the
+    /// message's kind.
     static func blank(_ content: Content, part: UInt16? = nil) -> Self {
         var blank: Self = Self(request: 0, hops: 0, user: [], session: 0, content: content)
         blank.part = part
@@ -34,7 +35,7 @@ extension Forward {
 }
 
 extension Forward.Content {
-    /// It is made once, because the case lies on the heap.
+    /// It is created only once, because this case is allocated on the heap.
     static let blankEvent = event(.blank, .blank)
 }
 

@@ -52,7 +52,7 @@ extension Member: MeshCoded {
 }
 
 extension MemberUpdate: MeshCoded {
-    /// Fewest bytes of an update: a verdict.
+    /// The size of the smallest update, which is a verdict.
     static let smallest = 1 + 16 + 12 + 16
 
     static var blank: Self { .alive(.blank) }

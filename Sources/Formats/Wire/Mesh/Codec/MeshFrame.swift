@@ -1,10 +1,12 @@
 import Codes
 
-/// The form of mesh frames: `CRM`, major, minor, the length of the header, the header, then messages, each a kind, the
-/// length of its body and the body. Integers are big-endian.
+/// Encodes and decodes mesh frames.
 ///
-/// A higher minor version may append fields to header, members and bodies, and kinds to data frames; they are skipped.
-/// All decoders are total: any bytes give messages or a fault, and memory in proportion to the bytes.
+/// A frame consists of `CRM`, the major and minor version, the length of the header, the header, and then messages.
+/// Each message has a kind, the length of its body, and the body. Integers are big-endian.
+///
+/// A higher minor version may append fields to the header, to members and to bodies, and may add kinds to data frames.
+/// Older nodes skip those. The decoders never trap on invalid input, and use memory in proportion to its size.
 public enum MeshFrame {
     /// Longest frame in bytes; sockets cut the connection of a peer that sends a longer one.
     public static let bytesMax = 4 << 20

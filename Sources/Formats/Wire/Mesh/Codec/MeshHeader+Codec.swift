@@ -8,8 +8,8 @@ extension MeshHeader {
     /// Bytes of the header with magic, versions and length.
     var encodedByteCount: Int { Coder.size { write(to: &$0) } }
 
-    /// Reads the beginning of a frame as a node of the minor version `spoken` does. The coder that it gives skips what
-    /// a higher one appends.
+    /// Reads a frame's header as a node of the minor version `spoken`. The returned coder skips fields that a higher
+    /// version has appended.
     static func read(_ bytes: UnsafeRawBufferPointer, as spoken: UInt8) throws(WireFault) -> (MeshHeader, Coder) {
         guard bytes.count >= 5, bytes.prefix(magic.count).elementsEqual(magic) else {
             throw WireFault(.malformed, "no mesh frame", field: "header")

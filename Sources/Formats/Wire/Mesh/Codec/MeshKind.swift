@@ -55,7 +55,7 @@ enum MeshKind: UInt8, CaseIterable {
     case forwardEvent = 163
     case forwardPart = 164
 
-    /// What faults call it.
+    /// The kind's name in error messages.
     var name: StaticString {
         switch self {
         case .ping: "ping"

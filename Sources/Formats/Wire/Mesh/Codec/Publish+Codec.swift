@@ -31,7 +31,7 @@ extension Publish {
         coder.field(&inspection.followsChannel)
         inspection.layout.code(&coder)
         coder.bytes(&payload, limit: ProducerProtocol.payloadBytesMax, prefix: .fourBytes)
-        // The code that inserts the stamp trusts these offsets.
+        // The code that inserts the timestamp trusts these offsets.
         coder.require(inspection.layout.fits(payloadBytes: payload.count))
         guard coder.meshMinor >= 2 else { return }
         coder.field(&conflate)
@@ -83,7 +83,7 @@ extension Target: MeshCoded {
         let bytes = coder.coded(name.bytes, limit: Key.bytesMax)
         let instance = coder.coded(instance ?? 0)
         guard coder.isReading else { return }
-        // A name is written as its first instance, so that there is one way to write it.
+        // A name is always encoded as its first instance, so that it has only one encoding.
         guard let name = Key(bytes: bytes), name.instance == 1 else { return coder.refuse() }
         self = Target(name: name, instance: instance == 0 ? nil : instance)
     }

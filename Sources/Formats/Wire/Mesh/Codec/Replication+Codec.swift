@@ -1,9 +1,10 @@
 /// The mesh encoding of replication messages.
 extension ReplicationMessage {
-    /// Most sections, refusals, requests, answers or digests of one message: twice the shards.
+    /// The maximum number of sections, refusals, requests, responses or digests in one message: twice the number of
+    /// shards.
     public static let sectionsMax = 2 * (Int(Shard.count) + 1)
-    /// Begin a new `copies` message when the sections of one have reached so many bytes: a frame is encrypted at one
-    /// go, and everything else waits for that.
+    /// The size at which a new `copies` message should begin. A frame is encrypted all at once, and other traffic waits
+    /// for that.
     public static let replicationBytesWanted = 262_144
     /// Most padding bytes in a link probe.
     public static let paddingMax = 16_384

@@ -4,13 +4,13 @@ extension VoterSet {
     public static let votersMax = BootstrapConfiguration.votersMax
     /// Most learners.
     public static let learnersMax = 4096
-    /// Number of the byte form that `encoded` writes.
+    /// The version of the format that `encoded` writes.
     private static let form: UInt8 = 1
 
-    /// The set's bytes, which are the payload of `LogEntry.Kind.voters`: a form number, then what mesh frames carry.
+    /// Encodes the set as the payload of `LogEntry.Kind.voters`: a format version, followed by the mesh encoding.
     public func encoded() -> [UInt8] { encoded(form: Self.form) }
 
-    /// Reads the bytes of `encoded`. Total: any bytes give a set or a fault.
+    /// Decodes the output of `encoded`. Invalid input gives a fault and never traps.
     public static func decode(_ bytes: [UInt8]) -> Result<VoterSet, WireFault> {
         decode(bytes, form: form, field: "voters")
     }
