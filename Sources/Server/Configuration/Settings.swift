@@ -1,9 +1,16 @@
-/// Everything that cluster.toml and the environment say, checked and complete. A plain value.
+/// The validated settings from cluster.toml and the environment, with defaults for everything else.
+///
+/// After a successful `load`, these invariants hold:
+/// - There is at least one app, and at least one node or `thisNode`.
+/// - Each list of named sections is sorted by name. Only a reload changes that, by appending new apps to `apps`.
+/// - Every app that a producer, admin or webhook names is in `apps`.
+/// - Relative paths have been resolved against the directory of `file`, except in `phoneKeys`, which
+///   `phoneKeyFiles(of:)` resolves.
 public struct Settings: Sendable, Hashable {
     /// The format that this version reads: `config_version`.
     public static let version = 1
 
-    /// The file that was read, as it was named.
+    /// The path of the configuration file, as the caller gave it.
     public var file = ""
     /// `[cluster]`.
     public var cluster = ClusterSettings()
@@ -46,7 +53,7 @@ public struct Settings: Sendable, Hashable {
     /// `[demo]`.
     public var demo = DemoSettings()
 
-    /// Every default; no node and no app.
+    /// Creates the default settings, which have no node and no app.
     public init() {}
 
     /// The node of this name.
@@ -64,7 +71,7 @@ public struct Settings: Sendable, Hashable {
     /// The section that configures a node.
     func section(of node: NodeSettings) -> String { node.name == thisNode?.name ? "this_node" : "node.\(node.name)" }
 
-    /// Names of the nodes that vote when the cluster is made: as configured, or every node.
+    /// The names of the nodes that vote when the cluster is bootstrapped: the configured voters, or else every node.
     public var voters: [String] { cluster.voters.isEmpty ? nodes.map(\.name) : cluster.voters }
 
     /// Whether there is only one node, which then needs no mesh.

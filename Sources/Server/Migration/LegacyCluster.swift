@@ -50,7 +50,8 @@ struct LegacyCluster {
         shards.merge(replicas) { $0.rank < $1.rank ? $1 : $0 }
     }
 
-    /// A row's key begins with its shard, and its value with its version and whether it is more than a tombstone.
+    /// Groups the rows by shard; returns nil if one is corrupt. A row's key begins with its shard. Its value begins
+    /// with its version and a byte that is 0 for a tombstone.
     private static func replicas(in stored: [StoredKind?: [[UInt8]: [UInt8]]]) -> [UInt16: Replica]? {
         var replicas: [UInt16: Replica] = [:]
         for case let (kind?, rows) in stored where kind.isInShardTable || kind == .shardState {

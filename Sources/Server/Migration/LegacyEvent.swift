@@ -8,7 +8,7 @@ struct LegacyEvent {
     private(set) var recent: [TransferRecord.RecentEvent] = []
     private(set) var isPushToStart: Bool = false
     private var event: TransferRecord.Event = TransferRecord.Event()
-    /// The event's first version, by which intents name it.
+    /// The version that the event was first given. Intent rows refer to the event by it.
     private var originalSequence: UInt64 = 0
 
     init(_ row: inout Coder) {

@@ -9,7 +9,7 @@ struct LegacyRecords {
     private typealias Rows = [[UInt8]: [UInt8]]
 
     private(set) var channels: [Key: TransferRecord.Channel] = [:]
-    /// The other records, in the order in which a key's are imported.
+    /// The records other than channels, ordered so that each key's records can be imported in sequence.
     private(set) var records: [TransferRecord] = []
     private(set) var corruptRows: Int = 0
 

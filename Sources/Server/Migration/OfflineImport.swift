@@ -6,7 +6,7 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Founds a one-node cluster in memory and imports records into it. It has no network and sends nothing.
+/// Bootstraps a one-node cluster in memory and imports records into it. It has no network and sends nothing.
 final class OfflineImport {
     private static let turnMilliseconds: Int64 = 10
     private static let turnsMax: Int = 10_000

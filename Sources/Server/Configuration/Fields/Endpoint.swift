@@ -5,7 +5,7 @@ public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
     /// 1…65535.
     public var port: Int
 
-    /// Reads the text; nil for anything else.
+    /// Parses `tcp://HOST:PORT`; returns nil for any other text.
     public init?(_ text: String) {
         guard text.hasPrefix("tcp://"), let colon = text.lastIndex(of: ":"),
             let port = Int(text[text.index(after: colon)...]), (1...65535).contains(port)

@@ -2,7 +2,7 @@
 struct Field<Section>: Sendable {
     let name: String
     let type: FieldType
-    /// Meaning and consequence, whole sentences.
+    /// What the key means and what changing it does, in full sentences for the reference.
     let meaning: String
     /// Must be written in the file: there is no sensible default.
     let required: Bool
@@ -100,7 +100,7 @@ struct Field<Section>: Sendable {
 
 /// A struct of settings that is read from one section of the file.
 protocol SettingsSection: Sendable {
-    /// With every default.
+    /// Creates the default settings.
     init()
     /// The section's keys, in the order of the reference.
     static var fields: [Field<Self>] { get }

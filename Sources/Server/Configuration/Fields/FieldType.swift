@@ -32,7 +32,7 @@ enum FieldType: Sendable {
     /// A list of strings; may be empty when `optional`.
     case list(of: TextForm, optional: Bool)
 
-    /// How the reference and messages name it.
+    /// The type as the reference and error messages describe it.
     var description: String {
         switch self {
         case .integer(let range): "integer, \(range.lowerBound) to \(range.upperBound)"
@@ -125,7 +125,7 @@ enum FieldType: Sendable {
     }
 }
 
-/// A fraction as a person writes it: without a needless `.0`.
+/// Formats a number without a trailing `.0`.
 func plain(_ number: Double) -> String {
     Int64(exactly: number).map(String.init) ?? String(number)
 }

@@ -1,6 +1,6 @@
 /// A validation rule for a text setting.
 struct TextForm: Sendable {
-    /// How messages and the reference call it, after "is not" and in "list of": `a host name or address`.
+    /// The phrase that messages and the reference use after "is not" or "list of", such as `a host name or address`.
     let description: String
     let accepts: @Sendable (String) -> Bool
 
@@ -12,7 +12,6 @@ struct TextForm: Sendable {
         isName($0)
     }
 
-    /// Names of nodes.
     static let nodeName = TextForm(description: "node names") { isNodeName($0) }
 
     /// A name, or nothing.
@@ -35,7 +34,7 @@ struct TextForm: Sendable {
         $0.utf8.count <= 128 && $0.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7F }
     }
 
-    /// Which type of a schema an event is of.
+    /// An entry of `attributes_types`, which maps events to a type of the app's schema.
     static let attributesType = TextForm(description: "types as NAME or PREFIX=NAME, or \"*\"") { text in
         if text == "*" { return true }
         guard let sign = text.lastIndex(of: "=") else { return isTypeName(text[...]) }
@@ -53,7 +52,6 @@ struct TextForm: Sendable {
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: "_") || $0 >= 0x80 }
     }
 
-    /// A host.
     static let host = TextForm(description: "a host name or address") { isHost($0) }
 
     /// A host, or nothing.
@@ -67,13 +65,12 @@ struct TextForm: Sendable {
         $0.isEmpty || Endpoint($0) != nil
     }
 
-    /// A bundle identifier.
     static let bundleID = TextForm(description: "a bundle ID like com.example.cricket") { text in
         (1...155).contains(text.utf8.count) && text.utf8.contains(UInt8(ascii: "."))
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") }
     }
 
-    /// The ten characters by which Apple names teams and keys.
+    /// The form of Apple's team IDs and key IDs.
     static let tenCharacters = TextForm(description: "ten capital letters and digits") { text in
         text.utf8.count == 10
             && text.utf8.allSatisfy { isAlphanumeric($0) && !(UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }
@@ -83,7 +80,8 @@ struct TextForm: Sendable {
         $0.isEmpty || tenCharacters.accepts($0)
     }
 
-    /// A node without a section of its own may have a name as long as a pod's.
+    /// Node names may be as long as a Kubernetes pod's name, because a node with `[this_node]` can be named after its
+    /// pod.
     static func isNodeName(_ text: String) -> Bool { isName(text, bytesMax: 63) }
 
     static func isName(_ text: String, bytesMax: Int = 32) -> Bool {

@@ -53,7 +53,8 @@ struct NodeChecks {
         }
     }
 
-    /// Keeps `insecure` to loopback by default: without certificates, anyone who connects is an admin and a node.
+    /// Restricts `insecure` to loopback by default. Without certificates, any client has the rights of an admin and a
+    /// node.
     private func checkInsecure(_ node: NodeSettings, _ reader: inout SettingsReader) {
         guard settings.cluster.insecure, !settings.cluster.insecureForEveryone else { return }
         let all = [

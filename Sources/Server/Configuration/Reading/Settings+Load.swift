@@ -4,7 +4,7 @@ public import Codes
 public struct LoadedSettings: Sendable {
     /// The settings.
     public var settings: Settings
-    /// Problems that do not prevent a start; they are shown at every start.
+    /// Problems that do not prevent the node from starting. They are shown each time it starts.
     public var warnings: [Fault]
 
     /// Pairs settings with their warnings.
@@ -24,7 +24,7 @@ public struct SettingsProblems: Error, Sendable, CustomStringConvertible {
     /// wrong version.
     public var readable: Settings?
 
-    /// One problem a line.
+    /// The errors, one per line.
     public var description: String { faults.map(\.description).joined(separator: "\n") }
 }
 
@@ -45,7 +45,8 @@ extension Settings {
         }
     }
 
-    /// The same for text that is already read; `file` is what messages call it and what paths are relative to.
+    /// Like `load`, for bytes that were already read. `file` names them in messages, and relative paths are resolved
+    /// against its directory.
     public static func parse(
         _ bytes: [UInt8], file: String, environment: [String: String], otherVariables: Set<String> = []
     ) -> Result<LoadedSettings, SettingsProblems> {

@@ -1,8 +1,13 @@
 /// Splits a reloaded configuration into changes that apply at once and changes that need a restart.
 ///
-/// Rights, apps, schemas, provider keys and cluster ceilings count at once. Everything else decides how threads,
-/// sockets and disks were set up, so it waits for the next start. The removal of an app waits as well, and so does a
-/// change of its environment, together with its bundle ID and credentials.
+/// Rights, apps, schemas, provider keys and cluster ceilings apply at once. Everything else decides how threads,
+/// sockets and disks were set up, so it waits for a restart.
+///
+/// Invariants:
+/// - Every running app keeps its index in `settings.apps`. New apps are appended, and a removed app stays until the
+///   restart.
+/// - A running app keeps its environment. If the file changes it, the app also keeps its bundle ID and credentials
+///   until the restart.
 public struct SettingsChange: Sendable, Hashable {
     /// The settings now in effect: the old ones plus the changes that apply at once.
     public let settings: Settings
@@ -10,10 +15,11 @@ public struct SettingsChange: Sendable, Hashable {
     public let changed: [String]
     /// Changed keys and sections that need a restart.
     public let waiting: [String]
-    /// The apps whose environment waits for a restart, as they were read. Their provider keys must not be taken yet.
+    /// The new settings of the apps whose change of environment waits for a restart. Their provider keys must not be
+    /// used yet.
     public let moving: [AppSettings]
 
-    /// Compares the settings that hold in the node `node` with those that were read.
+    /// Compares the settings in effect on the node named `node` with the newly read ones.
     public init(from old: Settings, to new: Settings, node: String) {
         var settings = old
         (settings.producers, settings.admins, settings.readers) = (new.producers, new.admins, new.readers)
@@ -27,7 +33,7 @@ public struct SettingsChange: Sendable, Hashable {
             (read.fcmKeyFile, read.fcmKey) = (app.fcmKeyFile, app.fcmKey)
             return read
         }
-        // An app's position is its number in every part of the node, so new apps go to the end.
+        // Every part of the node identifies an app by its index, so new apps are appended.
         settings.apps += new.apps.filter { app in !old.apps.contains { $0.name == app.name } }
         settings.budgets.app.clusterPerSecond = new.budgets.app.clusterPerSecond
         self.settings = settings

@@ -1,11 +1,13 @@
 import CarillonPrimitives
 
-/// Hashes of the settings that must be equal on all nodes, because any node may come to own any name.
+/// Hashes of the settings that must be equal on all nodes, because any node may come to own any key.
 extension Settings {
-    /// A hash for each such section, by its name in the file. Nodes whose hashes differ treat the same event
-    /// differently. Paths, keys and a producer's limits may differ between nodes and are left out.
+    /// A hash, or *mark*, for each section that must be equal, by the section's name in the file. Nodes whose hashes
+    /// differ treat the same event differently. Paths, credentials and a producer's limits may differ between nodes and
+    /// are left out.
     public var marks: [(section: String, mark: String)] {
-        // A setting that is added later may count only when it is set, or neighbouring versions would disagree.
+        // A setting that a later release adds must enter the hash only when it is set. Otherwise nodes of different
+        // releases would disagree about the same file.
         let rights = producers.map { producer in
             let scopes = [producer.apps, producer.prefixes, producer.devices, producer.starts]
             let topics: [[String]] = producer.topics.map { [["topics"] + $0] } ?? []
@@ -31,8 +33,8 @@ extension Settings {
             + readers.map { ("reader.\($0.name)", Self.mark([["\($0.payloads)"] + ($0.export ? ["export"] : [])])) }
     }
 
-    /// The single settings that must be equal, by their names in the file. The coordinator applies its own to the whole
-    /// cluster, and an owner applies its own to all copies of its names.
+    /// The individual settings that must be equal on all nodes, by their names in the file. The coordinator applies its
+    /// own values to the whole cluster, and an owner applies its own to all replicas of its keys.
     public var sharedValues: [(key: String, value: String)] {
         let values = [
             ("cluster.replicas", cluster.replicas),
@@ -42,16 +44,16 @@ extension Settings {
             ("coordinator.lease_heartbeat_ms", coordinator.leaseHeartbeatMilliseconds),
             ("coordinator.rebalance_after_ms", coordinator.rebalanceAfterMilliseconds),
             ("storage.activity_keep_ms", storage.activityKeepMilliseconds),
-            // These two also bound the size of a shard that a replica takes from its owner.
+            // These two also bound the size of a shard that a replica accepts from its owner.
             ("limits.device_tokens", limits.deviceTokens),
             ("limits.tokens_per_activity", limits.tokensPerActivity),
         ]
         return values.map { ($0.0, String($0.1)) }
     }
 
-    /// One number for all these marks. It is never 0, and below 2^53 because Prometheus keeps it in a float.
+    /// Combines the hashes into one number. It is never 0, and is below 2^53 because Prometheus stores it in a float.
     public static func fingerprint(of marks: [(String, String)]) -> Int64 {
-        // The marks are sorted, because a node that learnt of an app by a reload has it in another place.
+        // The hashes are sorted because an app that a reload has added has a different index than after a restart.
         Int64(FNV1a.hash(text(marks.sorted { $0.0 < $1.0 }.map { [$0.0, $0.1] }).utf8) >> 11) | 1
     }
 

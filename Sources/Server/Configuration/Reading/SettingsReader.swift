@@ -1,8 +1,11 @@
 internal import Codes
 
-/// Reads sections out of the tree and the environment, and collects what is wrong instead of stopping at the first.
+/// Reads sections from the TOML tree and the environment, and collects all errors instead of stopping at the first.
+///
+/// An environment variable overrides the file. An invalid value is reported and leaves the default in place, so `read`
+/// always returns a complete section.
 struct SettingsReader {
-    /// A problem and where it sorts.
+    /// An error and the position by which it is sorted.
     private struct Problem {
         var position: SourcePosition
         var fault: Fault
@@ -14,9 +17,9 @@ struct SettingsReader {
     private var problems: [Problem] = []
     /// Warnings in the order found.
     private(set) var warnings: [Fault] = []
-    /// Variables that override something here, and the key they override.
+    /// Maps each environment variable that could override a key read so far to that key.
     private var variables: [String: String] = [:]
-    /// Where each key and section got its value; for checks across keys.
+    /// Where each key and section got its value, so that checks across keys can report errors there.
     private var origins: [String: (place: String, position: SourcePosition)] = [:]
     /// Keys whose value was invalid.
     private var rejected: Set<String> = []
@@ -28,9 +31,9 @@ struct SettingsReader {
         self.environment = environment.mapValues { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
     }
 
-    /// Everything wrong so far, by place.
+    /// All errors so far, sorted by their position in the file. Errors in environment variables come last.
     var faults: [Fault] {
-        // The sort must be stable: several problems can have one place.
+        // The sort must be stable, because several errors can have the same position.
         problems.enumerated().sorted { left, right in
             let (a, b) = (left.element.position, right.element.position)
             return (a.line, a.column, UInt32(left.offset)) < (b.line, b.column, UInt32(right.offset))
@@ -51,7 +54,7 @@ struct SettingsReader {
         return section
     }
 
-    /// Reads all sections `[path.NAME]`, by name.
+    /// Reads all sections `[path.NAME]`, and returns them sorted by name.
     mutating func readAll<Section: NamedSection>(_ path: String, _ entry: TomlEntry?) -> [Section] {
         var sections: [Section] = []
         for named in table(path, entry) {

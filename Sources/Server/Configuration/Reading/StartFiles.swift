@@ -1,4 +1,4 @@
-/// Detects changes to files that a node has read, so that the operator learns what a restart or a reload would take up.
+/// Detects changes to files that a node has read, to tell the operator what a restart or a reload would apply.
 public struct StartFiles: Sendable {
     private struct File {
         /// The setting that names it.
@@ -17,7 +17,7 @@ public struct StartFiles: Sendable {
 
     private var files: [File]
 
-    /// Remembers what the files hold now, by their hashes.
+    /// Records the hashes of the files that a node reads only at startup: CA files, its secret key and webhook secrets.
     public init(_ settings: Settings, node name: String) {
         var wanted: [(key: String, paths: [String])] = []
         let environments = Set(
@@ -38,7 +38,7 @@ public struct StartFiles: Sendable {
         files = wanted.map { File(key: $0.key, paths: $0.paths, hash: File.hash($0.paths)) }
     }
 
-    /// Remembers the provider keys and schemas of the apps, which a reload reads again.
+    /// Records the hashes of the apps' provider keys, phone keys and schemas, which a reload reads again.
     public init(appsOf settings: Settings) {
         var found: [File] = []
         for app in settings.apps {
@@ -56,14 +56,14 @@ public struct StartFiles: Sendable {
         files = found
     }
 
-    /// Keeps what `former` knows of the files of these settings, because the node has not taken them anew.
+    /// Returns a copy with the hashes of `former` for the settings in `keys`, whose files the node has not reloaded.
     public func keeping(_ keys: [String], of former: StartFiles) -> StartFiles {
         var kept = self
         kept.files = files.filter { !keys.contains($0.key) } + former.files.filter { keys.contains($0.key) }
         return kept
     }
 
-    /// The settings whose files have changed since they were remembered. Unreadable files are not reported.
+    /// The settings whose files have changed since their hashes were recorded. Unreadable files are not reported.
     public func changed() -> [String] {
         files.compactMap { file in
             guard let now = File.hash(file.paths), now != file.hash else { return nil }

@@ -8,8 +8,8 @@ enum Variables {
         "CARILLON_FAULT_KEYS", "CARILLON_FAULT_RATE",
     ]
 
-    /// `delivery.connections` → `CARILLON_DELIVERY_CONNECTIONS`; upper case, everything else than letters and digits
-    /// becomes `_`.
+    /// The variable for a key: `delivery.connections` gives `CARILLON_DELIVERY_CONNECTIONS`. Every character other than
+    /// a letter or digit becomes `_`.
     static func name(of key: String) -> String {
         prefix + String(key.uppercased().map { $0.isLetter || $0.isNumber ? $0 : "_" })
     }

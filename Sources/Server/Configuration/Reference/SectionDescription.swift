@@ -19,9 +19,9 @@ struct SectionDescription: Sendable {
     enum Style: Sendable {
         /// Every key with its explanation.
         case explained
-        /// Keys alone, because another section explains the same ones.
+        /// Keys without explanations, because the named section explains the same keys.
         case like(String)
-        /// Keys alone and commented out, because another section explains the same ones and the presets usually hold.
+        /// Like `like`, but commented out, because the defaults rarely need changing.
         case commented(like: String)
     }
 

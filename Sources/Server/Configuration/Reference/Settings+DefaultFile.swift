@@ -1,5 +1,5 @@
 extension Settings {
-    /// Most nodes that `defaultFile(nodes:)` describes.
+    /// The maximum number of nodes that `defaultFile(nodes:)` describes.
     public static let defaultNodesMax = 9
 
     /// A working configuration with every setting and its description, as `config default` prints it.
@@ -81,7 +81,7 @@ extension Settings {
         wrapped(text, width: 98).map { "# \($0)\n" }.joined()
     }
 
-    /// Breaks text at spaces into lines of at most `width` characters, longer words aside.
+    /// Breaks text at spaces into lines of at most `width` characters. A longer word gets a line of its own.
     static func wrapped(_ text: String, width: Int) -> [String] {
         var lines: [String] = []
         var line = ""

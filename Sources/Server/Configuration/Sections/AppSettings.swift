@@ -12,7 +12,7 @@ public enum PushEnvironment: String, Sendable, CaseIterable {
 
 /// `[app.NAME]`: one bundle ID in one environment with its credentials.
 public struct AppSettings: Sendable, Hashable {
-    /// The app's name: what producers call it.
+    /// The name by which producers refer to the app.
     public var name = ""
     /// The bundle ID; `apns-topic` is made from it.
     public var bundleID = ""
@@ -36,9 +36,9 @@ public struct AppSettings: Sendable, Hashable {
     package var sendsToAndroid: Bool { fcmKey != nil || !fcmKeyFile.isEmpty }
     /// The quota of its Firebase project.
     package var fcmPerMinute: Int = 600_000
-    /// The schema of its types; empty: events are not compared with types.
+    /// The path of the schema of the app's types. If it is empty, events are not checked against types.
     public var schemaFile = ""
-    /// Which type an event is of: `*`, `NAME` or `PREFIX=NAME`; the first that fits.
+    /// Rules that choose an event's type in the schema: `*`, `NAME` or `PREFIX=NAME`. The first match wins.
     public var attributesTypes = ["*"]
     /// Seconds from an event to its default `stale-date`; 0: none.
     public var staleAfterSeconds: Int = 0
@@ -60,14 +60,14 @@ public struct AppSettings: Sendable, Hashable {
     }
     /// The age in milliseconds at which a card is renewed; 0: never.
     public var renewAfterMilliseconds: Int = 0
-    /// Whether every channel of the app at APNs is this cluster's.
+    /// Whether only this cluster creates channels for the app at APNs.
     public var exclusiveChannels = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
     public var deleteChannelsAfterMilliseconds = 0
     /// The app's own cluster ceiling in requests per second; 0: that of `[budget.app]`.
     public var clusterPerSecond: Double = 0
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 
     /// The four lifecycle settings; empty if all are off.

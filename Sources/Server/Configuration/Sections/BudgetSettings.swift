@@ -1,6 +1,6 @@
 /// `[budget.…]`: one kind of token bucket.
 public struct BudgetSettings: Sendable, Hashable {
-    /// Tokens that flow in per second.
+    /// The refill rate, in tokens per second.
     public var perSecond = 1.0
     /// The capacity of the bucket.
     public var burst = 10.0
@@ -11,7 +11,7 @@ public struct BudgetSettings: Sendable, Hashable {
     /// Events of priority 10 per key and hour, beyond which plain updates go at 5; 0 for no limit.
     public var priority10PerHour: Int = 0
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 
     init(perSecond: Double, burst: Double, reservePercent: Int) {
@@ -54,7 +54,7 @@ extension Settings {
     }
 }
 
-/// The three kinds of budget; a request needs a token of each that concerns it.
+/// The three kinds of budget. A request needs a token from each budget that applies to it.
 public struct Budgets: Sendable, Hashable {
     /// All requests of one app.
     public var app = BudgetSettings(perSecond: 1_000_000, burst: 10_000, reservePercent: 20)
@@ -63,6 +63,6 @@ public struct Budgets: Sendable, Hashable {
     /// Broadcasts of one channel that stores nothing.
     public var channelUnstored = BudgetSettings(perSecond: 2, burst: 20, reservePercent: 20)
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }

@@ -1,29 +1,29 @@
 /// Which minor version of the mesh protocol a node speaks (Docs/Internals/Mesh.md 4).
 public enum MeshProtocol: String, Sendable, CaseIterable {
-    /// The highest that the program knows.
+    /// The highest version that this release supports.
     case current
-    /// The one before it.
+    /// The version of release 0.2, which lacks the features added since.
     case previous
 }
 
 /// `[cluster]`: settings that all nodes share.
 public struct ClusterSettings: Sendable, Hashable {
-    /// What logs and metrics call this cluster.
+    /// The cluster's name in logs and metrics.
     public var name = "carillon"
     /// Names of the nodes that vote at bootstrap; empty: every node of the file.
     public var voters: [String] = []
-    /// Most copies of a key.
+    /// The maximum number of replicas of a shard.
     public var replicas = 3
-    /// Control endpoints of nodes that are not in the file, as `NAME=ENDPOINT`.
+    /// Control endpoints of nodes that are not in the file, as `NAME=ENDPOINT` or `ENDPOINT`.
     public var seeds: [String] = []
-    /// What the node speaks to other nodes.
+    /// The protocol version that this node uses with other nodes.
     public var meshProtocol = MeshProtocol.current
-    /// Sockets take connections without certificates.
+    /// Whether authentication is off, so that connections need no certificate or token.
     public var insecure = false
     /// Allows `insecure` on endpoints that other machines can reach.
     public var insecureForEveryone = false
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 
     /// The seeds without a name, at which any node may respond.

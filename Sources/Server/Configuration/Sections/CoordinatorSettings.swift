@@ -4,16 +4,16 @@ public struct CoordinatorSettings: Sendable, Hashable {
     public var electionMilliseconds = 600
     /// Milliseconds between two heartbeats of the coordinator.
     public var heartbeatMilliseconds = 150
-    /// Milliseconds for which a lease holds.
+    /// The duration of a lease in milliseconds.
     public var leaseMilliseconds = 1_500
     /// Milliseconds between two lease renewals.
     public var leaseHeartbeatMilliseconds = 250
-    /// Milliseconds after which the copies of a missing node are made elsewhere.
+    /// Milliseconds after which the replicas of a missing node are rebuilt on other nodes.
     public var rebalanceAfterMilliseconds = 60_000
     /// The maximum number of shards that move between nodes at a time.
     public var movesMax = 64
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 
     /// The maximum election timeout in milliseconds.

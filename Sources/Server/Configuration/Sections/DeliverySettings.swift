@@ -1,27 +1,27 @@
-/// `[delivery]`: how events leave for APNs.
+/// `[delivery]`: connections to APNs, timeouts and pacing.
 public struct DeliverySettings: Sendable, Hashable {
     /// Threads that talk to APNs.
     public var loops = 1
-    /// Most connections of one pool.
+    /// The maximum number of connections in one pool.
     public var connections = 10
-    /// Most requests in flight on one connection, below APNs' own limit.
+    /// The maximum number of requests in flight on one connection. A lower limit from APNs takes precedence.
     public var streamsMax = 1000
-    /// Milliseconds after which a request without an answer is given up.
+    /// Milliseconds after which a request without a response times out.
     public var streamTimeoutMilliseconds = 10_000
     /// Milliseconds within which a connection must be ready for requests.
     public var connectTimeoutMilliseconds = 5_000
     /// The minimum interval between two updates of one key, in milliseconds.
     public var keyIntervalMilliseconds = 1_000
-    /// How long a steady stream of events is left to gather, in milliseconds; 0: not at all.
+    /// The window in milliseconds for batching a steady stream of events; 0 turns batching off.
     public var gatherMilliseconds = 10
     /// Milliseconds after a start within which its update token should be registered.
     public var startTokenWaitMilliseconds = 900_000
     /// How long a start waits for a device's push-to-start token, in milliseconds.
     public var lateStartMilliseconds: Int = 900_000
-    /// Milliseconds after which the provider token is signed anew.
+    /// Milliseconds after which a new provider token is signed.
     public var tokenRenewMilliseconds = 2_700_000
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

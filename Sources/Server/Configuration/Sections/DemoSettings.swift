@@ -11,7 +11,7 @@ public struct DemoSettings: Sendable, Hashable {
     /// Seconds that the match takes.
     public var durationSeconds = 60
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

@@ -15,7 +15,7 @@ public struct EnvironmentSettings: Sendable, Hashable {
     /// The name that the server's certificate must carry; empty: the host's.
     public var serverName = ""
 
-    /// Without hosts; use `preset`.
+    /// Creates settings without hosts. Use `preset` for working ones.
     public init() {}
 
     /// The default hosts and ports of an environment (Docs/APNs.md 1.1).

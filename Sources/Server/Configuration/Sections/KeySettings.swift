@@ -17,7 +17,7 @@ public struct KeySettings: Sendable, Hashable {
     /// The name of the key pair that all nodes use; empty if each has its own.
     public var sharedNodeKey: String = ""
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 
     /// The name of the key pair with which a node authenticates.
@@ -26,7 +26,7 @@ public struct KeySettings: Sendable, Hashable {
     /// The directory of a role's public certificates: `<directory>/<role>`.
     public func directory(of role: Role) -> String { "\(directory)/\(role.rawValue)" }
 
-    /// The public certificate of a name: `<directory>/<role>/<name>.key`, the names that pyzmq gives its files.
+    /// The path of a public certificate, `<directory>/<role>/<name>.key`. The file names follow pyzmq.
     public func publicFile(_ role: Role, _ name: String) -> String { "\(directory(of: role))/\(name).key" }
 
     /// The secret certificate of a name: `<directory>/<role>/<name>.key_secret`.

@@ -1,38 +1,38 @@
 /// `[limits]`: bounds on the queues and tables that outside input can fill.
 public struct LimitSettings: Sendable, Hashable {
-    /// Most live keys of a node.
+    /// The maximum number of live channels and activities on a node.
     public var keys = 100_000
-    /// Most tokens of one activity.
+    /// The maximum number of update tokens of one activity.
     public var tokensPerActivity = 2_000_000
-    /// Most update tokens of a node.
+    /// The maximum number of update tokens on a node.
     public var updateTokens = 3_000_000
-    /// Most tokens that belong to devices.
+    /// The maximum number of push-to-start and notification tokens.
     public var deviceTokens = 5_000_000
-    /// Most start records of topic audiences on a node.
+    /// The maximum number of start records of topic audiences on a node.
     public var topicStarts: Int = 20_000_000
-    /// Most starts that one device is sent within an hour.
+    /// The maximum number of starts per hour from one producer to one device.
     public var startsPerDeviceHour = 10
-    /// Most producer sessions.
+    /// The maximum number of producer sessions.
     public var producers = 1_000
-    /// Most unanswered events of one producer.
+    /// The maximum number of unacknowledged events of one producer session.
     public var credit = 1_000
     /// Largest frame that the producers' socket takes, in bytes.
     public var frameBytes = 65_536
-    /// Most writes that wait for the disk.
+    /// The maximum number of write batches that wait for the disk.
     public var storeQueue = 16_384
     /// The capacity of one APNs loop's mailbox.
     public var dispatchQueue = 65_536
-    /// Most receipts that wait for one producer.
+    /// The maximum number of receipts queued for one producer.
     public var receiptsPerProducer = 10_000
-    /// Most connections of the HTTP interface.
+    /// The maximum number of connections to the HTTP API, and separately to the phone listener.
     public var httpConnections = 1_000
-    /// Most of them from one address.
+    /// The maximum number of HTTP connections from one address.
     public var httpConnectionsPerAddress = 500
     /// The limits of one device on the phone listener.
     package var phoneRequestsPerMinute: Int = 120
     package var phoneTokensPerDay: Int = 200
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

@@ -2,13 +2,13 @@
 public struct LogSettings: Sendable, Hashable {
     /// The severity of a log line.
     public enum Level: String, Sendable, CaseIterable {
-        /// Anything; for a developer's own machine.
+        /// Full detail, for development only.
         case trace
-        /// Safe in production for a while.
+        /// Detail that is safe to enable in production for a short time.
         case debug
-        /// Rare facts.
+        /// Infrequent events that need no action.
         case info
-        /// Lifecycle.
+        /// Lifecycle events, such as a start or a stop.
         case notice
         /// Someone should act in working hours.
         case warning
@@ -16,7 +16,7 @@ public struct LogSettings: Sendable, Hashable {
         case error
     }
 
-    /// How lines look.
+    /// The format of log lines.
     public enum Format: String, Sendable, CaseIterable {
         /// Text on a terminal, JSON elsewhere.
         case auto
@@ -26,14 +26,14 @@ public struct LogSettings: Sendable, Hashable {
         case text
     }
 
-    /// Lines below it are not written.
+    /// The lowest level that is written.
     public var level = Level.info
-    /// How lines look.
+    /// The format of log lines.
     public var format = Format.auto
-    /// Most lines that wait for a slow reader.
+    /// The maximum number of lines that are buffered while stderr is slow.
     public var linesMax = 8_192
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

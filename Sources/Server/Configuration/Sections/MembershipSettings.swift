@@ -14,16 +14,16 @@ public struct MembershipSettings: Sendable, Hashable {
     public var confirmations = 3
     /// Milliseconds between two rounds of gossip.
     public var gossipMilliseconds = 200
-    /// Members that a round reaches.
+    /// How many members each round of gossip is sent to.
     public var gossipPeers = 3
     /// Milliseconds between two probes of a member that is considered dead.
     public var deadProbeMilliseconds = 10_000
     /// Milliseconds between two exchanges of the full member list with one peer.
     public var exchangeMilliseconds = 30_000
-    /// By how much a node that is slow itself stretches its own time-outs at most.
+    /// The maximum factor by which a node extends its own timeouts while it is slow itself.
     public var healthMax = 8
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

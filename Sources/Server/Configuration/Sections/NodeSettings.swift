@@ -6,7 +6,7 @@ public struct NodeSettings: Sendable, Hashable {
     public var producers = "tcp://127.0.0.1:7701"
     /// Endpoint that the control plane of the mesh binds: membership, coordinator, leases. Empty: a cluster of one.
     public var control = ""
-    /// Endpoint that the data plane of the mesh binds: copies and forwarded events. Empty: a cluster of one.
+    /// Endpoint that the data plane of the mesh binds: replication and forwarded events. Empty: a cluster of one.
     public var data = ""
     /// Endpoint that the HTTP interface binds; empty: there is none.
     public var http = ""
@@ -36,7 +36,7 @@ public struct NodeSettings: Sendable, Hashable {
     /// How long the node keeps serving after SIGTERM while it reports that it is not ready.
     public var shutdownDelayMilliseconds: Int = 0
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 
     /// Where other nodes reach the control plane; nil if unset, or a wildcard without `advertiseHost`.

@@ -17,7 +17,7 @@ public struct ProducerSettings: Sendable, Hashable {
     /// The producer's resource limits on each node.
     public var limits = ProducerLimits()
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 
@@ -115,31 +115,33 @@ extension ProducerSettings: NamedSection {
     ]
 }
 
-/// One producer's resource limits on a node, over all its connections and keys. Admins have the defaults.
+/// One producer's resource limits on a node, summed over all its connections and credentials. Other roles get
+/// `operators`.
 public struct ProducerLimits: Sendable, Hashable {
-    /// Most connections.
+    /// The maximum number of ZeroMQ connections.
     public var connections = 64
-    /// Most HTTP requests under way and open event streams.
+    /// The maximum number of HTTP requests in progress and open event streams.
     public var httpRequests = 256
-    /// Connections made in a minute over a long time.
+    /// The sustained rate of new connections per minute.
     public var connectionsPerMinute = 60
-    /// Requests in a second.
+    /// The maximum number of requests per second.
     public var requestsPerSecond = 500_000
-    /// Most bytes received but not yet read.
+    /// The maximum size in bytes of buffered requests and responses.
     public var waitingBytes = 67_108_864
-    /// Most names that the producer may create.
+    /// The maximum number of channels and activities that a node stores for the producer.
     public var names = 50_000
-    /// Most tokens that belong to devices.
+    /// The maximum number of push-to-start and notification tokens.
     public var deviceTokens = 4_000_000
-    /// Most update tokens.
+    /// The maximum number of update tokens.
     public var updateTokens = 2_000_000
-    /// Most channels made.
+    /// The maximum number of existing channels that the producer has created.
     public var channels = 5_000
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 
-    /// For admins, readers and nodes. Each command of an operator's script makes a connection, so they may make more.
+    /// The limits of admins, readers and nodes. They may connect more often, because each command in an operator's
+    /// script opens a connection.
     public static let operators: ProducerLimits = {
         var limits = ProducerLimits()
         limits.connectionsPerMinute = 120
@@ -148,7 +150,7 @@ public struct ProducerLimits: Sendable, Hashable {
         return limits
     }()
 
-    /// For those who have no name, where there are no certificates.
+    /// The limits of unnamed callers on a node without certificates.
     public static let unlimited: ProducerLimits = {
         var limits = ProducerLimits()
         (limits.connections, limits.names, limits.channels) = (.max, .max, .max)
@@ -164,7 +166,7 @@ public struct AdminSettings: Sendable, Hashable {
     /// Apps whose channels it may create and delete; `*` for all.
     public var apps: [String] = ["*"]
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 
@@ -176,16 +178,16 @@ extension AdminSettings: NamedSection {
     ]
 }
 
-/// `[reader.NAME]`: what the holder of one reader certificate may see besides names and figures.
+/// `[reader.NAME]`: what the holder of one reader certificate may see besides key names and metrics.
 public struct ReaderSettings: Sendable, Hashable {
     /// The certificate's name.
     public var name = ""
-    /// Whether it may see what phones show.
+    /// Whether the reader may see payloads.
     public var payloads = false
     /// Whether it may run `carillon export`.
     public var export: Bool = false
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

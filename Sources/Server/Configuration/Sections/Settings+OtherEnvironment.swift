@@ -1,7 +1,7 @@
 /// Decides where an app's tokens of the other APNs environment are sent.
 extension Settings {
-    /// The app as it appears in its other environment; nil if its own endpoint gets all its tokens. A token can lead
-    /// to a host of Apple's only if the app itself is configured for one.
+    /// The app's settings for its other environment; nil if all its tokens go to its own endpoint. A token is sent to
+    /// one of Apple's hosts only if the app's own environment also uses one.
     package func inOtherEnvironment(_ app: AppSettings) -> AppSettings? {
         guard app.environment != .simulator else { return nil }
         var other: AppSettings = app

@@ -24,9 +24,9 @@ public struct SimulatorSettings: Sendable, Hashable {
     public var timestampReading = TimestampReading.strict
     /// Seconds by which a timestamp may lie in the past and still be shown; 0: any.
     public var pastLimitSeconds = 0
-    /// Most virtual devices.
+    /// The maximum number of simulated devices.
     public var devices = 200_000
-    /// Devices of each app that follow every new channel.
+    /// How many devices of each app subscribe to every new channel.
     public var followers = 0
     /// Whether `carillon node` also starts the simulator, in a cluster of one.
     public var startsWithNode = false
@@ -39,7 +39,7 @@ public struct SimulatorSettings: Sendable, Hashable {
     package var startBudget: Int = 10
     package var budgetPeriodSeconds: Int = 3_600
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

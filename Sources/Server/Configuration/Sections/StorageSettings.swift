@@ -1,15 +1,15 @@
 /// `[storage]`: the database of a node.
 public struct StorageSettings: Sendable, Hashable {
-    /// Pages in the write-ahead log after which it is folded into the database.
+    /// The size of the write-ahead log, in pages, that triggers a checkpoint.
     public var checkpointPages = 4_000
     /// Milliseconds for which an activity is remembered after its last event or registration.
     public var activityKeepMilliseconds = 43_200_000
-    /// Milliseconds for which deleted rows are remembered for replicas that were away.
+    /// Milliseconds for which the tombstones of deleted rows are kept for offline replicas.
     public var tombstoneKeepMilliseconds = 600_000
     /// Milliseconds between the rewrites of the database that follow an erasure.
     public var eraseIntervalMilliseconds: Int = 600_000
 
-    /// With every default.
+    /// Creates the default settings.
     public init() {}
 }
 

@@ -1,12 +1,11 @@
-/// A place in a file, both counted from 1; 0 when the parser does not know.
+/// A line and column in a file, both counted from 1; 0 when the parser does not know them.
 struct SourcePosition: Sendable, Hashable {
     var line: UInt32 = 0
     var column: UInt32 = 0
 }
 
-/// A value of a TOML document with its place.
+/// A value of a TOML document with its position.
 struct TomlNode: Sendable, Equatable {
-    /// What a value can be.
     indirect enum Value: Sendable, Equatable {
         case table([TomlEntry])
         case array([TomlNode])
@@ -27,7 +26,7 @@ struct TomlNode: Sendable, Equatable {
         return entries
     }
 
-    /// What a person would call the value.
+    /// The value's type, as error messages describe it.
     var typeName: String {
         switch value {
         case .table: "a section"
@@ -41,7 +40,7 @@ struct TomlNode: Sendable, Equatable {
     }
 }
 
-/// A key of a table with its own place and its value.
+/// A key of a table, with the key's position and its value.
 struct TomlEntry: Sendable, Equatable {
     var key: String
     var keyPosition: SourcePosition

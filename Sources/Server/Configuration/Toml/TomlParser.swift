@@ -7,7 +7,7 @@ enum TomlParser {
     static func parse(_ input: [UInt8], file: String) -> Result<TomlNode, Fault> {
         let saved = SavedText(input)
         let bytes: [UInt8] = saved.bytes
-        // The C++ reader decodes without complaint what it later cannot print: refuse bad UTF-8 here.
+        // The C++ parser accepts invalid UTF-8 that it cannot print later, so reject it here.
         if let line = saved.firstInvalidLine {
             return .failure(Fault(.configurationSyntax, "line \(line) is not UTF-8; save the file as UTF-8", at: file))
         }
@@ -52,7 +52,7 @@ enum TomlParser {
 }
 
 extension String {
-    /// On one line: parser messages quote the line break they stumbled over.
+    /// The text on one line. The parser's messages may quote a line break from the input.
     fileprivate var replacingNewlines: String {
         String(map { $0.isNewline ? " " : $0 })
     }

@@ -1,7 +1,7 @@
 /// Finds dotted keys with very many parts, like `a.a.a…`. The parser nests a table for each part and walks them
 /// recursively, so a key of 100,000 parts would overflow the stack.
 struct TomlPaths {
-    /// Most parts of a key; the longest that means anything here has four.
+    /// The maximum number of parts in a key. The longest valid key has four.
     static let partsMax = 16
 
     private let bytes: [UInt8]
