@@ -15,8 +15,13 @@ internal import Wire
 
 /// The thread that owns the ZeroMQ ports and `NodeCore`. It handles messages, store commits and lane reports in
 /// turns, and blocks only to wait for more of them. Pipeline.swift shows one turn.
+///
+/// Invariants:
+/// - The actor's executor is the core thread, so only that thread touches the core, the gateway and the ports. Calls
+///   from other threads, such as a reload or a stop, run between turns and never during one.
+/// - Only `handle` and `webhooks` can be used directly from other threads.
+/// - The loop ends only after `finish`, and runs at least one more full turn before it does.
 actor CoreLoop {
-    /// What the loop is doing.
     private enum Phase: Equatable {
         case running
         /// The loop only waits for pending store batches to become durable, at most until this time since boot.
@@ -30,7 +35,7 @@ actor CoreLoop {
         let reports: Mailbox<[LaneReport]>
     }
 
-    /// What a core loop is made of.
+    /// The components that `CarillonNode.start` creates and hands to the loop.
     struct Parts: ~Copyable {
         let thread: LoopThread
         let settings: Settings
@@ -127,7 +132,7 @@ actor CoreLoop {
         documents = Documents(core: core, reloader: reloader, history: history, status: status, keys: keys)
     }
 
-    /// What was restored from disk; nil until this node serves some of it.
+    /// A summary of the data restored from disk; nil until this node serves some of it.
     var recovery: RecoveryReport? { notices.recovery }
 
     // MARK: Running
@@ -159,11 +164,11 @@ actor CoreLoop {
         let now = Moment.now()
         let gathers = producers.gather(until: gateway.gathering.until, isServing: gateway.stage == .serving, now: now)
         let milliseconds = min(sleepMilliseconds(now: now), gathers ?? .max)
-        // Requests that are left unread would end every wait at once.
+        // The producers' socket is ignored while its requests are left unread, or it would end every wait at once.
         poll.wait(milliseconds: milliseconds, ignoresProducers: gathers != nil || !producers.acceptsRequests(now: now))
     }
 
-    /// The longest sleep of the loop, in milliseconds: a bound for whatever has no deadline.
+    /// The longest sleep in milliseconds, which bounds the delay of work that has no deadline of its own.
     private static let sleepMilliseconds: Int64 = 250
 
     /// How long the loop may sleep, in milliseconds.
@@ -188,8 +193,8 @@ actor CoreLoop {
 
     func refuseEvents() { gateway.refuseEvents() }
 
-    /// Ends the loop once nothing comes in any more and everything handed to the disk is durable, or after
-    /// `milliseconds`.
+    /// Refuses new events, and ends the loop once no more results arrive and every submitted batch is durable. After
+    /// `milliseconds` it ends regardless.
     func finish(withinMilliseconds milliseconds: Int64) {
         refuseEvents()
         phase = .finishing(by: Clock.bootMilliseconds() + milliseconds)
@@ -209,7 +214,7 @@ actor CoreLoop {
         return report
     }
 
-    /// Reloads at an admin's request, and answers with the report.
+    /// Reloads at an admin's request, and responds with the report.
     func reload(for origin: UInt64, isTrial: Bool) {
         Task.detached(executorPreference: handle.reloads) { [self] in
             let report = await reload(isTrial: isTrial)
@@ -255,7 +260,7 @@ actor CoreLoop {
             var apps: OwnerSettings = OwnerSettings(settings)
             apps.firebaseProjects = dispatcher.fcm.projectNames
             core.useApps(of: apps, now: Moment.now())
-            // The next turn carries out what the core wants.
+            // Wake the loop, so that the next turn carries out the core's effects.
             handle.thread.wakeup.signal()
         }
     }

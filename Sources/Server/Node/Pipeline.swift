@@ -10,23 +10,23 @@ internal import Loops
 internal import Messaging
 internal import Wire
 
-/// The core thread's loop, which takes events through the pipeline. Its parts do the I/O for the pure targets that
-/// decide: `Gateway` for Ingest and Route, `Cluster` for Replicate and Settle, `Delivery` for Admit and Dispatch.
+/// One turn of the core thread, which takes events through the pipeline. The loop's parts do the I/O for the pure
+/// modules that decide. The comments name the pipeline's stages, which are the cases of `Stage`.
 extension CoreLoop {
-    /// One turn of the core thread.
+    /// Waits for input, passes it to the gateway and the core, and carries out their effects.
     func turn() {
         wait()
         let now = Moment.now()
         gateway.noteTime(now)
         memory.measure(for: core, now: now)
 
-        if poll.controlWaits { takeControl(now: now) }  // others' pings, votes and leases come first
+        if poll.controlWaits { takeControl(now: now) }  // Peers' pings, votes and leases come first.
         if ingest(now: now) { takeControl(now: Moment.now()) }  // Ingest and Route: the gateway gets messages
         takeWeb(now: now)  // the same for callers over HTTP
         producers.watchConnections(now: now)
-        if poll.dataWaits { takeData(now: now) }  // Route and Replicate: what other nodes hand on, and their copies
-        store.takeCommits { core.handle($0, now: now) }  // Replicate: what is durable may be acknowledged and released
-        takeReports(now: now)  // Settle: what lanes report becomes outcomes
+        if poll.dataWaits { takeData(now: now) }  // Route and Replicate: forwarded requests and replicated rows
+        store.takeCommits { core.handle($0, now: now) }  // Replicate: commits allow acks and offers to leave
+        takeReports(now: now)  // Settle: the lanes' reports become outcomes
         dispatcher.takeChannelResponses { core.handle($0, now: now) }
         dispatcher.watchReach { core.handle($0, now: now) }
         gateway.watch(core, now: now)
@@ -34,7 +34,7 @@ extension CoreLoop {
         core.measureDemand(in: dispatcher.budget, now: now)
         core.measureDemand(in: dispatcher.fcm.budget, now: now)
         core.endTurn(now: now)  // timers and leases; Admit: budgets release keys; the turn's batch is closed
-        carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
+        carryOut(now: now)  // Replicate, Dispatch, Settle: the core's effects
         mesh.maintain(&gateway, now: now)
         watchHealth(now: now)
         history.sampleTraffic(now: now)
@@ -42,7 +42,8 @@ extension CoreLoop {
 
     // MARK: Input
 
-    /// Handles and answers control messages, also between large pieces of work, so that pings do not wait behind them.
+    /// Handles control messages and sends the responses. This also runs between large pieces of work, so that pings do
+    /// not wait behind them.
     private func takeControl(now: Moment) {
         if mesh.takeControl(now: now) { carryOut(now: now) }
     }
@@ -54,7 +55,7 @@ extension CoreLoop {
         return producers.endBatch(batch, &gateway, now: now)
     }
 
-    /// Takes what callers and probes ask. If requests remain, the next turn starts at once.
+    /// Handles HTTP requests and probes. If requests remain, the next turn starts at once.
     private func takeWeb(now: Moment) {
         guard let web else { return }
         web.takeMail {
@@ -109,11 +110,11 @@ extension CoreLoop {
         health.check(gateway, now: now)
     }
 
-    // MARK: What the core wants done
+    // MARK: Effects of the core
 
     private func carryOut(now: Moment) {
         store.follow(core.featureLevel)
-        carryOutGateway(now: now)  // Ingest and Route: what came in goes to the core or to another node
+        carryOutGateway(now: now)  // Ingest and Route: requests go to the core or to another node
         core.takeEffects(into: &effects)
         for effect in effects {
             switch effect {
@@ -148,11 +149,11 @@ extension CoreLoop {
         dispatcher.dispatch(hadBacklog: core.lanesAreFull)
         core.lanesAreFull = dispatcher.hasBacklog
         gateway.adjustCredit(waiting: core.owner.backlog)
-        carryOutGateway(now: now)  // Settle: answers and receipts
+        carryOutGateway(now: now)  // Settle: responses and receipts
         mesh.flush(&gateway)
     }
 
-    /// Answers a request. Replies that are JSON documents are rendered here.
+    /// Responds to a request. Replies that are JSON documents are rendered here.
     private func reply(_ origin: UInt64, _ reply: Reply, now: Moment) {
         switch reply {
         case .lossAccepted(let stuck): return gateway.finish(origin, document: documents.document(of: stuck))
@@ -165,9 +166,9 @@ extension CoreLoop {
         gateway.reply(origin, reply)
     }
 
-    // MARK: What the gateway wants done
+    // MARK: Effects of the gateway
 
-    /// Carries out everything that the gateway wants done by now.
+    /// Carries out the gateway's pending effects.
     func carryOutGateway(now: Moment) {
         gateway.takeEffects(into: &gatewayEffects)
         for effect in gatewayEffects { carryOut(effect, now: now) }

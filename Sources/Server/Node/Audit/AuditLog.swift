@@ -9,7 +9,8 @@ internal import Messaging
 final class AuditLog: Sendable {
     private let log: Logger
     private let pace = Lock(AuditPace())
-    /// Health checks and port scans are paced apart, so that they neither cause warnings nor suppress any.
+    /// Aborted handshakes, as from health checks and port scans, have their own rate limit, so that they neither cause
+    /// warnings nor suppress any.
     private let brokenOffPace = Lock(AuditPace())
 
     init(_ log: Logger) { self.log = log.with("audit") }
@@ -45,7 +46,8 @@ final class AuditLog: Sendable {
     func refused(_ fault: Fault, from address: String) {
         let now: Int64 = Clock.bootMilliseconds()
         let leftOut = pace.withLock { pace in
-            // Every phone has an address of its own, and uses its JWT until that is refused.
+            // Each phone has its own address and uses its JWT until it is refused, so these lines are limited by reason
+            // instead of by address.
             fault.code == .phoneTokenInvalid
                 ? pace.take("phones: \(fault.detail)", .stranger, perMinute: 1, now: now)
                 : pace.takeRefusal(of: fault.code.slug, from: address, now: now)
@@ -84,7 +86,7 @@ final class AuditLog: Sendable {
         log.log(refusal == nil ? .notice : .warning, "command", line)
     }
 
-    /// Logs a reload that SIGHUP asked for. It has no certificate, and so no caller's name.
+    /// Logs a reload that SIGHUP triggered. A signal has no caller to name.
     func reloadBySignal(refusal: String?) {
         log.log(
             refusal == nil ? .notice : .warning, "command",
@@ -116,7 +118,7 @@ final class AuditLog: Sendable {
 }
 
 extension LogValue {
-    /// `ok`, or why not.
+    /// `ok`, or the reason for the refusal.
     static func result(_ refusal: String?) -> LogValue { .string(refusal ?? "ok") }
 }
 

@@ -4,6 +4,11 @@ internal import CarillonGateway
 /// next line or once it has gone quiet. Uses neither the log nor a clock.
 ///
 /// Each kind of source has its own table, so a flood from many addresses cannot suppress lines about known callers.
+///
+/// Invariants:
+/// - Each table has at most `accountsMax` sources, plus the account that all further sources share.
+/// - An account's `leftOut` counts the lines suppressed since its last logged line. That count is returned once, by
+///   `take` or by `forgetQuiet`.
 struct AuditPace {
     /// The kind of party that a line is about.
     enum Kind: CaseIterable {
@@ -27,11 +32,11 @@ struct AuditPace {
     static let accountsMax = 4096
     /// Lines about refused connections from one address, in a minute.
     static let refusalsPerMinute = 10
-    /// Lines about sessions of one name, in a minute.
+    /// Lines about the sessions of one caller, in a minute.
     static let sessionsPerMinute = 60
-    /// Lines about the forbidden commands of one name, or those that one node forwards, in a minute.
+    /// Lines about the forbidden commands of one caller, or the commands that one node forwards, in a minute.
     static let commandsPerMinute = 1000
-    /// A source that was quiet for so long is forgotten, in milliseconds.
+    /// A source is forgotten after this many milliseconds without a line.
     static let quietMilliseconds: Int64 = 60_000
 
     private var accounts: [Kind: [String: Account]] = [:]
@@ -52,8 +57,8 @@ struct AuditPace {
         return account.leftOut
     }
 
-    /// Like `take`, for a command. What a named caller of this node was allowed to do is never suppressed, or it could
-    /// hide a command behind many harmless ones. The gateway limits those commands instead.
+    /// Like `take`, for a command. A permitted command from an authenticated caller of this node is never suppressed,
+    /// because the caller could otherwise hide one among many harmless ones. The gateway limits those commands instead.
     mutating func takeCommand(of user: String, through node: String, wasAllowed: Bool, now: Int64) -> Int? {
         guard node.isEmpty else { return take("command \(node)", .node, perMinute: Self.commandsPerMinute, now: now) }
         return wasAllowed && !user.isEmpty ? 0 : take("command \(user)", perMinute: Self.commandsPerMinute, now: now)

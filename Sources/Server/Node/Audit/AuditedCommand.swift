@@ -9,7 +9,7 @@ extension AuditedCommand {
         return who.fields + ["what": .string(what), "about": .string(about), "result": .result(result)]
     }
 
-    /// The same as one text, which the attempts of a retried command have in common.
+    /// The same fields as one string, which is equal for all attempts of a retried command.
     func attempt(result: String) -> String {
         let (what, about) = request.whatAndAbout
         return [what, about, who.user, who.shortKey, who.address, who.through, result].filter { !$0.isEmpty }
@@ -68,7 +68,7 @@ extension PlacementRequest {
 }
 
 extension Target {
-    /// As `carillon shards --key` takes it.
+    /// The key in the form that `carillon shards --key` accepts.
     fileprivate var text: String { "\(name.app)/\(name.kind.name)/\(name.name)" }
 }
 

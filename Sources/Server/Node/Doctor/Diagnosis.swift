@@ -23,7 +23,7 @@ package struct Diagnosis: Sendable {
     package let remedy: String
     /// The app, for checks that concern one.
     package var app: String?
-    /// The APNs response that the result rests on, or null.
+    /// The APNs response on which the result is based, or null.
     package var response: JSONValue = .null
 
     package init(_ check: Check, _ status: Status, _ detail: String, remedy: String = "") {

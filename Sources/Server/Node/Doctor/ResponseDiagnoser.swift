@@ -11,14 +11,15 @@ struct ResponseDiagnoser {
 
     let app: AppSettings
 
-    /// Judges the response to a push for a token that no phone has. APNs authenticates before it looks at the token.
+    /// Interprets the response to a push for a token that no phone has. APNs authenticates before it looks at the
+    /// token.
     func credentials(_ response: ProbeResponse) -> Diagnosis {
         guard isAuthenticated(response) else { return refusal(.credentials, response) }
         let server = app.environment == .simulator ? "The simulator" : "APNs (\(app.environment.rawValue))"
         return result(.credentials, .ok, "\(server) accepts key \(app.keyID) of team \(app.teamID)", response)
     }
 
-    /// Judges the clock by the same response.
+    /// Checks this machine's clock against the same response.
     func clock(_ response: ProbeResponse) -> Diagnosis {
         if let ahead = response.clockAheadSeconds {
             let detail = "The clock is \(abs(ahead)) s \(ahead < 0 ? "behind" : "ahead of") APNs"
@@ -33,7 +34,7 @@ struct ResponseDiagnoser {
             .clock, .ok, "APNs accepts the token's issue time. Without a Date header, errors under an hour go unseen")
     }
 
-    /// Judges the response to a request for all channels.
+    /// Interprets the response to a request that lists all channels.
     func broadcast(_ response: ProbeResponse) -> Diagnosis {
         guard response.response.status == 200, let count = response.channelCount else {
             return refusal(.broadcast, response)
@@ -44,7 +45,7 @@ struct ResponseDiagnoser {
         return result(.broadcast, .warning, detail, response, remedy: remedy)
     }
 
-    /// Judges the response to the test update.
+    /// Interprets the response to the test update.
     func push(_ response: ProbeResponse, hasContent: Bool) -> Diagnosis {
         guard response.response.status == 200 else { return refusal(.push, response) }
         var remedy: String = """
@@ -58,7 +59,7 @@ struct ResponseDiagnoser {
     private func isAuthenticated(_ response: ProbeResponse) -> Bool {
         switch ResponseClassifier.classify(.device, response.response).reaction {
         case .dropToken: response.response.reason != nil
-        // Any web server can say 200.
+        // Any web server can respond with 200, so also require the ID that APNs adds.
         case .accepted: response.id != nil
         default: false
         }

@@ -11,11 +11,12 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// The documents about names and phones. Payloads are shown only to callers with that right, and tokens never in full.
+/// Renders the documents about keys and phones. Payloads are shown only to callers with that right, and tokens never in
+/// full.
 struct ActivityDocuments {
-    /// Most keys in a list.
+    /// The maximum number of keys in a list.
     private static let keysShown = 50
-    /// Most subscribers on a page.
+    /// The maximum number of subscribers on a page.
     private static let subscribersShown = 20
 
     private let core: NodeCore
@@ -32,7 +33,7 @@ struct ActivityDocuments {
         self.nodeName = nodeName
     }
 
-    /// The names whose devices have lacked their newest state for longest.
+    /// The document behind the console's overview: the most delayed, failed and busiest keys, traffic and stage times.
     func waitingDocument(now: Moment) -> [UInt8] {
         document { json in
             json.array("names", core.owner.inspector.worstKeys(atMost: 20, now: now)) { write($0, &$1) }
@@ -70,7 +71,7 @@ struct ActivityDocuments {
         }
     }
 
-    /// One page of the keys, topics or starts that contain `text`; the member `next` is the cursor for the next page.
+    /// One page of the keys, topics or starts that contain `text`. The field `next` is the cursor for the next page.
     func listDocument(_ list: DocumentQuery.List?, holding text: String, after: Int64, now: Moment) -> [UInt8] {
         let (text, first): ([UInt8], Int) = (Array(text.utf8), Int(clamping: after))
         return document { json in
@@ -87,7 +88,7 @@ struct ActivityDocuments {
         }
     }
 
-    /// One key.
+    /// The document about one key, with its states, recent events and a page of its subscribers.
     func keyDocument(
         of name: Key, at time: Int64?, holding text: String, after: Int64, showsPayloads: Bool, now: Moment
     ) -> [UInt8] {
@@ -121,7 +122,7 @@ struct ActivityDocuments {
         }
     }
 
-    /// What is known here of a token, a user, a device or a name.
+    /// What this node knows about a token, user, device or key.
     func phoneDocument(of text: String, now: Moment) -> [UInt8] {
         let found = core.owner.lookup.phones(text, now: now)
         // Counting scans a key's starts, and many rows may have the same key.
@@ -209,7 +210,8 @@ struct ActivityDocuments {
         if row.isPartial { json.member("is_partial", row.isPartial) }
     }
 
-    /// A key, and whether the app's type decodes its newest state.
+    /// Writes a key with its diagnosis: the problems of its audience, and whether the app's type decodes its newest
+    /// state.
     private func writeJudged(_ row: KeyRow, starts: [String: Int], now: Moment, _ json: inout JSONWriter) {
         writeFields(of: row, &json)
         if let record = core.owner.inspector.newestRecord(of: row.key) {
@@ -260,7 +262,7 @@ struct ActivityDocuments {
         if isLost { json.member("is_start_superseded", true) }
     }
 
-    /// The members of a state as the app's type declares them.
+    /// Writes the fields of the content state as the app's type declares them.
     private func writeMembers(of name: Key, _ json: inout JSONWriter) {
         guard let schema = gateway.currentLinter(of: name)?.onlyType else { return }
         json.array("state_members", Array(schema.contentState.prefix(100))) { property, json in
@@ -286,7 +288,7 @@ struct ActivityDocuments {
         json.raw(Array(record.payload))
     }
 
-    /// What the phones showed before, as far as that is remembered.
+    /// Writes the times of the key's remembered states and, if `time` is given, the state that was current then.
     private func write(states view: KeyView, at time: Int64?, showsPayloads: Bool, _ json: inout JSONWriter) {
         let states = history.sentStates.states(of: view.ticket)
         json.name("states")

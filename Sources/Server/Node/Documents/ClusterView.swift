@@ -17,7 +17,7 @@ struct ClusterView {
         var replicas = 0
     }
 
-    /// Shards of a cluster, with the registry.
+    /// The number of shards in a cluster, including the registry.
     static let total = Int(Shard.registry) + 1
 
     private let settings: Settings
@@ -77,7 +77,8 @@ struct ClusterView {
         replicas.add(entry, inStep: inStep, isMoving: isMoving)
     }
 
-    /// The nodes that must meet to found the cluster. A lone voter first asks all nodes whether a cluster exists.
+    /// The nodes that must connect to bootstrap the cluster. A lone voter first asks all nodes whether a cluster
+    /// exists.
     private var founders: [String] {
         guard settings.voters.count == 1 else { return settings.voters }
         return settings.nodes.map(\.name) + settings.cluster.seedEndpoints.map(\.name)
@@ -87,7 +88,7 @@ struct ClusterView {
         core.members.sorted { ($0.member.name, $0.member.id) < ($1.member.name, $1.member.id) }
     }
 
-    // MARK: Troubles
+    // MARK: Health conditions
 
     /// The inputs to the health check that come from the core.
     func facts(_ core: NodeCore) -> NodeFacts {

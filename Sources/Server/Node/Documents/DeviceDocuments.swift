@@ -8,7 +8,7 @@ import Wire
 
 /// The parts of documents that describe devices, their cards, topics and scheduled starts.
 struct DeviceDocuments {
-    /// Most topics of one device.
+    /// The maximum number of topics listed for one device.
     private static let ownTopicsShown: Int = 100
     private static let topicsShown: Int = 50
     private static let usesShown: Int = 500

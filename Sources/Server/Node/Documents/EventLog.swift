@@ -2,7 +2,13 @@ internal import CarillonActivityTypes
 internal import CarillonDelivery
 internal import Wire
 
-/// The events that this node accepted most recently, with their payloads, for timelines and the busiest keys.
+/// The events that this node accepted most recently, with their payloads, for a key's recent events and the busiest
+/// keys.
+///
+/// Invariants:
+/// - The entries numbered `oldest..<next` are present, each at its number modulo `capacity`. All other slots are nil.
+/// - `bytes` is the total size of those entries. It exceeds `bytesMax` only if the newest entry alone does.
+/// - Every entry counts at least `overhead` bytes, so the size limit evicts an entry before its slot is reused.
 ///
 /// Threads: the core's.
 struct EventLog {

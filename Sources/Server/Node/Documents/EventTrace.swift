@@ -12,7 +12,8 @@ struct EventTrace {
     /// One step of one event.
     struct Note {
         let id: TraceID
-        /// Set only at Ingest, because releasing a key on overwriting costs a cache miss.
+        /// Set only in the note of the Ingest stage, because releasing a key when its note is overwritten costs a cache
+        /// miss.
         var key: Key?
         let atMilliseconds: Int64
         let text: Text
@@ -34,7 +35,7 @@ struct EventTrace {
 
     private var notes: Ring<Note>
 
-    /// A ring of at most `capacity` notes, six or so an event.
+    /// Creates a buffer for `capacity` notes. An event needs about six.
     init(capacity: Int = 65_536) { notes = Ring(capacity: capacity) }
 
     /// Notes that an event has reached a stage. `text` says what happened there, in a few words.
@@ -50,8 +51,8 @@ struct EventTrace {
         return found.compactMap { groups.removeValue(forKey: $0.id.key) }
     }
 
-    /// The arrival and settlement times of a key's events by mark, omitting events no longer in the ring. For an event
-    /// that its producer sent again, the first arrival counts.
+    /// The arrival and settlement times of a key's events, by the hash of their ID. Events that are no longer in the
+    /// buffer are left out. For an event that its producer sent again, the first arrival counts.
     func times(of key: Key) -> [UInt64: (first: Int64, settled: Int64?)] {
         let hash = TraceID.hash(key.nameBytes)
         var times: [UInt64: (first: Int64, settled: Int64?)] = [:]
@@ -97,7 +98,7 @@ extension EventTrace.Text: CustomStringConvertible {
 }
 
 extension EventTrace {
-    /// Notes what the gateway says of an event.
+    /// Records a step that the gateway reports for an event.
     mutating func note(_ eventID: [UInt8], _ key: Key, _ step: EventStep, at milliseconds: Int64) {
         let id = TraceID(eventID, key)
         switch step {
@@ -108,14 +109,14 @@ extension EventTrace {
         }
     }
 
-    /// Notes the end of Replicate, which is the acknowledgement of an event that is new.
+    /// Records an ack as the end of the Replicate stage, unless the event is a duplicate.
     mutating func note(_ ack: Acknowledgement, at milliseconds: Int64) {
         guard !ack.isRepeated else { return }
         let id = TraceID(event: EventID.mark(of: ack.eventID), key: ack.keyHash)
         note(id, .replicate, at: milliseconds, .replicated(replicaCount: ack.replicaCount))
     }
 
-    /// Notes what the core says of an event.
+    /// Records a step that the core reports for an event.
     mutating func note(_ id: TraceID, _ stage: TraceStage, at milliseconds: Int64) {
         func note(_ stage: Stage, _ text: Text) {
             self.note(id, stage, at: milliseconds, text)
@@ -145,6 +146,6 @@ extension PushProvider {
 }
 
 extension Stage {
-    /// The stage as documents and people write it: `Ingest`.
+    /// The stage's capitalized name, such as `Ingest`.
     var title: String { rawValue.prefix(1).uppercased() + rawValue.dropFirst() }
 }

@@ -3,8 +3,8 @@ internal import LiveActivity
 internal import Loops
 internal import Messaging
 
-/// The document that lists a name's allowed keys and the connections using each. `carillon keys rotate` reads it before
-/// it withdraws a key.
+/// The document that lists a caller's allowed CURVE keys and the connections that use each. `carillon keys rotate`
+/// reads it before it revokes a key.
 struct KeysDocument {
     private let port: ProducerPort
     private let book: Lock<ProducerBook>
@@ -35,7 +35,7 @@ struct KeysDocument {
             json.beginObject()
             json.member("role", certificate.role.rawValue)
             json.member("public_key", certificate.publicKey.description)
-            // Count connections that have sent no message too: withdrawing the key would also cut them.
+            // Also count connections that have sent no message, because revoking the key would close them too.
             let silent = book.withLock { $0.silentCount(of: name, as: certificate.userID) }
             json.count("connections", (connections[certificate.userID] ?? 0) + silent)
             json.endObject()

@@ -1,13 +1,16 @@
 internal import CarillonDelivery
 
-/// A history of the states that APNs accepted for each name, to show what phones display now or displayed earlier.
+/// A history of the states that APNs accepted for each key, to show what phones display now or displayed earlier.
 ///
-/// States are kept in sending order within a size limit. Only the oldest are evicted, so a name's history has no gap in
-/// which an older state would be mistaken for the one on the phones.
+/// Invariants:
+/// - States are kept in the order in which they were first offered, and only the oldest are evicted. A key's history
+///   therefore has no gap in which an older state would be mistaken for the one on the phones.
+/// - `places` has exactly one entry for each kept state, so a state that is offered to many lanes is kept once.
+/// - Queries return only states that were accepted for at least one destination.
 ///
 /// Threads: the core's.
 struct SentStates {
-    /// A state that has left for APNs.
+    /// A state that was offered to the lanes. `isTaken` is set once APNs or FCM has accepted it.
     struct State {
         let ticket: UInt64
         let sequence: UInt64
@@ -16,17 +19,18 @@ struct SentStates {
         var isTaken = false
     }
 
-    /// One number for a version of a name. If two of the kept states ever shared it, one would be left out.
+    /// Hashes a key's ticket and a state's sequence number into one number. In a collision, the later state is not
+    /// kept.
     private static func identity(_ ticket: UInt64, _ sequence: UInt64) -> UInt64 {
         ticket &+ sequence &* 0x9e37_79b9_7f4a_7c15
     }
 
-    /// The most states returned for one name.
+    /// The maximum number of states returned for one key.
     private static let toldMax = 500
     /// The bytes counted per state in addition to its payload.
     private static let overhead = 96
 
-    /// Where each state is in the ring.
+    /// The index in `former` of each state, by its `identity`.
     private var places = NumberMap<Int32>()
     /// A ring buffer starting at `oldest`; evicted entries are nil.
     private var former: [State?] = []
@@ -69,12 +73,12 @@ struct SentStates {
         next += 1
     }
 
-    /// A name's last accepted state; nil if none is in the history.
+    /// A key's last accepted state; nil if none is in the history.
     func last(of ticket: UInt64) -> State? {
         states(of: ticket).last
     }
 
-    /// A name's accepted states that are still in the history, oldest first.
+    /// A key's accepted states that are still in the history, oldest first.
     func states(of ticket: UInt64) -> [State] {
         var found: [State] = []
         for number in (oldest..<next).reversed() {

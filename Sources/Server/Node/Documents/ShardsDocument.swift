@@ -6,25 +6,24 @@ struct ShardsDocument {
     enum State: String {
         /// Owned and served here.
         case active
-        /// Owned here and being taken over.
+        /// Owned here, with a failover or handoff in progress.
         case opening
-        /// Owned here; copies of others have to be read first, and too few have answered yet.
+        /// Owned here, but too few of the other replicas have responded yet for the failover to proceed.
         case waiting
-        /// Owned here by an epoch that may not be served; the coordinator gives it a new one.
+        /// Owned here in an epoch that may not be served. The coordinator assigns a new epoch.
         case closed
-        /// A copy is here that is in step.
+        /// This node has a replica that counts toward a new owner's read quorum.
         case replica = "copy"
-        /// A copy is here that is behind.
+        /// This node has a replica that does not count toward a read quorum yet.
         case behind
-        /// Nothing of it is here.
+        /// This node has no replica.
         case elsewhere
     }
 
-    /// One shard.
     struct Row {
         let shard: UInt16
         let epoch: UInt64
-        /// Names; the owner is the first replica.
+        /// The owner's node name. The owner is also the first of `replicas`.
         let owner: String
         let replicas: [String]
         let state: State
@@ -32,10 +31,10 @@ struct ShardsDocument {
 
     /// The name of the reporting node.
     let node: String
-    /// Whether the cluster has been founded. Until then there is no seed to map keys to shards.
+    /// Whether the cluster has been bootstrapped. Until then there is no seed to map keys to shards.
     let seedIsKnown: Bool
     let rows: [Row]
-    /// The shards that nobody can serve; nil when the node does not coordinate and so does not know.
+    /// The shards that no node can serve; nil unless this node is the coordinator, which alone knows them.
     let stuck: [StuckGroup]?
 
     /// Writes the object; `keyShard` is the shard of the key that was asked for, if any.

@@ -13,11 +13,11 @@ internal import Loops
 internal import Messaging
 internal import Wire
 
-/// What `carillon status` shows: one JSON object, `format` 1. Members are only ever added.
+/// The document that `carillon status` shows: one JSON object with `format` 1. Fields may be added but never removed.
 ///
-/// Its numbers come from the table in `Metrics`. This file puts the sections in their places and adds the rest.
+/// Its numbers come from the table in `Metrics`. This type arranges the sections and adds the other fields.
 struct StatusDocument {
-    /// The most producers that are listed, because the document's size is limited.
+    /// The maximum number of producers listed, because the document's size is limited.
     private static let producersShown = 1000
 
     private let core: NodeCore
@@ -54,7 +54,6 @@ struct StatusDocument {
 
     private var settings: Settings { reloader.settings }
 
-    /// Writes the document.
     func bytes(_ gateway: Gateway, now: Moment) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()
@@ -207,8 +206,8 @@ extension JSONWriter {
         member(name, Int64(clamping: value))
     }
 
-    /// Writes a histogram as pairs of an upper bound in microseconds and the count in that bucket alone. The bounds of
-    /// `buckets` have `perMicrosecond` units in a microsecond.
+    /// Writes a histogram as pairs of an upper bound in microseconds and the count in that bucket alone. The bounds in
+    /// `buckets` are divided by `perMicrosecond` to get microseconds.
     mutating func counts(_ name: String, _ buckets: [(upTo: Int64, times: UInt64)], perMicrosecond: Int64 = 1000) {
         self.name(name)
         beginArray()

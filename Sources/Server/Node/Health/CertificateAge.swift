@@ -1,6 +1,6 @@
 internal import Codes
 
-/// How near the certificate for HTTPS is to its end.
+/// How close the HTTPS certificate is to its expiry.
 struct CertificateAge {
     private static let hour: Int64 = 3_600_000
     private static let day = 24 * hour
@@ -8,14 +8,15 @@ struct CertificateAge {
     private let leftMilliseconds: Int64
     private let lifetimeMilliseconds: Int64
 
-    /// Both are in milliseconds since 1970.
+    /// `validity` and `now` are in milliseconds since 1970.
     init(_ validity: ClosedRange<Int64>, now: Int64) {
         leftMilliseconds = validity.upperBound - now
         lifetimeMilliseconds = validity.upperBound - validity.lowerBound
     }
 
-    /// The health condition of the node `name`, if there is one. Tools renew a certificate when a third of its lifetime
-    /// is left, so the warning begins with the last sixth, when they have failed, and a month before the end at most.
+    /// The health condition of the node `name`, if there is one. Tools usually renew a certificate when a third of its
+    /// lifetime is left. The warning therefore begins in the last sixth, when renewal has evidently failed, and at most
+    /// 30 days before the expiry.
     func condition(of name: String) -> HealthCondition? {
         let subject = "the HTTPS certificate of \(name)"
         if leftMilliseconds < 0 { return HealthCondition(.certificateExpired, about: name, "\(subject) has expired") }

@@ -1,7 +1,10 @@
 internal import Codes
 
-/// Picks the health conditions that are worth logging. It ignores those that end within seconds, as at a start or a
-/// take-over.
+/// Picks the health conditions that are worth logging. It ignores those that end within seconds, as at startup or in a
+/// failover.
+///
+/// `seen` holds the conditions of the previous check, and `told` those that were reported as begun and not yet as
+/// ended. Each condition is therefore reported as begun once, and as ended only after that.
 struct ConditionWatch {
     private struct Subject: Hashable {
         let code: Code
@@ -18,8 +21,8 @@ struct ConditionWatch {
 
     func isDue(now: Int64) -> Bool { now >= lookAt }
 
-    /// Takes the current health conditions. One has begun if the previous look saw it too, and has ended if it was
-    /// reported and is now gone.
+    /// Compares the current health conditions with the previous check. A condition has begun if that check saw it too,
+    /// and has ended if it was reported and is now gone.
     mutating func look(_ conditions: [HealthCondition], now: Int64) -> (
         begun: [HealthCondition], ended: [HealthCondition]
     ) {

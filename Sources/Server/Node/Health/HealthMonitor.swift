@@ -17,7 +17,7 @@ internal import Loops
 internal import Messaging
 internal import Wire
 
-/// Finds and logs the troubles that this node can see.
+/// Finds and logs the health conditions that this node can see.
 final class HealthMonitor {
     private let core: NodeCore
     private let reloader: Reloader
@@ -32,8 +32,8 @@ final class HealthMonitor {
     private var conditionWatch = ConditionWatch()
     /// The last logged fault of the database's housekeeping, kept so that it is logged only once.
     private var housekeepingTold: Code?
-    /// When this node founded a cluster although its key is old, which suggests a lost disk. In milliseconds since
-    /// boot.
+    /// When this node bootstrapped a cluster although its CURVE key is old, which suggests a lost disk. In milliseconds
+    /// since boot.
     private var refoundedAt: Int64?
 
     init(
@@ -53,7 +53,7 @@ final class HealthMonitor {
 
     private var settings: Settings { reloader.settings }
 
-    /// Everything that this node finds wrong.
+    /// All current health conditions that this node can detect.
     func conditions(_ view: ClusterView, _ gateway: Gateway, now: Moment) -> [HealthCondition] {
         var facts = view.facts(core)
         facts.apps = appFacts(now: now)
@@ -107,8 +107,8 @@ final class HealthMonitor {
         if isDuplicate { facts.duplicateOf = refusal.detail } else { facts.refusal = refusal.detail }
     }
 
-    /// Notes that the cluster was founded on empty directories although this node's key is old. An earlier cluster may
-    /// exist whose disks are not mounted.
+    /// Records the time of a bootstrap if this node's CURVE key is old. An earlier cluster may then exist whose disks
+    /// are not mounted.
     func noteFounding() {
         guard let node = settings.node(reloader.nodeName), !settings.cluster.insecure else { return }
         var status = stat()
@@ -117,12 +117,12 @@ final class HealthMonitor {
         if age > Self.oldKeySeconds { refoundedAt = Clock.bootMilliseconds() }
     }
 
-    /// A key older than this was not made for the cluster that is being founded.
+    /// A key older than this was not created for the cluster that is being bootstrapped.
     private static let oldKeySeconds: Int64 = 86_400
 
     func isDue(now: Moment) -> Bool { conditionWatch.isDue(now: now.bootMilliseconds) }
 
-    /// Logs the troubles that persist and those that have ended.
+    /// Logs the health conditions that persist and those that have ended.
     func check(_ gateway: Gateway, now: Moment) {
         let boot = now.bootMilliseconds
         watchStore()

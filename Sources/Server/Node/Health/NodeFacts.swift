@@ -3,18 +3,19 @@ internal import CarillonCluster
 internal import CarillonStorage
 internal import Codes
 
-/// The facts by which a node judges its health. They are plain values, so every trouble can be tested without a node.
+/// The facts by which a node judges its health. They are plain values, so every health condition can be tested without
+/// a node.
 struct NodeFacts {
     /// Another member, or this node itself.
     struct MemberFact {
         var name: String
-        /// Whether the member answers, as far as this node can tell.
+        /// Whether the membership protocol considers the member alive.
         var isHeard = true
         /// Whether this node has a connection to the member.
         var isConnected = true
-        /// The trouble on the link to the member's data port; nil while messages get through in both directions.
+        /// The problem on the link to the member's data port; nil while messages get through in both directions.
         var link: LinkProblem?
-        /// Whether the member reports that its changes get no second copy.
+        /// Whether the member reports that it cannot replicate its writes to any other node.
         var isStranded = false
         /// Whether the member reports that it cannot reach APNs.
         var isCutOff = false
@@ -26,7 +27,7 @@ struct NodeFacts {
         var flapMilliseconds: Int64?
     }
 
-    /// How sending for one app goes.
+    /// The state of sending for one app.
     struct AppFact {
         var name: String
         /// For how long APNs has served none of the app's requests, in milliseconds, and why.
@@ -37,7 +38,7 @@ struct NodeFacts {
         var otherEnvironmentFailure: String?
         /// Why nothing can be sent to the app's Android devices.
         var androidFailure: String?
-        /// Who may hold up or reject the app's pushes.
+        /// The push services that the app uses, as messages name them.
         var services: String = "APNs"
         /// Whether its messages wait for the quota of its Firebase project.
         var awaitsQuota: Bool = false
@@ -55,27 +56,28 @@ struct NodeFacts {
         var renewed = (channels: 0, last: "")
         /// Tokens that are kept although APNs calls them dead, because most died at once.
         var massRefused = 0
-        /// The attributes types for which phones left many starts unanswered, with the overdue and the sent starts.
+        /// The attributes types for which many starts led to no update token, with the counts of overdue and sent
+        /// starts.
         var silentStarts: [(type: String, overdue: UInt64, sent: UInt64)] = []
-        /// Push-to-start tokens that APNs refused when it refused most.
+        /// Push-to-start tokens that were part of a recent mass refusal by APNs and have not been accepted since.
         var startsMassRefused = 0
-        /// For how long channels can neither be made nor deleted, in milliseconds, and why.
+        /// For how long channels could be neither created nor deleted, in milliseconds, and why.
         var unmanaged: (milliseconds: Int64, reason: String)?
-        /// Names in memory, of all apps.
+        /// The number of keys in memory, of all apps.
         var keys = 1000
-        /// Names that have lacked their newest state for too long.
+        /// The number of late keys: those whose subscribers have lacked the newest state for too long.
         var late = 0
-        /// What the name that has been late longest waits for.
+        /// What the key that has been late longest waits for.
         var delay = Delay.response
-        /// How many of the late names are channels, which many devices follow.
+        /// How many of the late keys are channels, which have many subscribers.
         var lateChannels = 0
-        /// The destinations that wait for the late names.
+        /// How many destinations wait for the late keys.
         var lateDestinations = 0
         /// How many update tokens the node serves, of all apps.
         var tokens = Int.max
-        /// How many of the late names wait for their turn under the budgets.
+        /// How many of the late keys wait for a budget.
         var waiting = 0
-        /// The name that has been late longest, its delay in milliseconds, and its last obstacle (empty if unknown).
+        /// The key that has been late longest, its delay in milliseconds, and its last obstacle (empty if unknown).
         var first = (name: "", milliseconds: Int64(0), reason: "")
     }
 
@@ -83,7 +85,7 @@ struct NodeFacts {
     var name: String
     /// Whether the cluster has removed this node for good.
     var isRemoved = false
-    /// Members whose name two processes use, with the addresses of the process that goes on and the one that waits.
+    /// Members whose name two processes use, with the addresses of the active process and the waiting one.
     var duplicates: [(name: String, goesOn: String, waits: String)] = []
     /// The refusal that this process got because another one runs under its name; nil if there was none.
     var duplicateOf: String?
@@ -91,9 +93,9 @@ struct NodeFacts {
     var refusal: String?
     /// Nodes whose host names this node cannot resolve.
     var unknownNames: [String] = []
-    /// Milliseconds since this node founded the cluster, if its key was much older than that.
+    /// Milliseconds since this node bootstrapped the cluster, if its CURVE key was already old then.
     var refoundedMilliseconds: Int64?
-    /// Names of the configured voters that have not all met; empty when there is a cluster.
+    /// The nodes that must connect before the cluster is bootstrapped; empty once there is a cluster.
     var awaitedVoters: [String] = []
     /// Nodes that have seen a newer data directory of this node than the one it is using.
     var witnesses: [String] = []
@@ -111,7 +113,7 @@ struct NodeFacts {
     /// How many shards this node owns, and how many of them it serves.
     var owned = 0
     var active = 0
-    /// Groups of shards that cannot be served, each with the nodes whose copies are missing. `missing` is empty when
+    /// Groups of shards that cannot be served, each with the nodes whose replicas are missing. `missing` is empty when
     /// all replicas are alive but cannot be read. Only the coordinator knows this.
     var stuck: [(shards: Int, missing: [String])] = []
     /// Voters that are joining, leaving or not alive. Only the coordinator knows this.
@@ -126,7 +128,7 @@ struct NodeFacts {
     var isRestored = false
     /// The data directory is not where the node opened it.
     var directoryIsGone = false
-    /// The disk took no write when it was tried last.
+    /// Whether the last attempt to write to the disk failed.
     var diskIsFailing = false
     /// How long the fastest of the last commits took, in milliseconds.
     var commitMilliseconds: Int64 = 0
@@ -134,7 +136,7 @@ struct NodeFacts {
     var spoiltRows: UInt64 = 0
     /// How many shards have rows of a kind that this program cannot keep.
     var shardsTooNew = 0
-    /// How many rows of the served shards were left out, because their form is newer.
+    /// How many rows of the served shards were skipped because a newer release wrote them.
     var rowsTooNew = 0
     /// Which housekeeping of the database fails, why and for how long, and the size of the database's log.
     var housekeeping: (chore: Chore, code: Code, milliseconds: Int64, logBytes: Int)?
@@ -146,18 +148,19 @@ struct NodeFacts {
     var identityFault: String?
     /// The age of the certificate with which HTTPS is served; nil without one.
     var certificate: CertificateAge?
-    /// How many mistakes the configuration file had when it was read last.
+    /// How many errors the configuration file had when it was last read.
     var mistakes = 0
-    /// Settings that wait for the next start.
+    /// Changed settings that need a restart.
     var waitingSettings: [String] = []
     var apps: [AppFact] = []
     /// Apps that have stored rows or channels, and no section in this node's configuration.
     var unknownApps: [UnknownApp] = []
-    /// Producers whose events this node's configuration has not allowed for too long.
+    /// Producers whose events have been held back for too long, because this node's configuration does not authorize
+    /// them.
     var withheld: [WithheldEvents] = []
     /// For each app, the tokens that APNs has refused for good, and all that are known.
     var tokens: [(app: String, refused: Int, all: Int)] = []
-    /// Names whose last state was refused or expired lately: how many, and some of them.
+    /// How many keys recently had their last state rejected or expire, and the names of some of them.
     var missed: (count: Int, names: [String]) = (0, [])
     /// The settings of `[limits]`, each with its current use and its limit.
     var fillings: [(setting: String, count: Int, most: Int)] = []
@@ -170,7 +173,7 @@ struct NodeFacts {
     var timestampsAhead: (keyCount: Int, first: String, seconds: Int64)?
     /// How many connections were cut for sending unreadable data, and the callers suspected of the last one.
     var floods: (count: Int, names: [String])?
-    /// The names that have a key which is refused for its hidden connections.
+    /// The callers with a CURVE key that is blocked for having too many hidden connections (see `HiddenConnections`).
     var shutOut: [String] = []
     /// Why the key directories of callers or of nodes cannot be read.
     var keysFaults: [String] = []

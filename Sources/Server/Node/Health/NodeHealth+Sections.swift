@@ -1,7 +1,8 @@
 import CarillonActivityTypes
 internal import Codes
 
-/// Rules for what a node keeps and cannot serve, because its configuration lacks a section or its program is old.
+/// Rules for data that a node stores but cannot serve, because its configuration lacks a section or its release is too
+/// old.
 extension NodeHealth {
     static func unknownApps(_ code: Code, haveUnsent: Bool) -> Rule {
         Rule(code) { facts in

@@ -4,27 +4,27 @@ internal import CarillonStorage
 internal import Codes
 internal import Wire
 
-/// Finds the troubles of a node and its peers, with one rule for each code in `Code.troubles` that a single node can
-/// detect. `carillon status` finds the troubles that show only when all nodes are compared.
+/// Finds the health conditions of a node and its peers, with a rule for each code in `Code.troubles` that a single node
+/// can detect. `ClusterHealth` finds those that show only when all nodes are compared.
 ///
-/// To add a trouble, add its code to `Code.troubles`, a value to `NodeFacts`, and a rule here.
+/// To add a health condition, add its code to `Code.troubles`, a value to `NodeFacts`, and a rule here.
 struct NodeHealth {
-    /// How long devices may lack their newest state before that is a trouble, in milliseconds.
+    /// How long devices may lack their newest state before that is reported, in milliseconds.
     static let lateMilliseconds: Int64 = 15_000
-    /// More late devices than this are not a few, however many others are served.
+    /// The maximum number of late destinations that count as "a few", however many others are served.
     private static let fewDestinationsMax = 100
-    /// How long housekeeping of the database may keep failing before that is a trouble, in milliseconds.
+    /// How long housekeeping of the database may keep failing before that is reported, in milliseconds.
     private static let housekeepingMilliseconds: Int64 = 60_000
     /// A disk is slow when each commit takes longer, in milliseconds.
     private static let commitMilliseconds: Int64 = 250
-    /// A volume with more room than this is not full, however large it is; in bytes.
+    /// A volume with at least this many free bytes is not reported as filling up, however large it is.
     private static let roomMin: Int64 = 10 << 30
-    /// How long `cluster-refounded` is reported after the founding, in milliseconds.
+    /// How long `cluster-refounded` is reported after the bootstrap, in milliseconds.
     private static let refoundedMilliseconds: Int64 = 86_400_000
     /// A clock this far off gets no lease, in milliseconds.
     private static let clockMilliseconds: Int64 = 2_000
 
-    /// Finds one kind of trouble. Each finding has a subject and a sentence that describes it.
+    /// Detects one kind of health condition. Each finding has a subject and a sentence that describes it.
     struct Rule: Sendable {
         let code: Code
         let find: @Sendable (NodeFacts) -> [(about: String, text: String)]
@@ -34,7 +34,7 @@ struct NodeHealth {
             self.find = find
         }
 
-        /// Makes a rule that reports a trouble of this node whenever a condition holds.
+        /// Creates a rule that reports a health condition of this node whenever `holds` returns true.
         init(
             _ code: Code, if holds: @escaping @Sendable (NodeFacts) -> Bool,
             _ text: @escaping @Sendable (String) -> String
@@ -43,7 +43,7 @@ struct NodeHealth {
         }
     }
 
-    /// Everything that is wrong, by the rules in their order.
+    /// Applies the rules in their order, and returns all health conditions that they find.
     static func conditions(_ facts: NodeFacts) -> [HealthCondition] {
         // A node outside any cluster knows nothing about one, so most rules do not apply.
         let isOutside = facts.isRemoved || !facts.awaitedVoters.isEmpty
@@ -87,7 +87,8 @@ struct NodeHealth {
         },
         unknownNames,
         Rule(.nodeSilent) { facts in
-            // A node that has begun with an empty disk has the name of a dead member until it replaces that one.
+            // A node that has restarted with an empty disk shares its name with a dead member until it replaces that
+            // member.
             let heard = Set(facts.members.filter(\.isHeard).map(\.name))
             let silent = facts.members.map(\.name).filter { !heard.contains($0) }
             return silent.map { ($0, "\(facts.name) cannot reach \($0)") }
@@ -159,7 +160,8 @@ struct NodeHealth {
         },
         Rule(.shardsStuck) { facts in
             guard awaitsNodes(facts) else { return [] }
-            // Groups differ in their living nodes too, and only one trouble is kept for the same missing ones.
+            // Groups with the same missing nodes can differ in their living ones. Add them up, because only one health
+            // condition is kept for each subject.
             let sums = Dictionary(facts.stuck.filter { !$0.missing.isEmpty }.map { ($1, $0) }, uniquingKeysWith: +)
             return sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { missing, shards in
                 let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
@@ -169,7 +171,8 @@ struct NodeHealth {
         },
         Rule(.shardsLost) { facts in
             let shards = facts.stuck.reduce(0) { $0 + ($1.missing.isEmpty ? 0 : $1.shards) }
-            // `--all` would also give up the copies of nodes that may return, so it is not advised while there are any.
+            // The advice for this condition, `--all`, would also abandon the replicas of nodes that may return. It is
+            // therefore not reported while there are any.
             guard shards > 0, !awaitsNodes(facts) else { return [] }
             let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
             return [("", "\(count) stuck: replicas were on removed or replaced nodes")]
@@ -350,7 +353,7 @@ struct NodeHealth {
 
     // MARK: Sending
 
-    /// The apps to check; none if this node cannot send at all, which is reported as another trouble.
+    /// The apps to check; none if this node cannot send at all, which is reported as another health condition.
     private static func sending(_ facts: NodeFacts) -> [NodeFacts.AppFact] {
         let isCutOff = facts.members.contains { $0.name == facts.name && $0.isCutOff }
         return facts.hasLease && !facts.diskIsFailing && !facts.directoryIsGone && !isCutOff && !isStranded(facts)
@@ -399,8 +402,9 @@ struct NodeHealth {
         }
     }
 
-    /// Why names of an app are late; nil when none is, or when another trouble explains it. A few failing activities
-    /// among many healthy ones are blamed on their devices. A late channel never is, because many devices follow it.
+    /// Why keys of an app are late; nil when none is, or when another health condition explains it. A few failing
+    /// activities among many healthy ones are blamed on their devices. A late channel never is, because it has many
+    /// subscribers.
     static func cause(of app: NodeFacts.AppFact) -> Code? {
         guard app.late > 0, outage(of: app) == nil else { return nil }
         if let refused = app.refused, refused.isWide, refused.milliseconds > lateMilliseconds { return nil }
@@ -417,7 +421,7 @@ struct NodeHealth {
         return "updates for \(app.first.name)\(others) have been pending for \(seconds(app.first.milliseconds))"
     }
 
-    /// Why the first late name waits. If APNs has said nothing about that name, the stage that holds it is named.
+    /// Why the first late key waits. If APNs has given no reason for that key, this names the stage that holds it up.
     private static func reason(_ app: NodeFacts.AppFact) -> String {
         guard app.first.reason.isEmpty else { return app.first.reason }
         switch app.delay {
@@ -456,8 +460,9 @@ struct NodeHealth {
         let halfGap: Int64 = high / 2 - low / 2
         var median: Int64 = low + halfGap
         if halfGap > clockMilliseconds {
-            // The clocks form two halves, and the middle would blame both. A clock that is not measured yet will
-            // break the tie. Without one the lease does, because the coordinator gives none to a wrong clock.
+            // The clocks form two equal groups, and their midpoint would blame both. If a clock is not measured yet,
+            // wait for it to break the tie. Otherwise the lease decides, because the coordinator grants none to a node
+            // with a wrong clock.
             guard offsets.count == heard.count else { return [] }
             let isLowOurs = low.magnitude < high.magnitude
             median = isLowOurs == hasLease ? low : high

@@ -16,7 +16,7 @@ final class NoticeLog {
     private let nodeName: String
     private let log: Logger
     private var settings: Settings
-    /// What was restored from disk; nil until this node serves some of it.
+    /// A summary of the data restored from disk; nil until this node serves some of it.
     private(set) var recovery: RecoveryReport?
 
     init(core: NodeCore, nodeName: String, log: Logger, settings: Settings) {
@@ -30,7 +30,7 @@ final class NoticeLog {
 
     // MARK: Deliveries
 
-    /// Writes what the core found worth logging.
+    /// Logs a notice about events, starts, tokens or channels.
     func note(_ notice: Notice) {
         switch notice {
         case .feedback: break
@@ -65,7 +65,6 @@ final class NoticeLog {
 
     private func app(_ index: UInt16) -> LogValue { .string(settings.apps[Int(index)].name) }
 
-    /// Writes what became of channels.
     private func noteChannel(_ notice: Notice) {
         switch notice {
         case .channelCreated(let index): log.notice("channel created", stage: .settle, ["app": app(index)])
@@ -108,7 +107,6 @@ final class NoticeLog {
         log.warning("scheduled events lost", stage: .replicate, ["count": .count(count), "text": text])
     }
 
-    /// Writes what became of tokens.
     private func noteToken(_ notice: Notice) {
         switch notice {
         case .tokenGone(let index, let status, let reason, .fcm):
@@ -157,7 +155,7 @@ final class NoticeLog {
 
     // MARK: The cluster
 
-    /// Writes what an operator should know of the cluster.
+    /// Logs a notice about the cluster.
     func note(_ notice: ClusterNotice) {
         switch notice {
         case .bootstrapped(let cluster, let voters):

@@ -11,15 +11,20 @@ internal import Wire
 /// failure of peers must not take this node out of service too.
 ///
 /// Only a shard's owner knows whether a replica is in sync, so the node reads that from the status of each live peer.
+///
+/// Invariants:
+/// - `hasCaughtUp` never changes from true to false.
+/// - `pending` only shrinks, and `confirmedBy` only grows. Peers are asked only once `pending` is empty.
 struct Readiness {
-    /// The number of the status requests, which the gateway never assigns.
+    /// The request number of the status requests. The gateway never assigns it, so their responses can be told apart.
     static let request: UInt64 = .max
     private static let checkMilliseconds: Int64 = 250
 
     private let name: String
     private(set) var hasCaughtUp: Bool
     private var checkAt: Int64 = .min
-    /// The shards that were not yet seen in their current epoch. It only shrinks, so a rebalance cannot keep it full.
+    /// The shards that this node still has to catch up on. None is added again, so a rebalance cannot delay readiness
+    /// forever.
     private var pending: [UInt16] = Array(0...Shard.registry)
     private var confirmedBy: Set<NodeID> = []
 
@@ -49,7 +54,7 @@ struct Readiness {
         }
     }
 
-    /// Takes a peer's response to a status request.
+    /// Handles a peer's response to a status request.
     mutating func take(_ response: Forwarded, from peer: NodeID, generation: UInt64) {
         guard !hasCaughtUp, case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
             let status = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 4 << 20)),
@@ -58,7 +63,8 @@ struct Readiness {
         confirmedBy.insert(peer)
     }
 
-    /// Whether a peer's status has this run of the node as alive, in sync and, if it is to vote, voting.
+    /// Whether a peer's status lists this run of the node as alive and in sync, and not as a voter that cannot vote
+    /// yet.
     func isConfirmed(by status: JSONValue, generation: UInt64) -> Bool {
         let isAlive: Bool = (status["members"]?.array ?? []).contains { (member: JSONValue) in
             guard member["name"]?.string == name, member["state"]?.string == "alive" else { return false }

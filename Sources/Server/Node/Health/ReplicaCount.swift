@@ -3,11 +3,11 @@ internal import Wire
 
 /// Counts the missing replicas of the shards that a node serves, and finds the nodes whose loss would stop a shard.
 struct ReplicaCount {
-    /// How many copies each shard should have.
+    /// How many replicas each shard should have.
     let wanted: Int
-    /// How many shards have fewer up-to-date copies than wanted.
+    /// How many shards have fewer in-sync replicas than wanted.
     private(set) var short = 0
-    /// For each replica, the number of shards of which it has no up-to-date copy.
+    /// For each node, the number of shards whose replica on it is out of sync.
     private(set) var lacking: [NodeID: Int] = [:]
     /// For each node, the number of shards that could not go on without it.
     private(set) var needed: [NodeID: Int] = [:]
@@ -18,8 +18,8 @@ struct ReplicaCount {
 
     init(wanted: Int) { self.wanted = wanted }
 
-    /// Counts a shard. `inStep` lists the replicas that have all its changes, including the owner.
-    /// `isMoving` says that the others only have yet to confirm the epoch of a planned move.
+    /// Counts a shard. `inStep` lists the in-sync replicas, including the owner. `isMoving` means that the other
+    /// replicas only have to confirm the epoch of a planned move, so they do not count as missing.
     mutating func add(_ entry: ShardEntry, inStep: [NodeID], isMoving: Bool = false) {
         if (isMoving ? entry.replicas : inStep).count < wanted { short += 1 }
         for node in entry.replicas where !isMoving && !inStep.contains(node) { lacking[node, default: 0] += 1 }

@@ -5,20 +5,19 @@ internal import LiveActivity
 
 /// The schemas against which each app's events are checked: `schema_file` and `attributes_types` of [app.NAME].
 package struct AppSchemas: Sendable {
-    /// For each app the linters of its names.
+    /// For each app, the linters and the key prefixes that they apply to.
     let linters: AppLinters
     /// For each app a hash of the bytes that its linters were made from, which nodes compare.
     let marks: [(key: String, mark: String)]
 
-    /// Reads the schema files. Throws `configuration-unreadable`, `schema-unreadable` or `schema-type-unknown` with the
-    /// place.
+    /// Reads the schema files. Throws `configuration-unreadable`, `schema-unreadable` or `schema-type-unknown`.
     package init(_ settings: Settings) throws(Fault) {
         var apps: [[AppLinters.Rule]] = []
         var marks: [(key: String, mark: String)] = []
         for app in settings.apps {
             let bytes = try app.readSchemaFile()
             apps.append(try Self.rules(app, bytes))
-            // An app without a file has a mark too, because a value that is not reported is not compared.
+            // An app without a file gets a value too, because nodes compare only the values that they report.
             marks.append(("app.\(app.name).schema_file", bytes.map { Settings.mark(of: $0) } ?? "none"))
         }
         self.marks = marks
@@ -36,7 +35,7 @@ package struct AppSchemas: Sendable {
     }
 
     private static func rules(_ app: AppSettings, _ bytes: [UInt8]?) throws(Fault) -> [AppLinters.Rule] {
-        // The stamp is put in later: aps.timestamp may be missing.
+        // Carillon adds `aps.timestamp` later, so a payload may omit it.
         let inspector = PayloadInspector()
         guard let bytes else {
             return [AppLinters.Rule(linter: PayloadLinter(inspector: inspector))]

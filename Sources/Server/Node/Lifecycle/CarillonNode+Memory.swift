@@ -9,8 +9,8 @@ extension CarillonNode {
         crl_hide_memory()
     }
 
-    /// Releases memory that only the start needed, and from now on memory freed after bursts. Call this once the node
-    /// runs.
+    /// Returns to the system the memory that only startup needed, and from now on the memory freed after bursts. Call
+    /// this once the node is running.
     ///
     /// jemalloc otherwise returns freed memory only while it allocates, so an idle node would keep its peak.
     package static func trimMemory() {

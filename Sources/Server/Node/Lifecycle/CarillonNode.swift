@@ -13,14 +13,17 @@ internal import Loops
 internal import Messaging
 internal import Wire
 
-/// A running node. It starts and stops the threads core, store and apns-0… in the right order.
+/// A running node, which starts and stops the core, store, APNs and web threads in the right order.
 ///
-/// Threads: `start`, `stop` and the destructor from one thread that is none of the node's.
+/// The core loop starts only after all stored rows are loaded, and the web listeners start after the core loop. The
+/// store is stopped only after the core loop has ended. If a thread is stuck, the node is leaked instead of freed.
+///
+/// Threads: call `start` and `stop`, and release the node, on one thread that is not one of the node's own.
 package final class CarillonNode: Sendable {
     /// Version of the software.
     package static let version = ProgramVersion.current.description
 
-    /// A callback for when the node must be started anew.
+    /// A callback for when the node must be restarted within this process.
     package typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void
 
     /// The longest wait for a handoff before a stop, in milliseconds.
@@ -29,7 +32,7 @@ package final class CarillonNode: Sendable {
     private static let leaveMilliseconds: Int32 = 55_000
     /// The longest wait for HTTP requests in progress after the handoff, in milliseconds.
     private static let requestsMilliseconds: Int64 = 3_000
-    /// The longest time that a healthy thread takes to answer or to end, in milliseconds.
+    /// The longest time that a healthy thread takes to respond or to exit, in milliseconds.
     static let responseMilliseconds: Int64 = 20_000
 
     let loop: CoreLoop
@@ -41,7 +44,7 @@ package final class CarillonNode: Sendable {
     private let log: Logger
     /// Where producers connect, with the port that was chosen.
     package let endpoint: String
-    /// The settings of the latest reload that was taken; nil if there was none.
+    /// The settings of the latest successful reload; nil if there was none.
     package var reloadedSettings: Settings? { loop.handle.reloadedSettings }
     private var tasks: TaskThread { loop.handle.tasks }
 
@@ -59,11 +62,11 @@ package final class CarillonNode: Sendable {
         self.endpoint = endpoint
     }
 
-    /// Starts the node `name` of the configuration: recovers what is on disk, connects to APNs, opens the port. Nothing
-    /// runs when it throws.
+    /// Starts the node `name` of the configuration: recovers the data on disk, connects to APNs and opens the ports. If
+    /// it throws, nothing is left running.
     ///
     /// `isRestored` says that the data directories of all nodes come from backups. `whenOver` is called when the node
-    /// must begin anew: call `abandon` and start it again. If its directory turned out to be an old copy, call
+    /// must restart: call `abandon` and start it again. If its data directory turned out to be outdated, call
     /// `putAside` in between and start with `hasBegunAnew`. `readSettings` is called for each reload; if it is nil, the
     /// configuration never changes.
     package static func start(
@@ -182,7 +185,8 @@ package final class CarillonNode: Sendable {
         return found.withLock { $0 }
     }
 
-    /// Whether the cluster has removed this node, as it does at the end of a `stop` with `isFinal` that had the time.
+    /// Whether the cluster has removed this node, as it does when a `stop` with `isFinal` completes its handoff in
+    /// time.
     package var hasLeft: Bool { loop.handle.hasLeft }
 
     /// Reads certificates and configuration again, as on SIGHUP, and logs the result.
@@ -196,12 +200,13 @@ package final class CarillonNode: Sendable {
         return done.withLock { $0 }
     }
 
-    /// Lets other nodes take over this node's shards. Returns when they have done so, or when none can.
+    /// Hands this node's shards off to other nodes, and waits until that is done or impossible. Returns false if the
+    /// core thread does not respond.
     private func handOff(isFinal: Bool, timeout: Int64) -> Bool {
         guard tasks.wait(milliseconds: timeout, { [loop] in await loop.handOff(isFinal: isFinal) }) else {
             return false
         }
-        // The core gives up earlier; this is for a core thread that is stuck.
+        // The core has a shorter timeout of its own. This one only matters if the core thread is stuck.
         loop.handle.waitForHandoff(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handoffMilliseconds))
         return true
     }
@@ -209,9 +214,10 @@ package final class CarillonNode: Sendable {
     /// Tells load balancers and HTTP clients to use other nodes. The node keeps serving until `stop`.
     package func beginStop() { web?.beginStop() }
 
-    /// Stops gracefully. The node hands over its shards while still serving, refuses new events, waits up to
+    /// Stops gracefully. The node hands off its shards while still serving, refuses new events, waits up to
     /// `milliseconds` for requests in flight, stores their outcomes and closes. Acknowledged events that were not sent
-    /// are sent after the next start. With `isFinal` the node leaves for good, and first passes its copies to others.
+    /// are sent after the next start. With `isFinal` the node leaves for good, and first moves its replicas to other
+    /// nodes.
     ///
     /// Returns false when a thread is stuck. The process must then exit to end it, which is safe.
     @discardableResult
@@ -219,7 +225,7 @@ package final class CarillonNode: Sendable {
         stop(withinMilliseconds: milliseconds, isFinal: isFinal, timeout: Self.responseMilliseconds)
     }
 
-    /// `timeout`: how long, in milliseconds, a thread may take for an answer before it counts as stuck.
+    /// Stops gracefully. A thread that does not respond within `timeout` milliseconds counts as stuck.
     func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, timeout: Int64) -> Bool {
         log.notice(isFinal ? "node leaving the cluster" : "node stopping")
         beginStop()
@@ -234,7 +240,8 @@ package final class CarillonNode: Sendable {
         return true
     }
 
-    /// A hanging disk can block the store's thread and the threads that look for new tokens and certificates.
+    /// Stops the remaining threads, each with a timeout. A hanging disk can block the store's thread and the threads
+    /// that watch for new tokens and certificates.
     private func endOtherThreads(timeout: Int64) -> Bool {
         defer { loop.webhooks.stop() }
         guard tasks.wait(milliseconds: timeout, { [web] in web?.stop() }) else { return giveUp("web") }

@@ -21,7 +21,7 @@ package enum ClusterRescue {
         package let voters: [String]
         /// Names of all members.
         package let members: [String]
-        /// Shards of which the directory has a copy.
+        /// The number of shards of which the directory has a replica.
         package let replicaCount: Int
     }
 

@@ -70,7 +70,7 @@ struct ConfigurationReader: Sendable {
 
     /// An app that moves to another environment keeps its loaded key, because its file may hold the next one.
     private func readKeys(_ change: SettingsChange) throws(Fault) -> ProviderService.Keys {
-        // The keys that wait are checked all the same, because the node could not restart without them.
+        // Keys that wait for a restart are checked too, because the node could not restart with a bad one.
         for app in change.moving + change.moving.compactMap(change.settings.inOtherEnvironment) {
             _ = try ProviderKey.load(for: APNsApp(app, change.settings))
         }

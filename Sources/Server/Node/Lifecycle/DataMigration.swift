@@ -24,7 +24,8 @@ package struct DataMigration {
 
     package init(_ settings: Settings) { self.settings = settings }
 
-    /// Whether the node has data of 0.1 that it migrates by itself.
+    /// Whether the node has data of 0.1 to migrate at startup. Throws if it has such data but is not the cluster's only
+    /// node.
     static func isDueAtStart(_ settings: Settings, _ node: NodeSettings) throws(Fault) -> Bool {
         guard LegacyDirectory.exists(at: node.dataDirectory) else { return false }
         guard settings.voters == [node.name], NodeCoreSettings(settings, node).seeds.isEmpty else {

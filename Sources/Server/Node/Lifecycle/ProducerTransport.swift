@@ -23,7 +23,7 @@ struct ProducerTransport {
     /// The same record for the other nodes, by the names in their certificates.
     let members = Lock(ProducerBook([]))
     private let security: MeshSettings.Security?
-    /// The node's own key, and the nodes that it knows in a cluster.
+    /// The node's own public key and, in a cluster, the allow-list of the other nodes; nil without certificates.
     let identity: (own: PublicKey, nodes: AllowList?)?
 
     var endpoint: String { port.endpoint }
@@ -93,7 +93,7 @@ struct ProducerTransport {
         var security = MeshSettings.Security(certificate: certificate, allowList: nodes)
         guard !keys.sharedNodeKey.isEmpty else { return security }
         security.sharedName = keys.sharedNodeKey
-        // The connections of all peers count against this one name.
+        // With a shared key, the connections of all peers count against that key's limits.
         var limits = ProducerLimits.operators
         (limits.connections, limits.connectionsPerMinute) = (2 * MeshPort.peersMax, 4 * MeshPort.peersMax)
         members.withLock { [limits] in $0.use([keys.sharedNodeKey: ListenerLimits(limits)]) }

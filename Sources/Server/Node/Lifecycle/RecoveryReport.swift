@@ -3,11 +3,11 @@ internal import CarillonTelemetry
 
 /// A summary of what a node found on its disk, for the log.
 package struct RecoveryReport: Sendable, Hashable {
-    /// Names with a record.
+    /// The number of keys that have a record.
     package let records: Int
     /// Records whose newest event was not settled and is sent again.
     package let unsettled: Int
-    /// Unsettled records that are sent again without their alert, because it may have rung already.
+    /// Unsettled records that are sent again without their alert, because it may have been shown already.
     package let quieted: Int
     /// Channels in use.
     package let channels: Int

@@ -24,7 +24,7 @@ package struct ReloadReport: Sendable, Hashable {
     /// Whether the configuration was applied or, in a trial, would be.
     package var isTaken: Bool { faults.isEmpty }
 
-    /// The answer to `reload`.
+    /// The JSON response to a `reload` command.
     func document(node: String) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()
@@ -44,9 +44,9 @@ package struct ReloadReport: Sendable, Hashable {
 struct ConfigurationState {
     /// When the node started or a reload last found something new, in milliseconds since 1970.
     var sinceMilliseconds = Clock.wallMilliseconds()
-    /// The hashes of the schema files as they were last taken.
+    /// The hashes of the schema files in effect.
     var schemaMarks: [(key: String, mark: String)] = []
-    /// Settings that wait for the next start.
+    /// Changed settings that need a restart.
     var waiting: [String] = []
     /// The time and the faults of the last reload, if it was refused.
     var refusal: (atMilliseconds: Int64, faults: [Fault])?
@@ -64,9 +64,10 @@ struct ConfigurationState {
             json.object("sections") { json in
                 for (section, mark) in marks.prefix(JSONWriter.listMax) { json.member(section, mark) }
             }
-            // These stand apart, because a node that does not report one of the sections is said to lack it.
+            // These are kept apart from `sections`, because a missing section counts as a difference and a missing
+            // value does not.
             json.object("values") { json in
-                // 0.2 has lower default limits, which is no mistake while an upgrade lasts.
+                // Release 0.2 has lower default limits, so they are not compared until the upgrade is complete.
                 let hasLimits: Bool = level.supports(.raisedLimits)
                 for (key, value) in values.prefix(JSONWriter.listMax) where hasLimits || !key.hasPrefix("limits.") {
                     json.member(key, value)

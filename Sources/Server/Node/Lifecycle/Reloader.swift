@@ -7,13 +7,18 @@ internal import Loops
 
 /// Reloads the configuration while the node runs. Apps, rights, limits, schemas and provider keys take effect at once.
 /// A reload applies either completely or not at all.
+///
+/// Invariants:
+/// - `settings` and `rules` change together, and only in `finishReading`. A reading with errors changes neither.
+/// - `configuration.readingTaken` only grows, so a reading never replaces one that began later.
+/// - A reading is applied only if no app was added since it began, so an app's index never changes.
 final class Reloader {
     /// The settings from start-up, plus the reloaded ones that need no restart.
     private(set) var settings: Settings
     /// Reads the configuration again.
     private let readSettings: ReadSettings
     private let startFiles: StartFiles
-    /// The provider keys and schemas as they were last taken, so that a reload can name those that were replaced.
+    /// The hashes of the provider keys and schemas in effect, so that a reload can name the files that were replaced.
     private var appFiles: StartFiles
     private(set) var configuration: ConfigurationState
     let nodeName: String
@@ -49,7 +54,7 @@ final class Reloader {
     }
 
     /// Records a reload's result, unless a later reload has finished. `apply` runs once new settings are in effect.
-    /// Returns false when the files must be read again, because another reload has numbered new apps meanwhile.
+    /// Returns false when the files must be read again, because another reload has added apps meanwhile.
     func finishReading(
         _ number: UInt64, _ reading: ConfigurationReader.Reading?, _ report: ReloadReport,
         apply: (ProviderService.Keys) -> Void
@@ -70,7 +75,8 @@ final class Reloader {
         let new = GatewaySettings(settings, node: nodeName, reading.schemas)
         rules.withLock { $0 = new }
         apply(reading.keys)
-        // Nodes may differ for a while after this time, so a reload that finds nothing new must not prolong that.
+        // Differences between nodes are only a warning for a while after this time, so a reload that finds nothing new
+        // must not reset it.
         if !report.changed.isEmpty || report.waiting != configuration.waiting { configuration.sinceMilliseconds = now }
         configuration.refusal = nil
         appFiles = reading.appFiles

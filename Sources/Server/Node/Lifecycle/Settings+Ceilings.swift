@@ -14,7 +14,7 @@ extension Settings {
 }
 
 extension FCMService {
-    /// The name of an app has no colon.
+    /// The ceiling of each Firebase project. Its name cannot clash with an app's, which never has a colon.
     var ceilings: [Ceiling] {
         quotas.map { Ceiling(app: $0.app, name: "fcm:" + $0.project, perSecond: $0.perSecond, provider: .fcm) }
     }

@@ -45,7 +45,8 @@ extension OwnerSettings {
             endedChannelMilliseconds[UInt16(index)] = Int64(app.deleteChannelsAfterMilliseconds)
         }
         for (index, app) in settings.apps.enumerated() {
-            // The provider key is left out: APNs refuses a wrong key as such, and blames no device token for it.
+            // The provider key is left out, because APNs reports a wrong key as such and does not blame the device
+            // token.
             let host = settings.environments[app.environment].sendHost
             appChecksums[UInt16(index)] = Self.appChecksum([app.environment.rawValue, host, app.bundleID, app.teamID])
             channelScopes[UInt16(index)] = ChannelScope(
@@ -78,7 +79,7 @@ extension NodeCoreSettings {
             rebalanceAfterMilliseconds: Int64(coordination.rebalanceAfterMilliseconds))
         coordinator.movesMax = coordination.movesMax
         coordinator.replicas = settings.cluster.replicas
-        // A copy that is behind is replaced only when all rows have come, so the largest shard must fit.
+        // A lagging replica is replaced only once all rows have arrived, so the largest shard must fit.
         let rowsMax = max(settings.limits.deviceTokens, settings.limits.tokensPerActivity)
         shards.stagedBytesMax = max(shards.stagedBytesMax, rowsMax * 1_024)
         shards.tombstoneMilliseconds = Int64(settings.storage.tombstoneKeepMilliseconds)
@@ -114,7 +115,7 @@ extension MeshProtocol {
 }
 
 extension NodeDescription {
-    /// How a node describes itself; `producers` is where its port for producers listens.
+    /// Describes a node to its peers. `producers` is the bound producer endpoint, used if none is advertised.
     init(_ node: NodeSettings, producers: String, speaks mesh: MeshProtocol = .current) {
         self.init(
             name: node.name, zone: node.zone, weight: UInt16(clamping: node.weight),
@@ -186,7 +187,7 @@ extension ListenerLimits {
 }
 
 extension ProducerBook {
-    /// Makes a book in which all names but these producers have the limits of operators.
+    /// Creates a book with these producers' limits. All other callers get `ProducerLimits.operators`.
     init(_ producers: [ProducerSettings]) {
         self.init(limits: ListenerLimits.byName(producers), otherLimits: ListenerLimits(.operators))
     }
@@ -205,7 +206,7 @@ extension Role {
 }
 
 extension Standing {
-    /// Looks a key up. `allowed` is nil on a node without certificates.
+    /// Looks up a CURVE key in the allow-list. `allowed` is nil on a node without certificates.
     init(of userID: String, in allowed: AllowList.Snapshot?) {
         self = allowed.map { $0.role(of: userID).map { .listed(Role($0)) } ?? .unlisted } ?? .unchecked
     }

@@ -4,8 +4,8 @@ internal import CarillonTelemetry
 internal import Codes
 internal import Loops
 
-/// The APNs simulator makes its provider key and its certificate authority at its first start. Nodes that are started
-/// in the same moment wait for them.
+/// Waits for the provider key and the certificate authority that the APNs simulator creates at its first start. A node
+/// that is started together with the simulator needs them.
 enum SimulatorFiles {
     private static let waitMilliseconds: Int64 = 15_000
 

@@ -5,7 +5,7 @@ internal import Loops
 /// has ended. Threads: any.
 final class LoopHandle: Sendable {
     let thread: LoopThread
-    /// Runs the requests about channels, and the steps of a stop.
+    /// Runs channel management requests and the steps of a stop.
     let tasks = TaskThread(name: "tasks")
     /// Runs reloads, which a slow file system may hold up for long.
     let reloads = TaskThread(name: "reload")
@@ -15,7 +15,7 @@ final class LoopHandle: Sendable {
     private let handedOff = Wakeup()
     /// Whether the cluster had removed this node by then.
     private let wasRemoved = Lock(false)
-    /// The settings of the latest reload that was taken.
+    /// The settings of the latest successful reload.
     private let reloaded = Lock<Settings?>(nil)
     /// Signalled when the loop has ended.
     private let ended = Wakeup()

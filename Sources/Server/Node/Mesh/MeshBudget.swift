@@ -2,11 +2,11 @@ internal import Loops
 
 /// Limits the data frames that a turn reads from other nodes.
 struct MeshBudget {
-    /// Most bytes of data frames in one turn.
+    /// The maximum size of the data frames in one turn, in bytes.
     private static let dataBytesPerTurn = 2 << 20
     /// The time limit for data frames in one turn, because a request's size does not show its cost.
     private static let dataNanoseconds: Int64 = 20_000_000
-    /// After this many forwarded requests a turn takes no more frames, so that commits and answers are not delayed.
+    /// After this many forwarded requests a turn reads no more frames, so that commits and responses are not delayed.
     private static let forwardsPerTurn = 1024
 
     private let deadline: Int64 = Clock.monotonicNanoseconds() + Self.dataNanoseconds

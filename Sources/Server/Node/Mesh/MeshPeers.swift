@@ -1,6 +1,12 @@
 internal import Wire
 
 /// The nodes that the mesh is connected to, by name, each as it was known when the connection was made.
+///
+/// Invariants:
+/// - `generations` never decreases for a name. It survives `forget`, so a restart is still noticed after a reconnect,
+///   and only `remove` clears it.
+/// - A header is recorded only while its sender is in `members`, and `release(of:)` uses it only for the run of the
+///   node that sent it.
 struct MeshPeers {
     private var members: [String: Member] = [:]
     private var complainedAt: [String: Int64] = [:]
@@ -31,19 +37,19 @@ struct MeshPeers {
         return before.map { $0 < generation } ?? false
     }
 
-    /// The member is gone for good.
+    /// Drops everything about a member that has left for good.
     mutating func remove(_ name: String) {
         forget(name)
         generations[name] = nil
         headers[name] = nil
     }
 
-    /// Notes what a member says of itself in the header of a frame.
+    /// Records the header of a frame from a connected member.
     mutating func heard(_ header: MeshHeader, from name: String?) {
         if let name, members[name] != nil { headers[name] = header }
     }
 
-    /// The program that this run of a member has said that it runs.
+    /// The release that this run of a member has reported; nil if it has sent no header yet.
     func release(of member: Member) -> ProgramVersion? {
         guard let header = headers[member.name], header.sender == member.id,
             header.generation == member.incarnation.generation
@@ -62,7 +68,8 @@ struct MeshPeers {
         members[name] = nil
     }
 
-    /// Whether it is time to complain about a node again: once a minute for each. Bounded; a full table is emptied.
+    /// Whether a warning about this node may be logged now, which is allowed once a minute. The table is emptied when
+    /// it is full.
     mutating func claimComplaint(about name: String, now: Int64) -> Bool {
         if let at = complainedAt[name], now - at < 60_000 { return false }
         if complainedAt.count >= 1024 { complainedAt.removeAll() }

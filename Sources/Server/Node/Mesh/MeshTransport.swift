@@ -13,11 +13,11 @@ internal import Wire
 /// Exchanges messages with other nodes: maintains the connections, encodes and decodes frames, and checks each sender
 /// against its connection's certificate. In a cluster of one it has no port and does nothing.
 final class MeshTransport {
-    /// Control messages between two looks at the time.
+    /// The number of control messages between two checks of the clock.
     private static let controlStep = 64
     /// The time limit for one run of control messages, during which callers wait. Only a misbehaving peer reaches it.
     private static let controlNanoseconds: Int64 = 5_000_000
-    /// Data frames between two looks at the control plane; a frame has about 128 KiB.
+    /// The number of data frames between two checks of the control plane. A frame has about 128 KiB.
     private static let dataFrames = 2
     /// How often connections to former members are closed, in milliseconds.
     private static let sweepMilliseconds: Int64 = 5000
@@ -106,12 +106,13 @@ final class MeshTransport {
 
     // MARK: Checking the sender
 
-    /// Asks the core whether a connection's name fits its message. Only a node's own key proves its name.
+    /// Asks the core whether a message's claimed sender matches the name in its connection's certificate. Without
+    /// certificates, or with a shared key, there is no name to check.
     private func isSender(_ name: String, _ header: MeshHeader, _ message: ControlMessage?) -> Bool {
         core.isSender(isInsecure || name.isEmpty ? nil : name, of: message, header)
     }
 
-    /// What the log calls a sender. A shared key has no node's name.
+    /// The sender's name for the log. A shared key names no node, so the header's sender is used then.
     private func name(of header: MeshHeader, _ message: MeshPort.Message) -> String {
         message.name.isEmpty ? core.knownName(of: header.sender) ?? "\(header.sender)" : message.name
     }
@@ -147,7 +148,7 @@ final class MeshTransport {
 
     // MARK: Sending
 
-    /// Sends a control message, now or not at all.
+    /// Sends a control message immediately, or drops it if that is not possible.
     func send(_ message: ControlMessage, to target: MeshTarget, now: Moment) {
         guard let mesh, core.identity != nil else { return }
         let (name, addressee): (String, Member?)
@@ -171,7 +172,7 @@ final class MeshTransport {
         _ = mesh.sendControl(MeshFrame.encode(message, header), to: name)
     }
 
-    /// Times pings to alive or suspect members only: dead ones are pinged indefinitely and would skew the figures.
+    /// Times pings to alive or suspect members only. Dead ones are pinged indefinitely and would skew the metrics.
     private func notePing(_ message: ControlMessage, to node: NodeID) {
         guard case .membership(.ping(let sequence, _)) = message, let state = core.member(node)?.state,
             state == .alive || state == .suspect
@@ -262,7 +263,8 @@ final class MeshTransport {
         outbox.keep { core.member($0) != nil }
     }
 
-    /// With a shared key, a stale DNS record can lead to another node without failing the handshake.
+    /// Reconnects to peers that have a connection but do not respond properly. With a shared key, a stale DNS record
+    /// can lead to another node without failing the handshake.
     private func redialAbsent(_ mesh: MeshPort, now: Moment) {
         for name in Set(peers.names + core.settings.seeds.map(\.name)) where mesh.isReachable(name, .control) {
             let row = core.member(named: name).flatMap { core.member($0.id) }

@@ -1,12 +1,12 @@
 internal import CarillonTelemetry
 internal import Wire
 
-/// How long pings to living members take: from handing them to the mesh until the core has taken the answer. Whatever
-/// holds up a node's control plane, at either end, shows here. Bounded.
+/// The round-trip times of pings to live members, from sending until the core has handled the response. Any delay in
+/// the control plane of either node shows here.
 ///
-/// Measured here rather than in the core, whose clock counts milliseconds and stands still within a turn.
+/// They are measured here rather than in the core, whose clock counts milliseconds and stands still within a turn.
 struct PingTimes {
-    /// Most pings under way; the oldest makes room for one more and counts as unanswered.
+    /// The maximum number of outstanding pings. Beyond it, the oldest is dropped and counts as unanswered.
     static let capacity = 1024
     /// A ping counts as unanswered after this time.
     static let timeoutMicroseconds: Int64 = 10_000_000
@@ -21,10 +21,10 @@ struct PingTimes {
     private var underWay: [Ping] = []
     /// Round trips in microseconds.
     private(set) var roundTrips = LatencyHistogram()
-    /// Pings that nobody answered, or too late.
+    /// The number of pings that got no response in time.
     private(set) var unanswered: UInt64 = 0
 
-    /// A ping was sent. One that is sent again counts from the first time. `now`: microseconds.
+    /// Records a sent ping; `now` is in microseconds. A repeated ping is timed from its first attempt.
     mutating func sent(_ sequence: UInt32, to node: NodeID, now: Int64) {
         expire(now: now)
         guard position(of: sequence, node) == nil else { return }
@@ -32,7 +32,7 @@ struct PingTimes {
         underWay.append(Ping(node: node, sequence: sequence, sentAt: now))
     }
 
-    /// Records the round trip of an answered ping. Unexpected answers are ignored.
+    /// Records the round trip of a ping. Unexpected responses are ignored.
     mutating func answered(_ sequence: UInt32, by node: NodeID, now: Int64) {
         expire(now: now)
         guard let position = position(of: sequence, node) else { return }

@@ -1,18 +1,18 @@
 internal import CarillonTelemetry
 
-/// One number that a node tells of itself: a member of its status document, and perhaps a Prometheus series.
+/// One value that a node reports about itself: a field of its status document, and possibly a Prometheus series.
 struct Metric: Sendable {
-    /// What the member holds, and so what kind of metric it makes.
+    /// What the field holds, which decides the kind of its Prometheus metric.
     enum Kind: Sendable, Equatable {
-        /// A number that only grows, until the node ends.
+        /// A number that only grows until the node restarts.
         case counter
         /// A number that goes up and down.
         case gauge
-        /// Milliseconds. The metric has seconds, rounded up, and the highest of the series that are merged.
+        /// A duration in milliseconds. The metric is in seconds, rounded up, and merged series keep the highest value.
         case age
         /// True or false; 1 or 0 in the metric.
         case flag
-        /// Pairs: so many took at most so many microseconds, and more than the pair before says.
+        /// Pairs of a bucket's upper bound in microseconds and the count in that bucket alone.
         case histogram
         /// An object of counters. The metric has their names in this label.
         case counters(label: String)
@@ -20,7 +20,7 @@ struct Metric: Sendable {
         case conditions
     }
 
-    /// The name in the status document.
+    /// The field's name in the status document.
     let member: String
     let kind: Kind
     let help: String
@@ -28,10 +28,10 @@ struct Metric: Sendable {
     let series: Series?
 }
 
-/// What Prometheus calls a metric. Metrics that share a name differ in their labels, and have a help text in common.
+/// A metric's name and labels in Prometheus. Series that share a name have different labels and the same help text.
 struct Series: Sendable, ExpressibleByStringLiteral {
     let name: String
-    /// Nil: that of the metric.
+    /// The help text; nil to use that of the `Metric`.
     let help: String?
     let labels: [MetricLabel]
 
@@ -42,10 +42,10 @@ struct Series: Sendable, ExpressibleByStringLiteral {
     init(stringLiteral name: String) { self.init(name, help: nil, []) }
 }
 
-/// One step on the way from the top of the status document to some metrics.
+/// One component of the path from the root of the status document to a group of metrics.
 struct MetricStep: Sendable, ExpressibleByStringLiteral {
     let member: String
-    /// For a list: the labels that tell its elements apart, and the members that hold their values. Nil for an object.
+    /// For a list, the labels that tell its elements apart and the fields that hold their values. Nil for an object.
     let keys: [(label: String, member: String)]?
 
     init(each member: String, by keys: [(label: String, member: String)]) { (self.member, self.keys) = (member, keys) }

@@ -11,12 +11,12 @@ struct MetricSection<Source>: Sendable {
         self.rows = rows
     }
 
-    /// Writes the figures into the object that is open.
+    /// Writes the metrics into the JSON object that is currently open.
     func writeMembers(_ source: Source, _ json: inout JSONWriter) {
         for row in rows { row.write(source, &json) }
     }
 
-    /// Writes the section as an object. `rest` adds what is no figure, and the sections below this one.
+    /// Writes the section as an object. `rest` adds the fields that are not metrics, and nested sections.
     @inline(never)
     func write(_ source: Source, _ json: inout JSONWriter, rest: (inout JSONWriter) -> Void = { _ in }) {
         json.object(group.path.last?.member ?? "") { json in
@@ -67,7 +67,7 @@ struct MetricRow<Source>: Sendable {
         Self(member, .gauge, help, metric) { $1.count(member, read($0)) }
     }
 
-    /// The member is left out while `read` gives nil.
+    /// A duration in milliseconds. The field is left out when `read` returns nil.
     static func age(
         _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Int64?
     ) -> Self {
@@ -82,7 +82,7 @@ struct MetricRow<Source>: Sendable {
         Self(member, .flag, help, metric) { $1.member(member, read($0)) }
     }
 
-    /// The bounds that `read` gives have `perMicrosecond` units in a microsecond.
+    /// A histogram. The bounds that `read` returns are divided by `perMicrosecond` to get microseconds.
     static func histogram(
         _ member: String, _ help: String, metric: Series? = nil, perMicrosecond: Int64 = 1000,
         read: @escaping @Sendable (Source) -> [(upTo: Int64, times: UInt64)]

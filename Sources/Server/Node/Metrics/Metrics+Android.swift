@@ -3,7 +3,7 @@ internal import CarillonDelivery
 internal import CarillonTelemetry
 internal import LiveActivity
 
-/// The metrics of each app's way to FCM.
+/// The metrics of each app's requests to FCM.
 extension Metrics {
     private static let eachAndroidApp: MetricStep = MetricStep(each: "android", by: [("app", "app")])
 

@@ -2,7 +2,7 @@ internal import CarillonAPNs
 internal import CarillonGateway
 internal import CarillonTelemetry
 
-/// The metrics of each app's way to APNs, and of each producer.
+/// The metrics of each app's requests to APNs, and of each producer.
 extension Metrics {
     private static let eachApp = MetricStep(each: "apps", by: [("app", "app")])
 

@@ -29,7 +29,7 @@ extension Metrics {
             ) { $0.conditions },
         ])
 
-    /// Read from the milliseconds that are left of the lease.
+    /// The lease's metrics, whose source is its remaining time in milliseconds.
     static let lease = MetricSection<Int64>(
         ["cluster", "lease"],
         [

@@ -5,7 +5,7 @@ internal import CarillonGateway
 internal import CarillonTelemetry
 internal import Messaging
 
-/// The metrics of the six stages on the way of an event.
+/// The metrics of the six stages that an event passes through.
 extension Metrics {
     private static func ingested(_ result: String) -> Series {
         Series("carillon_events_ingested_total", help: "Events received, by result.", [MetricLabel("result", result)])

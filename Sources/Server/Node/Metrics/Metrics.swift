@@ -2,8 +2,9 @@ import CarillonActivityTypes
 internal import CarillonStorage
 internal import CarillonTelemetry
 
-/// The table of figures. Each is named here once, and from here come its member of the status document, its metric
-/// (`NodeMetrics`) and its line in Docs/Reference/Metrics.md. Users rely on the names: rows are only ever added.
+/// The table of all metrics. Each is defined here once, which yields its field in the status document, its Prometheus
+/// series (`NodeMetrics`) and its line in Docs/Reference/Metrics.md. Users rely on the names, so rows may be added but
+/// never renamed or removed.
 ///
 /// Names of metrics end in their unit, and those of counters in `_total`.
 enum Metrics {

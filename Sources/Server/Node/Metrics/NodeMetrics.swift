@@ -11,7 +11,7 @@ package enum NodeMetrics {
     /// An object of the document, which may be missing, and the labels that tell it from others like it.
     private typealias Place = (object: JSONValue?, labels: [MetricLabel])
 
-    /// The whole page.
+    /// Renders all metrics in the Prometheus text format.
     package static func text(_ document: JSONValue, withNames hasNames: Bool) -> String {
         var page = MetricPage(hasNames: hasNames)
         for group in Metrics.all {

@@ -12,10 +12,10 @@ internal import CarillonTelemetry
 import CarillonTransfer
 internal import Messaging
 
-/// What the parts of a node have counted at one moment. The rows of `Metrics` read from this copy, because the core
-/// may be touched only on its thread and each of the other parts would take a lock for every figure.
+/// A snapshot of the counters of a node's parts. The rows of `Metrics` read from it, because the core may be used only
+/// on its thread, and the other parts would take a lock for every metric.
 struct Readings {
-    /// How much the owner's part of the core holds.
+    /// The sizes of the tables in `OwnerCore`.
     struct Held {
         let keys, tokens, deviceTokens, quarantined, deadKept, startsPending, waiting: Int
 

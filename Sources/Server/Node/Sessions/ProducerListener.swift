@@ -13,6 +13,11 @@ internal import Wire
 ///
 /// Watches the connections of producers and admins: ends their sessions when they close, and cuts those for which
 /// libzmq buffers too much. `ProducerBook` decides what is too much.
+///
+/// Invariants:
+/// - No request is read, over either transport, until `startGate` has opened.
+/// - A closed connection's session ends only after its last messages were read, unless the socket does not run empty
+///   before the next check of connections is due.
 final class ProducerListener {
     /// The progress of one turn's reading.
     struct Batch {
@@ -39,7 +44,7 @@ final class ProducerListener {
     private var connectionsLookedAt: Int64 = 0
     /// Decides when the loop begins to read callers' requests.
     private var startGate: StartGate
-    /// Whether the last wait has left the producers' messages to gather.
+    /// Whether the last wait let the producers' messages accumulate into a batch.
     private var isGathering = false
     private(set) var receipts: UInt64 = 0
     /// Receipts that found their producer's queue full.
@@ -76,7 +81,8 @@ final class ProducerListener {
     /// Starts the turn's reading; nil if there is nothing to read yet.
     func beginBatch(isReadable: Bool, _ gateway: inout Gateway, now: Moment) -> Batch? {
         let isLookDue = now.bootMilliseconds >= connectionsLookedAt + connectionLook
-        // Connections are judged, and their sessions ended, only after their messages have been read.
+        // Keep batching only while no connection needs attention, because a connection's messages must be read before
+        // it is checked or its session is ended.
         if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue, port.isCalm { return nil }
         guard startGate.opens(core, now: now), isReadable || isGathering else {
             followConnections(&gateway, now: now)
@@ -90,7 +96,7 @@ final class ProducerListener {
     /// Passes the next few requests to the gateway; returns false once the socket is empty or the budget is spent.
     func receive(_ batch: inout Batch, _ gateway: inout Gateway, now: Moment) -> Bool {
         guard batch.waitsMore, batch.budget.hasRoom else { return false }
-        // The process may have been stopped in the middle of this turn.
+        // The process may have been paused in the middle of this turn.
         gateway.noteTime(Moment.now())
         var lines = 0
         let count = port.receive(budget: IngestBudget.step, bytesMax: IngestBudget.stepBytes) { message in
@@ -102,7 +108,7 @@ final class ProducerListener {
                 visitor(message, batch.allowed)
             }
         }
-        // Whole steps, because the budget reads the clock only between them.
+        // Charge batch lines in whole steps, because the budget reads the clock only between steps.
         batch.budget.spend(count + lines - lines % IngestBudget.step)
         batch.waitsMore = count == IngestBudget.step
         return true
@@ -179,7 +185,7 @@ final class ProducerListener {
         }
     }
 
-    /// Cuts connections whose certificate was withdrawn, and those that fill memory.
+    /// Closes connections whose certificate was revoked, and those that use too much memory.
     func watchConnections(now: Moment) {
         guard now.bootMilliseconds >= connectionsLookedAt + connectionLook else { return }
         connectionsLookedAt = now.bootMilliseconds
@@ -201,7 +207,7 @@ final class ProducerListener {
         for descriptor in book.withLock({ $0.excess(connections, now: now.bootMilliseconds) }) { port.cut(descriptor) }
     }
 
-    /// The names with a key that is shut out and has not been withdrawn yet.
+    /// The callers with a CURVE key that is blocked and has not been revoked yet.
     private var shutOutNames: [String] {
         book.withLock { $0.shutOut }.filter { allowList?.snapshot.role(of: $0) != nil }.map(name)
     }

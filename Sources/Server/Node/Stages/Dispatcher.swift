@@ -8,10 +8,17 @@ internal import Codes
 internal import LiveActivity
 internal import Loops
 
-/// Dispatch: what Admit released goes to the lanes of the APNs loops; what channels need is asked of APNs' management
-/// host.
+/// The Dispatch stage: passes the core's offers to the lanes of the sending threads, and its channel operations to
+/// APNs.
+///
+/// Invariants:
+/// - A full mailbox never loses an offer. Between calls, `offers` holds only those that did not fit, and they leave
+///   before any from `released`.
+/// - While `offers` is not empty, `hasBacklog` is true, which stops the core from releasing more.
+/// - A withdrawn ticket's offers leave both queues at once. The ticket stays in `withdrawn` until the sending threads
+///   have been told.
 final class Dispatcher {
-    /// The most offers per batch and the most batches per turn: together a few milliseconds of work.
+    /// The maximum number of offers per batch and of batches per turn, which together take a few milliseconds.
     private static let pieceMax = 4_096
     private static let piecesPerTurn = 16
     /// Large audiences fill a mailbox only this far, so that a sending thread's turns stay short.
@@ -45,13 +52,13 @@ final class Dispatcher {
         queueLimit = settings.limits.dispatchQueue
     }
 
-    /// Whether the last turn took no result from APNs.
+    /// Whether the last turn received no result from APNs.
     var isIdle: Bool { !hadReports && channelBatch.isEmpty }
 
     /// Whether offers wait for the sending threads.
     var hasOffers: Bool { !(offers.isEmpty && released.isEmpty) }
 
-    /// Whether so many wait that the core should release no more.
+    /// Whether so many offers wait that the core should release no more.
     var hasBacklog: Bool { !offers.isEmpty || released.isFull }
 
     func sendersAreLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.bootMilliseconds) }
@@ -72,7 +79,7 @@ final class Dispatcher {
     func add(_ item: PushItem, _ destinations: [Destination]) { released.add(item, destinations) }
 
     /// Hands released offers to the sending threads in batches that fit their mailboxes. Offers that do not fit go
-    /// first in the next turn. Until then Admit releases nothing, so new events are conflated in the core.
+    /// first in the next turn. Until then the core releases nothing, so new events are conflated there.
     func dispatch(hadBacklog: Bool) {
         let size = min(Self.pieceMax, queueLimit)
         for _ in 0..<Self.piecesPerTurn {
@@ -104,7 +111,7 @@ final class Dispatcher {
         if apns.withdraw(tickets: withdrawn) { withdrawn = [] }
     }
 
-    /// Asks APNs about a channel, off this thread; the answer comes back through a mailbox.
+    /// Runs a channel operation at APNs on another thread. The response comes back through a mailbox.
     func manage(_ intent: UInt64, _ app: UInt16, _ operation: ChannelOperation) {
         let (apns, responses) = (apns, channelResponses)
         Task.detached(executorPreference: tasks) {
@@ -127,7 +134,7 @@ final class Dispatcher {
         if !reported.isEmpty { reports.wakeup.signal() }
     }
 
-    /// Gives the core what APNs said about channels.
+    /// Passes APNs' responses to channel operations to the core.
     func takeChannelResponses(_ handle: (NodeInput) -> Void) {
         channelResponses.take(into: &channelBatch)
         for result in channelBatch { handle(.channel(.answered(intent: result.intent, response: result.response))) }
@@ -143,7 +150,7 @@ final class Dispatcher {
     }
 }
 
-/// What APNs said to a `manage` effect.
+/// APNs' response to a `manage` effect.
 private struct ChannelResult: Sendable {
     let intent: UInt64
     let response: ChannelAnswer

@@ -2,14 +2,14 @@ internal import Loops
 
 /// Limits the requests that one listener reads in a turn, by count and by time.
 struct IngestBudget {
-    /// The most messages taken in one turn, so that commits and answers are not delayed.
+    /// The maximum number of messages in one turn, so that commits and responses are not delayed.
     private static let messagesMax: Int = 512
     /// The time limit for taking messages in one turn, because some are slow to lint.
     private static let nanosecondsMax: Int64 = 5_000_000
-    /// Messages between two looks at the clock.
+    /// The number of messages between two checks of the clock.
     static let step: Int = 16
     static let stepBytes: Int = 128 << 10
-    /// Messages after which the control plane is looked at again.
+    /// The number of messages after which the control plane is checked again.
     private static let largeBatch: Int = 64
 
     private let deadline: Int64 = Clock.monotonicNanoseconds() + Self.nanosecondsMax

@@ -9,8 +9,13 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// Replicate: passes the core's rows to the store and reports back when they are durable. Each turn is one batch, and
-/// the store writes all waiting batches in one transaction (group commit).
+/// The Replicate stage's link to the disk: passes the core's rows to the store, and reports back when they are durable.
+/// Each turn is one batch, and the store writes all waiting batches in one transaction (group commit).
+///
+/// Invariants:
+/// - The core learns every result through `takeCommits`, even for a batch that the store refuses immediately.
+/// - Every transaction advances `reportedBatch`, but only a successful one advances `durableBatch`. A failure is
+///   reported for the first batch after `reportedBatch`, because none of the transaction's batches was written.
 final class StoreLink {
     private let store: Store
     private let commits: Mailbox<Commit>
@@ -45,14 +50,16 @@ final class StoreLink {
         store.rewrite()
     }
 
-    /// Has the database show the cluster's level, so that an older release refuses it.
+    /// Raises the database's layout number to match the cluster's feature level, so that an older release refuses to
+    /// open it.
     func follow(_ level: FeatureLevel) {
         guard level > self.level else { return }
         self.level = level
         store.raiseLayout(to: StoredLayout.number(at: level))
     }
 
-    /// Hands a turn's rows to the store. A full store is a failed batch: its events are refused, never half accepted.
+    /// Hands a turn's rows to the store. If the store's queue is full, the whole batch fails and its events are
+    /// refused.
     func write(_ batch: UInt64, _ writes: [StoreWrite], isRetry: Bool) {
         let rows = writes.map { RawWrite($0) }
         lastBatch = batch
@@ -86,12 +93,12 @@ final class StoreLink {
 }
 
 extension RawWrite {
-    /// A write of the core as the store takes it, which knows a kind only as a byte.
+    /// Converts a write of the core for the store, which knows a row's kind only as a byte.
     init(_ write: StoreWrite) { self.init(kind: write.kind.rawValue, key: write.key, value: write.value) }
 }
 
 extension DiskState {
-    /// What a failed write says of the disk.
+    /// The disk state that the error code of a failed write implies.
     init(_ code: Code) {
         switch code {
         case .storageFull: self = .full
@@ -100,7 +107,7 @@ extension DiskState {
         }
     }
 
-    /// What it means and what to do about it.
+    /// The advice to log for this state.
     var advice: String {
         let what =
             switch self {
@@ -116,7 +123,8 @@ extension DiskState {
 
 /// The store's result for submitted batches.
 enum Commit: Sendable {
-    /// All batches up to this one that were not reported before are durable, or none of them is.
+    /// The result of one transaction, which covers all batches up to `upTo` that were not reported before. They are all
+    /// durable if `failure` is nil, and otherwise none is.
     case transaction(upTo: UInt64, failure: Fault?)
     /// The store's queue was full: nothing of this batch will be written.
     case refused(batch: UInt64)

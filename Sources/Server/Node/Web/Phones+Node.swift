@@ -10,7 +10,7 @@ extension WebSettings.Phones {
         self.init(
             place, requestsPerMinute: settings.limits.phoneRequestsPerMinute,
             tokensPerDay: settings.limits.phoneTokensPerDay)
-        // A phone's round trips take longer than this, and no event waits for it.
+        // The batching window is shorter than a phone's round trips, and delays no event.
         gatherMilliseconds = Int64(min(30, 3 * settings.delivery.gatherMilliseconds))
         if !node.phonesCertificateFile.isEmpty { identityFiles = (node.phonesCertificateFile, node.phonesKeyFile) }
     }

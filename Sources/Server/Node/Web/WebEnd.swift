@@ -9,7 +9,12 @@ internal import Loops
 internal import Messaging
 internal import Wire
 
-/// The core's end of the HTTP interface: what callers there ask, and where their answers go.
+/// The core's side of the HTTP listeners: passes their requests to the gateway, and routes the responses back.
+///
+/// Invariants:
+/// - Each credential has one gateway connection at a time, which is reused while its session lasts.
+/// - The number of such a connection has its top bit set, and its route begins with `mark`. Neither can be confused
+///   with those of a ZeroMQ connection.
 ///
 /// Threads: the core's.
 final class WebEnd {
@@ -19,7 +24,8 @@ final class WebEnd {
     /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
     private let mark: [UInt8]
     private var batch: [ListenerRequest] = []
-    /// Requests that wait for their turn, by their caller's name. Bounded by what callers may have under way.
+    /// Requests that wait for their turn, by caller name. The limits on each caller's requests in progress bound the
+    /// queue.
     private var waiting = FairQueue<String, (message: ProducerMessage, caller: HTTPCaller)>()
     /// Access tokens that expire soon, as last reported by the web loop.
     private var endingTokens: [AccessTokens.End] = []
@@ -61,7 +67,7 @@ final class WebEnd {
     /// false once the queue is empty or the budget is spent.
     func receive(_ budget: inout IngestBudget, _ gateway: inout Gateway, _ core: NodeCore, now: Moment) -> Bool {
         guard budget.taken == 0 || budget.hasRoom, let (message, caller) = waiting.removeFirst() else { return false }
-        // The process may have been stopped in the middle of this turn.
+        // The process may have been paused in the middle of this turn.
         if budget.isBetweenSteps { gateway.noteTime(Moment.now()) }
         budget.spend(max(1, message.lineCost))
         let credential: String = caller.credential
@@ -128,6 +134,6 @@ final class WebEnd {
 }
 
 extension HTTPCaller {
-    /// Two tokens of one name are two credentials.
+    /// Identifies the caller's token. Two tokens with the same name are different credentials.
     var credential: String { "\(owner.name)#\(owner.mark)" }
 }

@@ -3,7 +3,7 @@ import CarillonPrimitives
 /// What became of the messages for one webhook receiver.
 struct WebhookCounters: Sendable {
     fileprivate(set) var sent: Int = 0
-    /// Attempts, not messages.
+    /// The number of failed attempts. One message can count several times.
     fileprivate(set) var failed: Int = 0
     fileprivate(set) var overflowed: Int = 0
     fileprivate(set) var expired: Int = 0
@@ -14,6 +14,14 @@ struct WebhookCounters: Sendable {
 }
 
 /// The unsent messages of one webhook receiver, and when to try each. Times are in milliseconds since boot.
+///
+/// Invariants:
+/// - `counters.queued` counts the entries in `levels` plus those that were taken and not yet finished. It never exceeds
+///   `capacity`.
+/// - All entries of one level have the same backoff, so each level is ordered by due time. Level 0 holds the new
+///   messages.
+/// - A message leaves for good exactly once, and is then counted as `sent`, `gone` or `expired`. One that did not fit
+///   is counted as `overflowed`.
 struct WebhookQueue<Message> {
     struct Entry {
         let message: Message
@@ -61,7 +69,7 @@ struct WebhookQueue<Message> {
         return levels[0].count == 1
     }
 
-    /// The next entry to send, to be passed to `finish` afterwards. Retries wait for new messages.
+    /// The next entry to send, to be passed to `finish` afterwards. New messages go before retries.
     mutating func take(now: Int64) -> Entry? {
         dropExpired(now: now)
         guard now >= opensAt else { return nil }

@@ -24,7 +24,7 @@ final class Webhooks: Sendable {
 
     func start() { for sender in senders { sender.start() } }
 
-    /// `apps` has the name of each app number.
+    /// Queues a message for each receiver that wants it. `apps` maps app indices to names.
     func send(_ feedback: Feedback, apps: [String], now: Moment) {
         let app: String =
             switch feedback {
