@@ -3,9 +3,13 @@ public import LiveActivity
 
 /// Judges the health of a cluster from the status documents of all its nodes.
 ///
-/// Healthy means: every configured node answers, every shard is served and has all its copies in step, no voter is
-/// missing, and no device lacks its newest state unless the device itself is the cause. A healthy cluster of three or
-/// more nodes survives the loss of one. Each cause is reported once, and its mere consequences are left out.
+/// A cluster is healthy if every configured node responds, every shard is served and has all its replicas in sync, no
+/// voter is missing, and no device lacks its newest state unless the device itself is the cause. A healthy cluster of
+/// three or more nodes survives the loss of one.
+///
+/// Invariants:
+/// - `conditions` has one entry for each code and subject, however many nodes report it.
+/// - A condition that merely follows from a reported cause is left out.
 public struct ClusterHealth: Sendable {
     /// All health conditions, including warnings.
     public private(set) var conditions: [HealthCondition] = []
@@ -13,25 +17,25 @@ public struct ClusterHealth: Sendable {
     public let stops: SafeStops
     package let rebalance: RebalanceState
 
-    /// What makes the cluster unhealthy, a sentence each; empty when it is well.
+    /// What makes the cluster unhealthy, a sentence each; empty when it is healthy.
     public var reasons: [String] { conditions.filter(\.code.isUnhealthy).map(\.text) }
     /// Health conditions that do not make the cluster unhealthy, a sentence each.
     public var warnings: [String] { conditions.filter { !$0.code.isUnhealthy }.map(\.text) }
-    /// Whether there are no troubles other than warnings.
+    /// Whether there are no health conditions other than warnings.
     public var isHealthy: Bool { reasons.isEmpty }
 
-    /// Troubles that mostly follow from another one of the same node.
+    /// Health conditions that usually follow from another one of the same node.
     private static let consequences: [Code] = [
         .nodeSilent, .nodeUnheard, .nodeUnasked, .leaseMissing, .votersMissing, .shardsUnserved, .nodeFlapping,
     ]
-    /// Troubles of the link between two nodes.
+    /// Health conditions of the link between two nodes.
     private static let betweenTwo: [Code] = [.linkMissing, .linkSick, .linkSlow]
     /// Root causes, which hide the `consequences` for the same node.
     private static let causes: [Code] = [
         .nodeDoubled, .namesUnknown, .nodeStopping, .nodeRemoved, .clusterUnmade, .directoryGone, .diskFailing,
         .clockWrong, .historiesDiffer, .nodeLeftBehind,
     ]
-    /// Troubles that already explain unserved shards and missing copies.
+    /// Health conditions that already explain why shards are not served.
     private static let beforeShards: [Code] = [.clusterUnmade, .nodeDoubled, .namesUnknown]
 
     /// Judges the nodes' status documents.
@@ -44,7 +48,7 @@ public struct ClusterHealth: Sendable {
         let silent = responses.compactMap { response -> String? in
             guard case .failure(let fault) = response.result else { return nil }
             add(Self.silence(of: response.name, fault, among: responses))
-            // Of what the node tells through another, only this explains why it takes no connection.
+            // In a status relayed by another node, only this condition explains why the node accepts no connection.
             let told = response.relayed.map(Self.conditions(toldBy:)) ?? []
             for condition in told where condition.code == .descriptorsRunOut { add(condition) }
             return response.name
@@ -62,7 +66,8 @@ public struct ClusterHealth: Sendable {
         checkNextLoss(responses)
     }
 
-    /// Classifies a node that did not answer: not a member, silent, or running but not answering this caller.
+    /// Classifies a node that did not respond: it is not a member, is unreachable, or runs but does not respond to this
+    /// caller.
     private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> HealthCondition {
         let text = "\(name) is not responding (\(fault.code.slug))"
         let enrolled = responses.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
@@ -108,7 +113,7 @@ public struct ClusterHealth: Sendable {
             } else if code == .shardsStuck, !about.isEmpty,
                 Self.ends(of: found).allSatisfy({ Self.runs($0, responses) })
             {
-                // These nodes have just answered, so do not advise the operator to accept the loss of their replicas.
+                // These nodes have just responded, so do not advise the operator to accept the loss of their replicas.
                 let text = "shards are waiting for replicas on \(about) (running, but unreachable from \(name))"
                 add(HealthCondition(.shardsUnread, about: about, text))
             } else if code == .apnsCutOff {
@@ -125,9 +130,10 @@ public struct ClusterHealth: Sendable {
         responses.contains { $0.name == name && $0.document != nil }
     }
 
-    /// Adds node names to an APNs trouble that only some nodes report. Each node has its own network path and key file,
-    /// so the cause is probably on those nodes.
-    /// Where a trouble counts names or tokens, says whose count it is.
+    /// Adds node names to the health conditions that need them.
+    ///
+    /// If only some nodes report that APNs fails, the cause is probably on those nodes, because each has its own
+    /// network path and key file. A condition that counts keys or tokens says which node the count is from.
     private mutating func attributeCounts(_ responses: [NodeResponse]) {
         let told = responses.compactMap { response in
             response.document.map { (response.name, Self.conditions(toldBy: $0)) }
@@ -155,7 +161,8 @@ public struct ClusterHealth: Sendable {
             let id = found["code"]?.string ?? ""
             let (about, text) = (found["about"]?.string ?? "", found["text"]?.string ?? "")
             if let code = Code.named(id) { return HealthCondition(code, about: about, text) }
-            // A newer node may know troubles that this program does not. Their own codes keep them apart.
+            // A newer node may report codes that this release does not know. The code goes into the subject to keep
+            // such conditions apart.
             let code: Code = found["unhealthy"]?.bool == false ? .warningUnknown : .troubleUnknown
             return HealthCondition(code, about: about.isEmpty ? id : "\(id) \(about)", text)
         }
@@ -177,8 +184,8 @@ public struct ClusterHealth: Sendable {
         if clusters.count > 1 { add(HealthCondition(.clustersDiffer, about: "", MetCluster.advice(clusters))) }
     }
 
-    /// Checks that the nodes' configurations agree. Any node may come to own any name, and then checks that name's
-    /// events against its own file.
+    /// Checks that the nodes' configurations agree. Any node may come to own any key, and then checks that key's events
+    /// against its own file.
     private mutating func checkConfigurations(_ responses: [NodeResponse]) {
         let sections = Self.configurations("sections", responses)
         var differences = Set(sections.flatMap(\.marks.keys)).sorted().compactMap { section in
@@ -201,7 +208,7 @@ public struct ClusterHealth: Sendable {
         add(HealthCondition(isNew ? .configurationsChange : .configurationsDiffer, about: "", first + more))
     }
 
-    /// The object `member` of the configuration of each node that reports it.
+    /// The hashes or values under `configuration.<member>` in the status of each node that reports them.
     private static func configurations(_ member: String, _ responses: [NodeResponse])
         -> [(name: String, marks: [String: String])]
     {
@@ -211,7 +218,8 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// Says which nodes differ from the others; nil when all agree. A node with an empty mark lacks the subject.
+    /// Says which nodes differ from the others; nil when all agree. An empty `mark` means that the node lacks the
+    /// section.
     private static func difference(in subject: String, _ said: [(name: String, mark: String)]) -> String? {
         let marks = said.map(\.mark)
         guard Set(marks).count > 1 else { return nil }
@@ -236,7 +244,8 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// Leaves out the troubles whose advice is to wait or to look at a clock, where neither can help.
+    /// Leaves out the conditions whose advice is to wait or to check a clock, if a missing coordinator or stuck shards
+    /// mean that neither can help.
     private mutating func leaveOutWaits() {
         let codes = conditions.map(\.code)
         if codes.contains(.coordinatorMissing) {
@@ -264,8 +273,8 @@ public struct ClusterHealth: Sendable {
         condition.about.split(separator: " ").map(String.init).filter { $0 != "and" }
     }
 
-    /// Checks that every shard is served and has all its copies. Gaps that a silent node explains are not reported
-    /// again.
+    /// Checks that every shard is served and has all its replicas. Gaps that an unreachable node explains are not
+    /// reported again.
     private mutating func checkShards(_ responses: [NodeResponse], _ silent: [String]) {
         var (owned, total, short, wanted): (Int64, Int64, Int64, Int64) = (0, 0, 0, 0)
         var explained: Int64 = 0
@@ -311,8 +320,8 @@ public struct ClusterHealth: Sendable {
         return living.subtracting(responses.map(\.name)).sorted()
     }
 
-    /// Checks that a cluster of three or more nodes survives the loss of any one. A single voter is taken to be a
-    /// choice; two tolerate no loss either, and mostly come from a third that was not added.
+    /// Checks that a cluster of three or more nodes survives the loss of any one. A single voter is assumed to be
+    /// deliberate. Two voters tolerate no loss either, and usually mean that a third was forgotten.
     private mutating func checkNextLoss(_ responses: [NodeResponse]) {
         guard isHealthy, responses.count > 2 else { return }
         // Nodes of 0.1 do not report their replicas.

@@ -36,7 +36,8 @@ enum LostQuorum {
 
         var hasLog: Bool { progress.term > 0 }
 
-        /// A node that this one has not met is taken for the voter of its name if it has a log.
+        /// Whether this node counts `other` as a voter. If it does not know that node's ID, it assumes so if `other`
+        /// has a log.
         func acceptsVote(of other: Node) -> Bool {
             let id: String? = other.cluster["node"]?["id"]?.string
             return members.first { $0["id"]?.string == id }?["is_voter"]?.bool ?? other.hasLog

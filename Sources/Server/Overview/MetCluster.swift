@@ -1,11 +1,11 @@
 import LiveActivity
 
-/// One of the clusters that the configured nodes belong to. There can be several if a node lost its disk and founded a
-/// new one. To reunite them, the operator must know which data directories hold the data.
+/// One of the clusters that the configured nodes belong to. There can be several if a node lost its disk and
+/// bootstrapped a new one. To reunite them, the operator must know which data directories hold the data.
 struct MetCluster {
     let identity: String
     var nodes: [String] = []
-    /// The most rows that one of its nodes has.
+    /// The highest row count among its nodes.
     var rows: Int64 = 0
     /// The length of the coordinator's log. It grows every minute, so it indicates the cluster's age.
     var entries: Int64 = 0
@@ -26,7 +26,7 @@ struct MetCluster {
         return found.sorted { ($0.rows, $0.entries, $1.identity) > ($1.rows, $1.entries, $0.identity) }
     }
 
-    /// Says who belongs where, which cluster has the rows and which is the older one.
+    /// Says which nodes belong to which cluster, how many rows each cluster has, and which is the oldest.
     static func advice(_ clusters: [MetCluster]) -> String {
         let oldest = clusters.map(\.entries).max() ?? 0
         let parts = clusters.map { cluster in

@@ -7,16 +7,16 @@ public struct NodeResponse: Sendable {
     public let name: String
     /// The node's document, or why there is none.
     public let result: Result<JSONValue, Fault>
-    /// The status document that another node fetched from this one, when this one did not answer by itself.
+    /// The status document that another node fetched from this one, if this one did not respond directly.
     public var relayed: JSONValue?
 
-    /// Makes an answer.
+    /// Creates a response from a node's name and result.
     public init(name: String, result: Result<JSONValue, Fault>) { (self.name, self.result) = (name, result) }
 
-    /// The node's document; nil when it did not answer.
+    /// The node's document; nil when it did not respond.
     public var document: JSONValue? { try? result.get() }
 
-    /// Reads a document; up to a megabyte, as the protocol allows.
+    /// Parses a document of up to 1 MiB, the protocol's limit.
     public static func read(_ bytes: [UInt8]) -> Result<JSONValue, Fault> {
         guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
             return .failure(Fault(.malformed, "the node's response is not valid JSON"))
@@ -26,8 +26,8 @@ public struct NodeResponse: Sendable {
 }
 
 extension JSONValue {
-    /// This value with its numbers clamped, so that figures from another node cannot overflow and crash this one. Times
-    /// in milliseconds since 1970 still fit.
+    /// This value with its numbers clamped, so that another node's metrics cannot overflow and crash this process.
+    /// Times in milliseconds since 1970 still fit.
     fileprivate var bounded: JSONValue {
         switch self {
         case .integer(let number): .integer(min(max(number, -1 << 43), 1 << 43))

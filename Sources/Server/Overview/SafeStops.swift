@@ -32,7 +32,8 @@ public struct SafeStops: Sendable {
     public private(set) var notSafe: [(node: String, why: Why)] = []
     /// The zones whose nodes can all be stopped together, with the nodes that run in each.
     public private(set) var safeZones: [String: Set<String>] = [:]
-    /// Why the other zones cannot. A zone is in neither list while some node's program does not report on zones.
+    /// Why the other zones cannot be stopped. No zone is in either list while some node's release does not report on
+    /// zones.
     public private(set) var notSafeZones: [String: Why] = [:]
 
     /// Judges the nodes' status documents.
@@ -48,7 +49,7 @@ public struct SafeStops: Sendable {
         let voters = leader["voters"]?.array?.compactMap(\.string) ?? []
         let owned = documents.reduce(Int64(0)) { $0 + ($1["shards"]?["active"]?.integer ?? 0) }
         let total = documents.compactMap { $0["shards"]?["total"]?.integer }.max() ?? 0
-        // These nodes answer but cannot vote.
+        // These nodes respond but cannot vote.
         let mute = documents.flatMap(ClusterHealth.conditions(toldBy:)).filter { Self.withoutVote.contains($0.code) }
         let able = Set(names).subtracting(mute.map(\.about))
         func obstacle(toStop nodes: [String], neededBy shards: Int64) -> Why? {

@@ -2,7 +2,7 @@ public import CarillonAPI
 
 /// The console's static files, which are embedded in the executable.
 public enum Asset {
-    /// A file by its address; nil when there is none of that name.
+    /// The response with the file at this path; nil when there is no such file.
     public static func response(_ target: String) -> HTTPResponse? {
         let path = target.prefix { $0 != "?" }
         guard path.hasPrefix(Page.root) else { return nil }

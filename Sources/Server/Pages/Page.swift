@@ -11,7 +11,8 @@ public struct Page: Sendable {
         case devices(String)
         case topics(text: String, after: Int64)
         case scheduled(text: String)
-        /// `at`: what its phones showed then. `text` and `after` choose a page of its followers.
+        /// The page of one key. `at` selects the state of an earlier time, and `text` and `after` select a page of its
+        /// subscribers.
         case name(Target, at: Int64?, text: String = "", after: Int64 = 0)
         case why(String)
         case event(EventID, key: String)
@@ -32,13 +33,13 @@ public struct Page: Sendable {
     /// Whether the page exists only with the simulator.
     package var showsPhones: Bool { view == .phones }
 
-    /// Whether an address is the console's.
+    /// Whether a request target belongs to the console.
     public static func serves(_ target: String) -> Bool {
         let path = target.prefix { $0 != "?" }
         return path == home || path.hasPrefix(root) || path == root.dropLast()
     }
 
-    /// Reads an address; nil when it leads nowhere.
+    /// Parses a request target; returns nil if it names no page.
     public init?(_ text: String) {
         guard let target = HTTPTarget(text), target.path.first == "" || target.path.first == "console" else {
             return nil
@@ -86,12 +87,12 @@ public struct Page: Sendable {
         return places
     }
 
-    /// The questions to ask before rendering, given the nodes that answer.
+    /// The questions to ask before rendering, given the nodes that respond.
     public func questions(_ nodes: [String]) -> [Question] {
         switch view {
         case .now: nodes.map { Question(.waiting, of: $0) }
         case .names(let text, let status, let after):
-            // After the first page, a node without a cursor has no more names.
+            // After the first page, a node without a cursor has no more keys.
             nodes.filter { after.isEmpty || after[$0] != nil }.map {
                 Question(status, holding: text, after: after[$0] ?? 0, of: $0)
             }
@@ -110,7 +111,7 @@ public struct Page: Sendable {
     public func response(_ known: Knowledge) -> HTTPResponse {
         switch view {
         case .now:
-            // The answer is in the title, so that a tab in the background says it too.
+            // The verdict is in the title, so that it also shows on a background tab.
             let page = NowPage(known)
             return Frame(known, .now, title: page.verdict.word, command: "carillon status").response(page.body)
         case .names(let text, let status, _):
@@ -158,6 +159,6 @@ public struct Page: Sendable {
 }
 
 extension Target {
-    /// The link to this name's page.
+    /// The link to this key's page.
     var link: Link { Link("/console/name", ("app", name.app), (name.kind.name, name.name)) }
 }

@@ -28,7 +28,7 @@ struct CardStatus {
     private var typeMismatch: Finding? { Finding.typeMismatch(card["type_mismatch"], of: key) }
     private var hasWorkingToken: Bool { token?.text("quarantine") == "" }
 
-    /// `isWhole` says that the search has missed no token.
+    /// The finding about this card. `isWhole` says that the search has missed no token.
     func finding(isWhole: Bool) -> Finding {
         // The app may start a card itself, whatever has become of the pushed start.
         let isOwn: Bool = hasWorkingToken && ["not-in-audience", "too-late", "no-start-token"].contains(reason)
@@ -38,10 +38,11 @@ struct CardStatus {
         return found
     }
 
-    /// A card that the app has started, or whose owner runs an older release.
+    /// The finding for a card without a decision from its owner: the app started it, or the owner runs an older
+    /// release.
     private func undecided(isWhole: Bool) -> Finding {
         if device.isOff, key.event != "end" { return Self.off(key, on: device.platform) }
-        // A node of release 0.2, which sends no start counts, does not follow a start to its token.
+        // A node of release 0.2, which sends no start counts, does not link a start to its update token.
         guard let token else {
             return Finding(start: start ?? [:], key: key, lacksToken: isWhole && key.details["start_counts"] != nil)
         }
@@ -59,7 +60,7 @@ struct CardStatus {
             return failure ?? Finding(isCause: false, fact: Finding.end(of: key))
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
-        // An Android card and its start have the same token, so its death also counts as a refused start.
+        // An Android card and its start use the same token, so a dead token also shows as a refused start.
         let isLost: Bool = reason == "refused" && device.platform == .android && start?.text("state") == "joined"
         if let found = Finding.androidCard(isLost ? "token-lost" : reason, of: key) { return rejection ?? found }
         return present ?? coming ?? failed ?? removed
@@ -75,7 +76,7 @@ struct CardStatus {
             let own: String = device.platform == .android ? "FCM" : "update"
             let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
             let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
-            // A card on a channel brings no token, so only the phone's list shows that it exists.
+            // A card on a channel has no update token, so only the phone's list of cards confirms that it exists.
             let fact: String =
                 isOnChannel && card["reported_at_ms"] == nil
                 ? "The device was started \(way)\(muted). It has not listed its cards, so the card is unconfirmed."
@@ -105,7 +106,8 @@ struct CardStatus {
 
     private var updateProblem: Finding? {
         if isOnChannel, let found = Finding.lostChannel(of: key) ?? Finding.channelProblem(of: key) { return found }
-        // The updates of a channel that the producer has chosen are not this activity's.
+        // If the producer chose the channel, its updates belong to another key, so this activity cannot tell whether
+        // the card is stale.
         if isOnChannel, key.details["has_automatic_channel"] == nil { return Finding.problem(of: key, isReached: true) }
         return Finding.problem(of: key, isReached: true)
             ?? Finding.staleness(of: key, at: card["stale_at_ms"]?.integer, now: now)

@@ -13,7 +13,8 @@ struct Device {
         platform = document.isFCMToken ? .android : Platform(of: document)
     }
 
-    /// A device that has lost its token shows its platform only in its search results.
+    /// Infers an unknown platform from the device's search results. A device that has lost its token reveals it nowhere
+    /// else.
     func identified(by rows: [JSONValue]) -> Device {
         guard platform == .either else { return self }
         let signs: [Platform] = rows.compactMap { row in
@@ -46,7 +47,7 @@ struct Device {
         return parts.isEmpty ? "Unnamed device" : parts.joined(separator: ", ")
     }
 
-    /// Leads to all devices of its user, since only users are indexed.
+    /// A link to all devices of this device's user, because only users are indexed.
     var link: HTML {
         guard !user.isEmpty || !name.isEmpty else { return "\(label)" }
         let address: Link = Link(Frame.Place.devices.address, ("phone", user.isEmpty ? name : user))

@@ -7,7 +7,7 @@ struct DeviceReport {
     /// Whether it has lost its tokens, changed its ID or signed out, and its user has registered another device since.
     private(set) var isFormer: Bool = false
 
-    /// Sorts the results by device, the one that was heard of last first.
+    /// Groups the results by device, with the most recently seen device first.
     static func all(in documents: [JSONValue]) -> [DeviceReport] {
         let rows: [JSONValue] = documents.flatMap { $0["found"]?.array ?? [] }
         let described: [Device] = documents.flatMap { $0["devices"]?.array ?? [] }.map {
@@ -17,7 +17,7 @@ struct DeviceReport {
         let devices: [Device] = (described + rows.map(owner)).filter { ids.insert($0.id).inserted }
         var byDevice: [[String]: [JSONValue]] = [:]
         for row in rows { byDevice[holder(of: row, among: devices).id, default: []].append(row) }
-        // A sign-out of all devices of a user names none.
+        // A sign-out of all of a user's devices has no device name. It is listed only if there is no other device.
         let reports: [DeviceReport] = devices.map { device in
             let own: [JSONValue] = byDevice[device.id] ?? []
             return DeviceReport(device: device.identified(by: own), rows: own)

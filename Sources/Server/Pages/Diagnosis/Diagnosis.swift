@@ -2,7 +2,10 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// What all nodes know of a token, user, device or key, and the one finding that answers the question best.
+/// What all nodes know about a token, user, device or key, and the one finding that answers the question best.
+///
+/// The verdict is good only if the search was complete. If a node did not respond, a shard was not searched or
+/// `isWhole` is false, finding no cause gives the verdict that the search is incomplete.
 struct Diagnosis {
     /// The findings about one device or key, the most important first.
     struct Group {
@@ -22,9 +25,9 @@ struct Diagnosis {
     let isWhole: Bool
     /// The channels and activities that the search led to.
     private let keys: [KeyRow]
-    /// Names the nodes that did not answer; empty if all did.
+    /// Sentences that name the nodes that did not respond; empty if all did.
     private let silence: String
-    /// How many shards none of the answering nodes serves, so that nobody has searched them.
+    /// How many shards were not searched, because none of the responding nodes serves them.
     private let unserved: Int64
 
     /// `events` fetches the recent events of an activity that has no update token.
@@ -70,7 +73,8 @@ struct Diagnosis {
         }
         let known: Set<[String]> = Set(
             devices.compactMap(\.report?.device).flatMap { [$0.id, [$0.app, $0.user, ""]] })
-        // Each part of a split activity has the start, and a start that was replaced counts as cancelled.
+        // Remove duplicates, preferring a start that is not cancelled. Each partition of a split activity has the
+        // start, and a replaced start counts as cancelled.
         var seen: Set<[String]> = []
         let starts: [JSONValue] = documents.flatMap { $0["unregistered"]?.array ?? [] }.sorted { rank($0) > rank($1) }
             .filter { seen.insert(recipient($0).id + [$0["name"]?.text("name") ?? ""]).inserted }
@@ -99,7 +103,8 @@ struct Diagnosis {
     /// The search text, unless it is a push token: people share pages and screenshots.
     var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 || isFCMToken ? "" : text }
 
-    /// Many names are valid as FCM tokens, so it must have matched one, or have the form of one and match nothing.
+    /// Whether the search text is an FCM token. Many ordinary names are also valid tokens, so the text must have
+    /// matched a token, or look like one and match nothing.
     private var isFCMToken: Bool {
         guard let token = FCMToken(text) else { return false }
         let rows: [JSONValue] = groups.flatMap { $0.report?.rows ?? [] }

@@ -1,6 +1,6 @@
-/// The findings whose wording for iOS does not hold on Android, or may not.
+/// The findings that need a different wording for devices that are, or may be, Android.
 extension Finding {
-    /// Why a token is in quarantine; nil if the words for iOS hold.
+    /// Why a token is in quarantine; nil if the wording for iOS applies.
     static func fcmRejection(_ quarantine: String, app: String, on platform: Platform) -> Finding? {
         switch (quarantine, platform) {
         case ("dead", .android):
@@ -22,7 +22,7 @@ extension Finding {
         }
     }
 
-    /// The decision about a card; nil if the words for iOS hold.
+    /// The finding for the owner's decision about a card; nil if the wording for iOS applies.
     static func androidCard(_ reason: String, of key: KeyRow) -> Finding? {
         let isAndroid: Bool = key.platform == .android
         switch reason {

@@ -46,7 +46,8 @@ extension Finding {
             advice: "It is sent when one of them ends or is dismissed. Until then, alerts need `fallback`.")
     }
 
-    /// Says that Carillon has ended the activity, if it has. A problem with that end follows; other news is obsolete.
+    /// Says that Carillon has ended the activity for being idle, if it has. If this finding is a problem, it is
+    /// appended; otherwise it is obsolete and is replaced.
     func explainingIdleEnd(of key: KeyRow, now: Int64) -> Finding {
         guard key.event == "end", key.eventID == Self.idleEndID, let time = key.acceptedAt else { return self }
         let end: HTML = """

@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// The finding about plans that a recovery or restore has dropped.
+/// The finding about scheduled events that a recovery or restore has dropped.
 extension Finding {
     /// It names the end if that is lost, and otherwise the earliest; nil if there is none.
     static func lostPlan(of key: KeyRow) -> Finding? {

@@ -2,7 +2,7 @@ internal import LiveActivity
 
 /// One statement about a key, a token or a start, with the next step. It says only what the nodes have recorded.
 struct Finding {
-    /// Whether it can explain a phone that is not updating.
+    /// Whether the finding can explain why a phone is not updating.
     var isCause: Bool = true
     var fact: HTML
     var advice: String = ""
@@ -21,10 +21,11 @@ extension Finding {
     private static let activitiesOff: String = "activities-off"
     /// Apple does not publish a phone's budget. This is the allowance that `carillon init` sets.
     private static let busyHourCount: Int64 = 60
-    /// A larger count of token faults may come from a sample.
+    /// The node samples tokens and devices, so a count above this may not be exact.
     private static let sampleMin: Int64 = 1_000
 
-    /// All that is known of a channel or activity as a whole, the result first. `events` are its recent ones, if any.
+    /// All findings about a channel or activity as a whole, with the overall result first. `events` are its recent
+    /// events, if any.
     static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
         if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
         let problems: [Finding?] = [
@@ -245,7 +246,8 @@ extension Finding {
     private static func audienceProblems(of key: KeyRow) -> [Finding] {
         var found: [Finding?] =
             key.details["token_faults"]?.object?.map { fault in
-                // The node counts by fault only among the first tokens, so their total decides.
+                // The node counts each fault only among the first tokens, so a large count is judged by the total of
+                // refused tokens.
                 var finding: Finding? = rejection(fault.name, of: key)?.affecting(
                     fault.value.integer ?? 0, of: key)
                 if fault.value.integer ?? 0 > sampleMin { finding?.isCause = !key.isFew(key.details.metric("refused")) }
@@ -259,7 +261,7 @@ extension Finding {
                 return finding
             } ?? [starts(of: key, in: "refused")]
         found += ["limited", "no-start-token", "overdue", "unknown"].map { starts(of: key, in: $0) }
-        // That is the users' choice, and no fault of the activity.
+        // Turning Live Activities off is the user's choice, not a fault of the activity.
         var off: Finding? = starts(of: key, in: activitiesOff)
         off?.isCause = false
         return (found + [off]).compactMap(\.self)

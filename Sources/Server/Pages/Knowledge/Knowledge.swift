@@ -5,7 +5,7 @@ internal import Wire
 
 /// The data from which a page is rendered.
 public struct Knowledge: Sendable {
-    /// The document that answers a question, or why there is none.
+    /// The document that a question asked for, or why there is none.
     public typealias Response = Result<JSONValue, Fault>
 
     /// The name of the node that serves the page.
@@ -22,7 +22,7 @@ public struct Knowledge: Sendable {
     /// Nil without the simulator, or if the visitor may not use its phones.
     package var phones: SimulatedPhones?
 
-    /// Collects the nodes' answers.
+    /// Collects the nodes' responses.
     public init(
         own: String, nodes: [NodeResponse], responses: [Question: Response], earlier: [String: JSONValue], now: Int64
     ) {
@@ -42,7 +42,7 @@ public struct Knowledge: Sendable {
         traffic = history
     }
 
-    /// The documents of the nodes that have answered.
+    /// The status documents of the nodes that have responded.
     var documents: [JSONValue] { nodes.compactMap(\.document) }
 
     /// The platforms that an app sends to, or with nil, that any app sends to.
@@ -51,14 +51,14 @@ public struct Knowledge: Sendable {
         return android.contains { app == nil || $0.text("app") == app } ? .either : .ios
     }
 
-    /// The successful answers to the matching questions, sorted by node name.
+    /// The successful responses to the matching questions, sorted by node name.
     func responses(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
         responses.filter { isMeant($0.key) }.compactMap { question, response in
             (try? response.get()).map { (question.node ?? own, $0) }
         }.sorted { $0.node < $1.node }
     }
 
-    /// The nodes that answered none of the matching questions, so their data is missing.
+    /// The nodes that responded to none of the matching questions, so their data is missing.
     func silent(where isMeant: (Question) -> Bool) -> [String] {
         let heard = responses(where: isMeant).map(\.node)
         return nodes.map(\.name).filter { !heard.contains($0) }
@@ -102,7 +102,7 @@ extension JSONValue {
     @inline(never)
     func metric(_ path: String...) -> Int64 { metric(path) }
 
-    /// The string of a member; empty when there is none.
+    /// The string in a field; empty when there is none.
     @inline(never)
     func text(_ name: String) -> String { self[name]?.string ?? "" }
 }

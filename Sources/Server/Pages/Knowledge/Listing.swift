@@ -10,12 +10,12 @@ struct Listing {
 
     init(_ known: Knowledge, _ list: DocumentQuery.List?) {
         let all = known.responses { if case .names = $0.subject { true } else { false } }
-        // A node of release 0.3 ignores `list`, and responds with all its names.
+        // A node of release 0.3 ignores `list`, and responds with all its keys.
         responses = all.filter { $0.document["list"]?.string == list?.rawValue }
         let older: [String] = all.filter { $0.document["list"]?.string != list?.rawValue }.map {
             "\($0.node) runs an older release, which lacks this list. "
         }
-        // A later page skips the nodes that have no more names, so only failures count as missing.
+        // A later page skips the nodes that have no more keys, so only failures count as missing.
         let failed: [String] = known.responses.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
         let down: [String] = known.nodes.filter { $0.document == nil }.map(\.name)
         let absence: String = known.absence(of: Array(Set(failed + down))) + older.joined()

@@ -4,7 +4,7 @@ public import Wire
 public struct Question: Hashable, Sendable {
     /// The document that is asked for.
     public let subject: DocumentQuery.Subject
-    /// The node to ask; nil means the node that serves the page, or the owner of the name.
+    /// The node to ask; nil means the node that serves the page, or the owner of the key.
     public let node: String?
     private var list: DocumentQuery.List?
 
@@ -18,7 +18,7 @@ public struct Question: Hashable, Sendable {
         self.list = list
     }
 
-    /// Whether everybody who may ask gets the same answer.
+    /// Whether every authorized caller gets the same response.
     public var isShared: Bool { subject == .status || subject == .waiting }
 
     /// The request to the node.

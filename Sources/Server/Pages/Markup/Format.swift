@@ -11,7 +11,7 @@ enum Format {
         return text
     }
 
-    /// `1 name`, `3 names`.
+    /// `1 token`, `3 tokens`.
     static func count(_ value: Int64, _ noun: String) -> String { "\(count(value)) \(noun)\(value == 1 ? "" : "s")" }
 
     /// `40 ms`, `1.2 s`, `48 s`, `3 min`, `2 h 5 min`, `47 h`, `2 days 7 h`, `12 days`.

@@ -71,7 +71,7 @@ extension HTML {
 
     static func section(_ title: HTML, _ body: HTML) -> HTML { "<section><h2>\(title)</h2>\(body)</section>" }
 
-    /// The answer that a page begins with.
+    /// The verdict at the top of a page.
     static func answer(_ mood: String, about: HTML, _ words: HTML, _ more: HTML) -> HTML {
         """
         <section class="answer \(mood)"><p class="question">\(about)</p>

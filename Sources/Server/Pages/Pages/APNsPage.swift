@@ -1,7 +1,7 @@
 internal import CarillonOverview
 internal import LiveActivity
 
-/// Connections to APNs and FCM, and what they answered.
+/// The page about the connections to APNs and FCM, and their responses.
 struct APNsPage {
     /// Apple's limit of channels per app.
     private static let channelsMax: Int64 = 10_000
@@ -122,7 +122,7 @@ struct APNsPage {
     }
 
     private var channels: HTML {
-        // Every node knows all channels, so their figures are not added.
+        // Every node knows all channels, so the nodes' counts are not added up.
         var counts: [String: Int64] = [:]
         for (_, app) in apps {
             let name = app.text("app")

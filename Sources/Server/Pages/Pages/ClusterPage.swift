@@ -2,7 +2,7 @@ internal import CarillonOverview
 internal import Codes
 internal import LiveActivity
 
-/// The cluster page: nodes, their shards and copies, the links between them, and which are safe to stop.
+/// The cluster page: nodes, their shards and replicas, the links between them, and which are safe to stop.
 struct ClusterPage {
     private let known: Knowledge
     private let health: ClusterHealth
@@ -74,7 +74,7 @@ struct ClusterPage {
         return count > 0 ? ", opening \(Format.count(count, "shard"))" : ""
     }
 
-    /// What each node thinks of each other one.
+    /// A table of how each node sees each of the others.
     private var matrix: HTML {
         let responding = nodes.filter { $0.document != nil }
         guard nodes.count > 1, nodes.count <= 32 else { return "" }

@@ -9,7 +9,7 @@ struct KeyPage {
     private let target: Target
     /// The time for which to show the phones' state; nil means now.
     private let time: Int64?
-    /// What is looked for among its subscribers, and where their page begins.
+    /// The search text for the subscribers, and the cursor of their page.
     private let text: String
     private let after: Int64
     private let result: Knowledge.Response
@@ -80,7 +80,7 @@ struct KeyPage {
         let all = count("counted")
         let total = count("known")
         let part: HTML = total > all ? "<p>These are the last \(all) of \(total).</p>" : ""
-        // Apps seldom report an end that was sent to them.
+        // Apps rarely report an end that was pushed to them, so an end that APNs accepted counts as ending every card.
         let row = KeyRow(document["name"] ?? document, node: "")
         let isOver: Bool = row.event == "end" && row.outcome == "apns_accepted"
         let following: Int64 = isOver ? 0 : count("updated")

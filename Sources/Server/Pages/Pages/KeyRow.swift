@@ -12,25 +12,25 @@ struct KeyRow {
     /// For how long its phones have lacked the newest state, in milliseconds; nil: nothing waits.
     let unsent: Int64?
     let delay: String
-    /// Why its newest event is tried again, mostly in Apple's words.
+    /// Why the newest event is being retried, usually the reason that APNs gave.
     let deferral: String
     let eventID: String
     /// Empty unless its channel was replaced lately.
     let newChannelID: String
-    /// What became of its last state, and why.
+    /// The outcome of the last state, and the reason for it.
     let outcome: String
     let reason: String
     let isTokenless: Bool
     /// Whether the outcome holds for only some of its phones.
     let isPartial: Bool
-    /// The name's attributes type, and why it cannot decode the newest state; empty when the node reports none.
+    /// The key's attributes type, and why it cannot decode the newest state; empty when the node reports none.
     let typeName: String
     let undecodable: String
-    /// The fields that only `why` and the page of a key get.
+    /// The whole document, including the fields that only `why` and the page of a key get.
     let details: JSONValue
     /// The node that owns it.
     let node: String
-    /// That of its audience, or of the one device that a finding is about.
+    /// The platform of the key's audience, or of the one device that a finding is about.
     private(set) var platform: Platform
 
     /// Waits up to this long are normal, because of pacing and budgets.
@@ -71,7 +71,7 @@ struct KeyRow {
     /// A row of a list does not say which platforms its audience has, so it may have any that its app sends to.
     func listed(in known: Knowledge) -> KeyRow { kind == "activity" ? seen(on: known.platform(ofApp: app)) : self }
 
-    /// The service that has put off its newest event.
+    /// The platform whose push service has deferred the newest event.
     var deferrer: Platform { Platform(ofReason: deferral) ?? platform }
     /// Whether its newest event waits or has failed only for devices of the other platform.
     var waitsForOthers: Bool { unsent != nil && platform.isSpared(by: deferral) }
@@ -101,7 +101,8 @@ struct KeyRow {
 
     var topics: [HTML] { (details["topics"]?.array ?? []).map { .topic($0.text("topic")) } }
 
-    /// Whether trouble with so many devices leaves the activity healthy: ten times as many get its updates.
+    /// Whether so few devices have a problem that the activity is still healthy: at least ten times as many get its
+    /// updates.
     func isFew(_ count: Int64) -> Bool { count > 0 && count <= (phoneCount ?? 0) / 10 }
 
     /// Whether the last state has missed only devices whose own token is at fault.
@@ -179,6 +180,6 @@ struct KeyRow {
         return "<a href=\"\(address.text)\"><bdi>\(eventID)</bdi></a>"
     }
 
-    /// A link to the name's page. `bdi` isolates names in right-to-left scripts.
+    /// A link to the key's page. `bdi` isolates names in right-to-left scripts.
     var link: HTML { "<a href=\"\(address.text)\"><bdi>\(name)</bdi></a>" }
 }

@@ -1,8 +1,8 @@
 internal import LiveActivity
 
-/// Renders a payload as a plain lock-screen card that lists the members of `content-state`.
+/// Renders a payload as a plain Lock Screen card that lists the fields of `content-state`.
 struct LockScreen {
-    /// The most fields on a card.
+    /// The maximum number of fields on a card.
     private static let membersMax = 12
     /// Swift encodes a date as seconds since 2001.
     private static let secondsFrom1970To2001: Double = 978_307_200
@@ -12,7 +12,7 @@ struct LockScreen {
     private struct Member: Equatable {
         let name: String
         let text: String
-        /// In milliseconds since 1970, if the member is a date.
+        /// In milliseconds since 1970, if the field is a date.
         var date: Int64?
 
         var value: HTML { date.map(Format.date) ?? "\(text)" }
@@ -23,7 +23,7 @@ struct LockScreen {
     private let alert: String
     private let event: String
 
-    /// `declared` holds the members of the app's type, if that is known. An app sees only those.
+    /// `declared` holds the fields of the app's type, if that is known. An app sees only those.
     init(_ payload: JSONValue, declared: [JSONValue]? = nil, now: Int64) {
         let aps = payload["aps"]
         let state: JSONValue? = aps?["content-state"]
@@ -44,7 +44,7 @@ struct LockScreen {
         return parts.compactMap { $0?.string ?? $0?["loc-key"]?.string }.filter { !$0.isEmpty }.joined(separator: ": ")
     }
 
-    /// Flattens nested objects, prefixing each member's name with its parent's. Numbers within `dates` are dates.
+    /// Flattens nested objects, prefixing each field's name with its parent's. Numbers within `dates` are dates.
     private static func flat(_ value: JSONValue?, _ name: String, dates: ClosedRange<Double>?) -> [Member] {
         if let seconds = value?.double, dates?.contains(seconds) == true {
             return [Member(name: name, text: "\(seconds)", date: Int64((seconds + secondsFrom1970To2001) * 1_000))]

@@ -1,12 +1,12 @@
 internal import LiveActivity
 
-/// Two cards for a name: the delivered state beside the pending one, or a past state beside the newest.
+/// Two cards for a key: the delivered state beside the pending one, or a past state beside the newest.
 struct PhoneStates {
     private let document: JSONValue
     private let row: KeyRow
     private let time: Int64?
     private let clock: Int64
-    /// When APNs took each state that is remembered, oldest first.
+    /// When each remembered state that APNs accepted was sent, oldest first.
     private let times: [Int64]
 
     init(_ document: JSONValue, _ row: KeyRow, at time: Int64?, now: Int64) {
@@ -66,7 +66,8 @@ struct PhoneStates {
         return "\(shown.card("Earlier state", note))\(newest.card("Latest state", published, changedFrom: shown))"
     }
 
-    /// "What did they show at 21:47?": a slider, and a step back or on for those without scripts.
+    /// The controls for viewing an earlier state: a slider, and links to the previous and next state for browsers
+    /// without scripts.
     private var search: HTML {
         guard let first = times.first, let last = times.last, last > first else { return "" }
         let kind = row.kind == "activity" ? "activity" : "channel"

@@ -1,7 +1,7 @@
 internal import CarillonOverview
 internal import LiveActivity
 
-/// What APNs or FCM said to the requests of all nodes, by app and reason.
+/// The responses of APNs or FCM to the requests of all nodes, counted by app and reason.
 struct ProviderResponses {
     private struct Row {
         let app: String
@@ -52,7 +52,7 @@ struct ProviderResponses {
         if let before { rows[position].before = (rows[position].before ?? 0) + before }
     }
 
-    /// The accepted ones first, then refusals by how many there are.
+    /// For each app, the accepted requests and then the refusals, the most frequent first.
     var table: HTML {
         let sorted = rows.sorted { left, right in
             (left.app, left.status == 200 ? 0 : 1, -left.count, left.reason)

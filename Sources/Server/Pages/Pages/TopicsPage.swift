@@ -7,7 +7,8 @@ struct TopicsPage {
 
     private let listing: Listing
     private let text: String
-    /// Every node has the whole registry. Positions in it differ, so the same node is read for each page.
+    /// The topic list of one node, since every node has the whole registry. Cursors differ between nodes, so the same
+    /// node is read for each page.
     private let registry: JSONValue
     /// The running and scheduled activities, by app and topic.
     private let uses: [[String]: [JSONValue]]

@@ -1,7 +1,7 @@
 internal import LiveActivity
 internal import Wire
 
-/// Names whose last state did not reach their phones and is not waiting to be sent.
+/// The keys whose last state did not reach their phones and is not waiting to be sent.
 struct Undelivered {
     enum Kind: String {
         case missed, tokenless

@@ -48,7 +48,7 @@ enum AndroidWords {
             "Check that the service account in `fcm_key_file` may send, and that its project has the FCM API enabled."
     }
 
-    /// The state of a start on devices that are or may be Android; nil if the words for iOS hold.
+    /// The state of a start on devices that are or may be Android; nil if the wording for iOS applies.
     static func start(_ state: String, on platform: Platform) -> (fact: String, advice: String)? {
         guard platform != .ios else { return nil }
         let isAndroid: Bool = platform == .android

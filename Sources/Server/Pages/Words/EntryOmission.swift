@@ -1,6 +1,6 @@
 internal import Wire
 
-/// The results of a timeline entry by which it, or its alert, was left out.
+/// The results of a timeline entry which mean that the entry, or its alert, was not published.
 enum EntryOmission: String, CaseIterable {
     case missed
     case notAllowed = "not_allowed"

@@ -4,8 +4,9 @@ internal import Wire
 
 /// The console's answers as plain text, so that the command line uses the same wording.
 public enum PlainAnswer {
-    /// Why a phone is wrong, from what the nodes have answered to `phone`. `activity` fetches the document of an
-    /// activity from its owner, which has the outcome of an earlier start. `isWide` adds tokens and general causes.
+    /// Explains why a phone is not updating, from the nodes' responses to a `phone` query. `activity` fetches the
+    /// document of an activity from its owner, which has the outcome of an earlier start. `isWide` adds tokens and
+    /// general causes.
     public static func why(
         _ text: String, _ nodes: [NodeResponse], isWide: Bool = false,
         activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil }
@@ -53,13 +54,13 @@ public enum PlainAnswer {
         return lines
     }
 
-    /// App, kind, name and state of a name in a node's list.
+    /// The table cells for a key in a node's list: app, kind, name and state.
     public static func cells(ofName document: JSONValue) -> [String] {
         let row = KeyRow(document, node: "")
         return [printable(row.app), printable(row.kind), printable(row.name), KeyListPage.state(of: row).plain]
     }
 
-    /// Escaping takes out the control characters that a terminal would obey.
+    /// Replaces the control characters that a terminal would interpret, by way of HTML escaping.
     private static func printable(_ text: String) -> String { ("\(text)" as HTML).plain }
 }
 

@@ -15,8 +15,8 @@ enum Platform: Hashable {
         }
     }
 
-    /// Who has given this reason for a refusal or a retry: FCM writes `SENDER_ID_MISMATCH`, and APNs `BadDeviceToken`.
-    /// Nil for a reason that both can have, such as a timeout.
+    /// Infers the platform from the spelling of a reason for a refusal or a retry: FCM writes `SENDER_ID_MISMATCH`, and
+    /// APNs `BadDeviceToken`. Returns nil for a reason that both can have, such as a timeout.
     init?(ofReason reason: String) {
         let word: Substring = reason.split(separator: " ").first { $0.first?.isLetter == true } ?? ""
         if reason.lowercased().contains("fcm") || word.count > 5 && word.allSatisfy({ $0.isUppercase || $0 == "_" }) {

@@ -1,6 +1,6 @@
 /// Translates the keywords in the nodes' documents into phrases for people.
 enum Words {
-    /// Why a name waits, to be read after a colon.
+    /// Why a key waits, to be read after a colon.
     static func delay(_ word: String, on platform: Platform = .ios) -> String {
         switch word {
         case "key-interval": "updates of one key are paced"
@@ -91,7 +91,7 @@ enum Words {
         }
     }
 
-    /// What to compare when APNs puts a state off because of the app's settings; nil for other reasons.
+    /// What to check when APNs or FCM defers a state because of the app's settings; nil for other reasons.
     static func settingsAdvice(_ deferral: String) -> String? {
         // A note about Retry-After may follow the reason.
         switch deferral.prefix(while: { $0 != " " }) {
