@@ -1,6 +1,6 @@
 /// ISO 8601 in UTC with milliseconds, without a calendar library.
 public enum Timestamp {
-    /// `2026-05-26T16:00:00.000Z` for milliseconds since 1970. Years 0000 to 9999; beyond, the nearest of them.
+    /// Formats milliseconds since 1970 as `2026-05-26T16:00:00.000Z`. Times outside the years 0000 to 9999 are clamped.
     public static func text(_ milliseconds: Int64) -> String {
         var bytes: [UInt8] = []
         append(milliseconds, to: &bytes)

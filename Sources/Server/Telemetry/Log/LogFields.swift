@@ -2,11 +2,11 @@
 public enum LogValue: Sendable, Equatable, ExpressibleByStringLiteral, ExpressibleByStringInterpolation,
     ExpressibleByIntegerLiteral, ExpressibleByFloatLiteral, ExpressibleByBooleanLiteral
 {
-    /// Text; longer than `LogLine.valueBytesMax` is cut.
+    /// Text, which is truncated if it is longer than `LogLine.valueBytesMax`.
     case string(String)
     /// A whole number.
     case integer(Int64)
-    /// A fraction; not a number and infinities are written as text.
+    /// A floating-point number. NaN and infinities are written as text.
     case number(Double)
     /// true or false.
     case boolean(Bool)
@@ -23,7 +23,7 @@ public enum LogValue: Sendable, Equatable, ExpressibleByStringLiteral, Expressib
     /// Any integer; one beyond Int64 is written as its nearest bound.
     public static func count(_ value: some BinaryInteger) -> LogValue { .integer(Int64(clamping: value)) }
 
-    /// How a value describes itself. Never pass tokens, payloads or keys: see `Redacted`.
+    /// The value's `description`. Never pass tokens, payloads or credentials; use `Redacted` for them.
     public static func text(_ value: some CustomStringConvertible) -> LogValue { .string(value.description) }
 }
 

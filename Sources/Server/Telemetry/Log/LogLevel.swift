@@ -1,10 +1,10 @@
 /// The severity of a log line.
 public enum LogLevel: UInt8, Sendable, Comparable, CaseIterable {
-    /// Anything; for a developer's own machine.
+    /// Full detail, for development only.
     case trace = 0
-    /// Safe in production for a while.
+    /// Detail that is safe to enable in production for a short time.
     case debug = 1
-    /// Rare facts.
+    /// Infrequent events that need no action.
     case info = 2
     /// Lifecycle: started, recovered, drained.
     case notice = 3
@@ -13,7 +13,7 @@ public enum LogLevel: UInt8, Sendable, Comparable, CaseIterable {
     /// Someone should act now.
     case error = 5
 
-    /// The word in configuration and log lines.
+    /// The level's name in the configuration and in log lines.
     public var name: String {
         switch self {
         case .trace: "trace"
@@ -25,7 +25,7 @@ public enum LogLevel: UInt8, Sendable, Comparable, CaseIterable {
         }
     }
 
-    /// Reads the word.
+    /// Parses a level's name.
     public init?(name: String) {
         guard let level = Self.allCases.first(where: { $0.name == name }) else { return nil }
         self = level

@@ -1,10 +1,10 @@
 internal import Codes
 
-/// How lines look.
+/// The format of log lines.
 public enum LogFormat: String, Sendable, CaseIterable {
     /// One JSON object a line, for machines.
     case json
-    /// `2026-05-26T16:00:00.000Z INFO core message key=value`, for people.
+    /// `2026-05-26T16:00:00.000Z INFO core: message key=value`, for people.
     case text
 }
 
@@ -12,7 +12,7 @@ public enum LogFormat: String, Sendable, CaseIterable {
 enum LogLine {
     /// Longest text value in bytes. A longer one is cut at a character boundary and ends with `…`.
     static let valueBytesMax = 1024
-    /// Most fields of a line; the rest is left out.
+    /// The maximum number of fields in a line. Further ones are left out.
     static let fieldsMax = 32
 
     /// What every line says besides its fields.

@@ -21,7 +21,7 @@ public final class LogWriter: Sendable {
     private let tally = Lock(Tally())
     private let thread: LoopThread
     private let descriptor: Int32
-    /// How lines look.
+    /// The format of log lines.
     public let format: LogFormat
     /// Whether lines begin with a priority for systemd's journal.
     public let journal: Bool
@@ -47,7 +47,7 @@ public final class LogWriter: Sendable {
         thread.start { [self] in run() }
     }
 
-    /// Writes what waits, for at most `milliseconds`, and ends the thread. Later lines are dropped.
+    /// Writes the queued lines, for at most `milliseconds`, and ends the thread. Later lines are dropped.
     public func stop(within milliseconds: Int64 = 2000) {
         mailbox.close()
         tally.withLock { $0.deadline = Clock.bootMilliseconds() + milliseconds }
@@ -58,7 +58,7 @@ public final class LogWriter: Sendable {
     /// Lines dropped so far because the mailbox was full, the writer had stopped, or the descriptor refused them.
     public var droppedLines: UInt64 { tally.withLock { $0.dropped + $0.unwritten } }
 
-    /// Hands a whole line over; never blocks.
+    /// Queues a whole line without blocking.
     func post(_ line: [UInt8]) {
         if !mailbox.post(line) { tally.withLock { $0.dropped += 1 } }
     }
@@ -82,7 +82,7 @@ public final class LogWriter: Sendable {
         }
     }
 
-    /// A closed pipe must be an error of write(2), not the end of the process.
+    /// Blocks SIGPIPE, so that a closed pipe makes write(2) fail instead of killing the process.
     private func blockPipeSignal() {
         var signals = sigset_t()
         sigemptyset(&signals)
@@ -110,7 +110,8 @@ public final class LogWriter: Sendable {
             if count > 0 {
                 offset += count
             } else if crl_errno() != EINTR && crl_errno() != EAGAIN {
-                // Nobody reads any more (closed pipe, full disk): these lines are lost, the process goes on.
+                // The write failed, as with a closed pipe or a full disk. These lines are lost, and the process
+                // continues.
                 let lost = UInt64(bytes[offset...].count { $0 == UInt8(ascii: "\n") })
                 tally.withLock { $0.unwritten += lost }
                 return true

@@ -2,8 +2,9 @@ internal import Loops
 
 /// A non-blocking structured logger. Each line has a constant message and variable fields.
 ///
-/// A value to be copied freely: `logger.with("apns-0", ["app": "cricket"])` makes one for a component. A disabled level
-/// costs a comparison: fields are built only when the line is written. Never pass tokens, payloads or keys: `Redacted`.
+/// A logger is cheap to copy, and `logger.with("apns-0", ["app": "cricket"])` derives one for a component. A disabled
+/// level costs one comparison, because fields are built only when the line is written. Never pass tokens, payloads or
+/// credentials; use `Redacted` for them.
 public struct Logger: Sendable {
     private let writer: LogWriter?
     /// Lines below it are not built.
@@ -65,19 +66,19 @@ public struct Logger: Sendable {
 }
 
 extension Logger {
-    /// Anything; for a developer's own machine.
+    /// Logs full detail, for development only.
     @inlinable
     public func trace(_ message: StaticString, stage: Stage? = nil, _ fields: @autoclosure () -> LogFields = [:]) {
         log(.trace, message, stage: stage, fields())
     }
 
-    /// Safe in production for a while.
+    /// Logs detail that is safe to enable in production for a short time.
     @inlinable
     public func debug(_ message: StaticString, stage: Stage? = nil, _ fields: @autoclosure () -> LogFields = [:]) {
         log(.debug, message, stage: stage, fields())
     }
 
-    /// A rare fact.
+    /// Logs an infrequent event that needs no action.
     @inlinable
     public func info(_ message: StaticString, stage: Stage? = nil, _ fields: @autoclosure () -> LogFields = [:]) {
         log(.info, message, stage: stage, fields())

@@ -18,8 +18,9 @@ public struct DescriptorUsage: Sendable, Hashable {
         return DescriptorUsage(open: open, limit: limit)
     }
 
-    /// Counts the first 256 numbers and samples the others ever more thinly, so that a limit of a million takes fewer
-    /// than 2,500 questions. Samples do well because the kernel always gives out the lowest free number.
+    /// Estimates the number of open descriptors. It tests each of the first 256 numbers and samples the rest at growing
+    /// intervals, so that a limit of a million takes fewer than 2,500 system calls. Sampling works well because the
+    /// kernel always assigns the lowest free number.
     static func estimate(below limit: Int, isOpen: (Int32) -> Bool) -> Int {
         let end = min(limit, Int(Int32.max))
         var (number, count) = (0, 0)

@@ -1,8 +1,10 @@
-/// How often which durations (or sizes) were seen, with less than 1.6 % error at any magnitude; a plain, mergeable
-/// value.
+/// A mergeable histogram of durations or sizes, with less than 1.6 % error at any magnitude.
 ///
-/// Log-linear: values below 128 have a bucket each, every power of two above has 64. The array grows to the largest
-/// value seen: about 8 KB for latencies up to a second in nanoseconds. Count, sum, smallest and largest are exact.
+/// The buckets are log-linear: each value below 128 has its own, and every power of two above that has 64. The array
+/// grows to the largest value seen, which takes about 13 KB for latencies up to a second in nanoseconds.
+///
+/// `count` always equals the sum of the buckets. The count, minimum and maximum are exact, and so is the sum until it
+/// saturates.
 public struct LatencyHistogram: Sendable, Hashable {
     private static let linearBits = 6
     private static let bucketsPerOctave = 64
@@ -60,7 +62,7 @@ public struct LatencyHistogram: Sendable, Hashable {
 
     /// The value that a share of all values (0…1) does not exceed; 0 when empty.
     ///
-    /// The upper border of the bucket in which it lies, never above `maximum`: it errs upwards by less than 1.6 %.
+    /// The result is the upper bound of that value's bucket, capped at `maximum`, so it is too high by less than 1.6 %.
     public func percentile(_ share: Double) -> Int64 {
         guard count > 0 else { return 0 }
         let wanted = min(max((share * Double(count)).rounded(.up), 1), Double(count))

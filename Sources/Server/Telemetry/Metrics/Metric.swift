@@ -25,7 +25,7 @@ public struct MetricLabel: Sendable, Hashable {
     public static func stage(_ stage: Stage) -> MetricLabel { MetricLabel("stage", stage.rawValue) }
 }
 
-/// The rules that names keep (the naming practices of prometheus.io). Pure.
+/// Checks metric names against the naming practices of prometheus.io. Pure.
 enum MetricName {
     /// Labels whose values have no bound, or are secret.
     private static let forbiddenLabels: Set<String> = ["token", "activity", "channel", "channel_id", "key", "event"]

@@ -1,6 +1,11 @@
 /// The metrics of one scrape, in the order in which they were first given a value.
+///
+/// Invariants:
+/// - Every family has one kind, and a name and labels that pass `MetricName.problems`.
+/// - A family has at most `seriesMax` distinct series, plus an overflow series for each set of label names.
 package struct MetricSet {
-    /// Most label combinations of one family; further ones are counted in a series whose label values are `other`.
+    /// The maximum number of label combinations in one family. Further ones are counted in a series whose label values
+    /// are `other`.
     static let seriesMax: Int = 256
 
     /// One combination of labels. The family's kind selects the value that is rendered.
