@@ -29,9 +29,9 @@ package struct PostTarget: Sendable {
 
 /// How a request ended.
 package struct PostResult: Sendable {
-    /// 0 without a response.
+    /// The HTTP status, or 0 if there was no response.
     package let status: Int
-    /// 0 without the header.
+    /// The `Retry-After` header, or 0 if there was none.
     package let retryAfterSeconds: Int
     /// For the log. It quotes neither the URL nor the response.
     package let summary: String

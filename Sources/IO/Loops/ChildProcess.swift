@@ -1,8 +1,8 @@
 internal import CLinux
 
-/// A child process with its output on descriptors of our choice; for the demo and for tests that kill real processes.
+/// A child process whose output can be redirected to files, for the demo and for tests that kill real processes.
 ///
-/// Threads: one owner at a time. The child is not ended by `deinit`: call `end()` or `kill(_:)` and `wait()`.
+/// Threads: one owner at a time. Dropping the value does not end the child: call `end()`, or `kill(_:)` and `wait()`.
 public struct ChildProcess: Sendable {
     /// How a process ended.
     public enum Ending: Sendable, Hashable {
@@ -18,7 +18,7 @@ public struct ChildProcess: Sendable {
         public let program: String
         /// errno of posix_spawn or open.
         public let number: Int32
-        /// What and why.
+        /// The program and the text of the error.
         public var description: String { "\(program): \(String(cString: strerror(number)))" }
     }
 
@@ -60,13 +60,13 @@ public struct ChildProcess: Sendable {
         return ending(status)
     }
 
-    /// How it ended, or nil while it runs; after a non-nil answer neither this nor `wait` may be called again.
+    /// Returns how the process ended, or nil while it runs. After a non-nil result, call neither this nor `wait` again.
     public func poll() -> Ending? {
         var status: Int32 = 0
         return waitpid(processID, &status, WNOHANG) == processID ? ending(status) : nil
     }
 
-    /// Asks with SIGTERM, waits up to `milliseconds`, then insists with SIGKILL.
+    /// Sends SIGTERM, waits up to `milliseconds`, and then sends SIGKILL if the process is still running.
     @discardableResult
     public func end(withinMilliseconds milliseconds: Int64 = 5000) -> Ending {
         kill(SIGTERM)

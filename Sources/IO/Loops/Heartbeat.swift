@@ -3,7 +3,7 @@
 ///
 /// Threads: `beat` on the loop's, `isHeard` on any.
 public final class Heartbeat: Sendable {
-    /// How long a loop may take to answer, in milliseconds: far longer than any turn on a busy machine.
+    /// How long a loop may take to respond, in milliseconds: far longer than any turn on a busy machine.
     public static let patienceMilliseconds: Int64 = 30_000
 
     /// The time of the oldest unanswered check.

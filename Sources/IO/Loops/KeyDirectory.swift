@@ -51,9 +51,11 @@ public enum KeyDirectory {
         return names.filter { $0 != "." && $0 != ".." }
     }
 
-    /// Whether a missing directory withdraws what it held. Kubernetes and git drop a directory with its last file, and
-    /// that key must not stay in force. A volume that has vanished withdraws nothing: it leaves the directory above
-    /// missing or empty, or a link that leads nowhere.
+    /// Whether a missing directory means that its keys were revoked.
+    ///
+    /// Kubernetes and git remove a directory with its last file, and that key must not stay valid. A volume that has
+    /// vanished revokes nothing. It is recognized by a parent directory that is missing or empty, or by a dangling
+    /// link.
     public static func isWithdrawn(missing directory: String) -> Bool {
         var status = stat()
         let parent = directory.lastIndex(of: "/").map { String(directory[...$0]) } ?? "."

@@ -9,7 +9,7 @@ public final class Latch: Sendable {
 
     nonisolated(unsafe) private let semaphore = Semaphore.allocate(capacity: 1)  // POSIX lets any thread post or wait
 
-    /// Repeats what the semaphore says, for the thread sanitizer, which does not know `sem_clockwait`.
+    /// Duplicates the semaphore's state for the thread sanitizer, which does not know `sem_clockwait`.
     private let isOpen = Lock(false)
 
     /// Makes a closed latch.
@@ -20,7 +20,7 @@ public final class Latch: Sendable {
         semaphore.deallocate()
     }
 
-    /// Ends the wait, or the one to come.
+    /// Ends the current wait, or the next one if no thread is waiting yet.
     public func open() {
         isOpen.withLock { $0 = true }
         sem_post(semaphore)

@@ -25,7 +25,7 @@ public final class LoopThread: SerialExecutor {
         self.wakeup = wakeup
     }
 
-    /// A thread that nobody joins, such as a resolver's, would keep its stack for ever.
+    /// Detaches a thread that was never joined, such as a resolver's, which would otherwise keep its stack forever.
     deinit {
         if let thread = state.withLock({ $0.joined ? nil : $0.thread }) { pthread_detach(thread) }
     }
@@ -37,8 +37,8 @@ public final class LoopThread: SerialExecutor {
         precondition(hasStarted, "cannot create thread \(name); check the process and memory limits")
     }
 
-    /// Starts the thread in a process that is running. Returns false if the machine allows no more threads; then it may
-    /// be called again.
+    /// Starts the thread without trapping, for use after startup. Returns false if the machine allows no more threads;
+    /// the call may then be repeated.
     public func startIfPossible(_ body: @escaping @Sendable () -> Void) -> Bool {
         let entry = Unmanaged.passRetained(Entry(thread: self, body: body))
         var thread = pthread_t()
@@ -61,7 +61,7 @@ public final class LoopThread: SerialExecutor {
         if let thread { pthread_join(thread, nil) }
     }
 
-    /// Runs the jobs of the pinned actor that wait; call once per turn, on the thread.
+    /// Runs the queued jobs of the pinned actor. Call it once per turn, on this thread.
     public func runJobs() {
         let jobs = state.withLock { state in
             let jobs = state.jobs
@@ -74,7 +74,7 @@ public final class LoopThread: SerialExecutor {
     /// Called by the Swift runtime.
     public func enqueue(_ job: consuming ExecutorJob) {
         let unowned = UnownedJob(job)
-        // Once the job is listed it may run, and end the loop's life, before this thread goes on.
+        // Once queued, the job may run and release the last reference to this object before this call returns.
         let kept = Unmanaged.passRetained(self)
         defer { kept.release() }
         state.withLock { $0.jobs.append(unowned) }

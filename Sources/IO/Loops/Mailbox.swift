@@ -1,8 +1,8 @@
-/// A bounded queue from any thread to one loop, taken over whole: a lock, an array, and a wake-up only when the reader
-/// may be asleep.
+/// A bounded queue from any thread to one loop, which takes all queued elements at once.
 ///
-/// Elements keep their order per sender. When `capacity` would be exceeded nothing is taken and `post` says so; the
-/// caller decides what overflow means and counts it.
+/// Each sender's elements keep their order. A post that would exceed `capacity` adds nothing and returns false; the
+/// caller decides what overflow means and counts it. Only the first post after a `take` signals `wakeup`, so the reader
+/// must call `take` after clearing the wake-up and before it sleeps again.
 public final class Mailbox<Element: Sendable>: Sendable {
     private struct State {
         var elements: [Element] = []
@@ -11,7 +11,7 @@ public final class Mailbox<Element: Sendable>: Sendable {
         var posted: UInt64 = 0
     }
 
-    /// The capacity up to which an array is kept while nothing waits.
+    /// The largest array capacity that is kept while the mailbox is empty.
     private static var capacityKept: Int { 8_192 }
 
     private let state = Lock(State())
@@ -63,7 +63,7 @@ public final class Mailbox<Element: Sendable>: Sendable {
         if batch.isEmpty, batch.capacity > Self.capacityKept { batch = [] }
     }
 
-    /// Refuses everything from now on; what waits can still be taken.
+    /// Refuses all further posts. Elements that are already queued can still be taken.
     public func close() {
         state.withLock { $0.closed = true }
     }

@@ -35,8 +35,8 @@ public final class Poller {
         precondition(isAdded, "epoll_ctl: errno \(crl_errno())")
     }
 
-    /// Watches a descriptor in a loop that is running. Returns false when the kernel refuses, for lack of memory or at
-    /// `fs.epoll.max_user_watches`; the caller must then give the connection up.
+    /// Watches a descriptor without trapping, for use after startup. Returns false when the kernel refuses, for lack of
+    /// memory or at `fs.epoll.max_user_watches`; the caller must then close the connection.
     public func addIfPossible(_ descriptor: Int32, tag: UInt64, writable: Bool = false) -> Bool {
         control(EPOLL_CTL_ADD, descriptor, tag, writable)
     }

@@ -14,8 +14,8 @@ package enum ProcessMemory {
         return min(machine, groupLimit(read: read) ?? .max)
     }
 
-    /// Looks in both versions of control groups. In a container the group's own directory is often the root of the
-    /// mount, which the walk upwards reaches too.
+    /// Returns the lowest memory limit in cgroup v1 or v2. In a container the group's own directory is often the root
+    /// of the mount, which the walk upwards reaches too.
     static func groupLimit(read: (String) -> String?) -> Int? {
         var limits: [Int] = []
         for line in read("/proc/self/cgroup")?.split(separator: "\n") ?? [] {

@@ -1,6 +1,6 @@
-/// Makes elements on a second thread while the caller's thread uses the earlier ones.
+/// Produces elements on a second thread while the caller's thread consumes the earlier ones.
 public enum ReadAhead {
-    /// Elements travel in pieces, so that the threads seldom wake each other.
+    /// The number of elements that are passed on together, so that the threads seldom wake each other.
     private static let pieceCount = 512
     /// The reader pauses while this many pieces wait.
     private static let piecesMax = 8

@@ -1,8 +1,8 @@
 /// A thread for the tasks that name it as their `executorPreference`.
 ///
-/// Swift's own pool makes threads and opens files as it needs them. It hangs or ends the process when the machine has
-/// none left, which is when a node most needs to reload or to stop in order. This thread has what it needs from the
-/// start, and ends when its owner and its last task have gone.
+/// Swift's own pool creates threads and opens files on demand. It hangs or ends the process when the machine has none
+/// left, which is when a node most needs to reload or to shut down gracefully. This thread acquires its resources up
+/// front, and ends when its owner and its last task are gone.
 public final class TaskThread: TaskExecutor {
     private let jobs: Mailbox<(job: UnownedJob, executor: UnownedTaskExecutor)>
 
@@ -39,7 +39,7 @@ public final class TaskThread: TaskExecutor {
 
     /// Called by the Swift runtime.
     public func enqueue(_ job: consuming ExecutorJob) {
-        // Once the job is listed it may run, and end this object's life, before this thread goes on.
+        // Once queued, the job may run and release the last reference to this object before this call returns.
         let kept = Unmanaged.passRetained(self)
         defer { kept.release() }
         jobs.post((UnownedJob(job), asUnownedTaskExecutor()))

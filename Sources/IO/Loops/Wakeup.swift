@@ -13,7 +13,7 @@ public final class Wakeup: Sendable {
         precondition(descriptor >= 0, "eventfd: errno \(crl_errno())")
     }
 
-    /// Opens the descriptor in a process that is running; nil when it has none left.
+    /// Opens the descriptor without trapping, for use after startup. Returns nil if the process is out of descriptors.
     public static func ifPossible() -> Wakeup? {
         let descriptor = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
         return descriptor >= 0 ? Wakeup(descriptor) : nil
@@ -43,7 +43,7 @@ public final class Wakeup: Sendable {
         return true
     }
 
-    /// Takes back all signals so far.
+    /// Resets the descriptor, which discards all signals so far.
     public func clear() {
         var count: UInt64 = 0
         _ = read(descriptor, &count, 8)

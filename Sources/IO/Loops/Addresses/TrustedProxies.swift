@@ -1,4 +1,4 @@
-/// The reverse proxies whose `X-Forwarded-For` header is believed.
+/// The reverse proxies whose `X-Forwarded-For` header is trusted.
 package struct TrustedProxies: Sendable {
     private let ranges: [IPRange]
 
