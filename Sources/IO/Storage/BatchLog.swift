@@ -1,9 +1,17 @@
 import Codes
 
-/// Everything that is stored, as batches in the order in which they were written (Docs/Decisions/0004).
+/// The store's contents, as a log of numbered batches in the order of writing (Docs/Decisions/0004).
 ///
-/// The newest entry of a name (kind and key) wins. Loading and sweeping both go from the newest batch to the oldest, so
-/// they meet the winning entry first, and a commit needs no index.
+/// The newest entry for a kind and key wins. Loading and sweeping both go from the newest batch to the oldest, so they
+/// meet the winning entry first, and a commit needs no index.
+///
+/// Invariants:
+/// - A new batch gets the number `newest + 1`, and only sweeps leave gaps in the numbers. The `gaps` table counts them,
+///   so a batch that the disk has lost is detected when the log is opened.
+/// - In the batches up to `sweptUpTo`, no kind and key has more than one entry.
+/// - A removal that is its key's newest entry is dropped only when no older value remains, so a deleted value cannot
+///   reappear.
+/// - Each slice of a sweep is one transaction, which does not change what `load` returns.
 final class BatchLog {
     /// A pass that removes replaced entries, one slice at a time. It ignores batches written after it began.
     struct Sweep {
@@ -13,7 +21,7 @@ final class BatchLog {
         var next: Int64
         var seen = SeenNames()
         var keptBytes = 0
-        /// Set for a copy, which has no older values that a removal must hide.
+        /// Set when sweeping into a `FreshCopy`, which has no older values that a removal must hide.
         var dropsRemovals: Bool = false
     }
 
@@ -32,9 +40,9 @@ final class BatchLog {
     /// Number of the newest batch; it never falls.
     private(set) var newest: Int64
     private var sweep: Sweep?
-    /// Where the last completed sweep began. Up to this batch, no name has two entries.
+    /// The newest batch that the last completed sweep covered.
     private var sweptUpTo: Int64
-    /// The batch that is being written; the memory is used again.
+    /// The batch that is being written. Its storage is reused for the next one.
     private var open: [UInt8] = []
 
     /// Size of all batches.
@@ -115,7 +123,7 @@ final class BatchLog {
 
     // MARK: Reading
 
-    /// Hands out the newest entry of every name that has a value.
+    /// Calls `body` with the newest entry of every kind and key, unless that entry is a removal.
     func load(vitalKinds: [UInt8] = [], _ body: (Entry) -> Void) throws(Fault) {
         var seen = SeenNames()
         try backwards.bind(1, newest)

@@ -2,9 +2,9 @@ internal import Codes
 
 /// A kind of housekeeping.
 public enum Chore: Sendable {
-    /// Replaced entries are taken out of the batches.
+    /// A sweep removes replaced entries from the batches.
     case sweeping
-    /// The write-ahead log is written back.
+    /// A checkpoint copies the write-ahead log into the database file.
     case writingBack
     /// The database is rewritten after an erasure.
     case rewriting
@@ -23,7 +23,7 @@ struct Chores: Sendable {
 
     func isFailing(_ chore: Chore) -> Bool { failures[chore] != nil }
 
-    /// The one that has met damage, because that does not pass; otherwise the one that has failed for longest.
+    /// The failure to report: corruption, because it is permanent, or else the chore that has been failing longest.
     var problem: StoreStatistics.Problem? {
         failures.values.first { $0.fault.code == .storageCorrupt } ?? failures.values.min { $0.since < $1.since }
     }

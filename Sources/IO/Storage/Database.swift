@@ -8,11 +8,11 @@ final class Database {
     /// Written by SQLite after every commit; lives as long as the connection.
     private let logPagesCell: UnsafeMutablePointer<Int>
     let path: String
-    /// Prepared once: each commit begins and ends with them.
+    /// Prepared once, because every transaction uses them.
     private var begin: OpaquePointer?
     private var commit: OpaquePointer?
 
-    /// Opens or creates the file. Throws what keeps it from being used.
+    /// Opens or creates the file, and throws if it cannot be used.
     init(path: String) throws(Fault) {
         var opened: OpaquePointer?
         let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE
@@ -27,7 +27,7 @@ final class Database {
         logPagesCell = .allocate(capacity: 1)
         logPagesCell.initialize(to: 0)
         sqlite3_extended_result_codes(opened, 1)
-        // Takes the place of the automatic checkpoint, which would be a pause inside a commit.
+        // This hook disables SQLite's automatic checkpoint, which would delay a commit.
         sqlite3_wal_hook(opened, noteLogPages, logPagesCell)
         begin = try handle("BEGIN IMMEDIATE")
         commit = try handle("COMMIT")
@@ -41,15 +41,14 @@ final class Database {
         logPagesCell.deallocate()
     }
 
-    /// Pages in the write-ahead log that are not written back.
+    /// The pages in the write-ahead log that have not been checkpointed.
     var logPages: Int { logPagesCell.pointee }
 
-    /// Runs statements that give no rows worth reading.
+    /// Runs statements and ignores any rows that they return.
     func execute(_ sql: String) throws(Fault) {
         try check(sqlite3_exec(connection, sql, nil, nil, nil))
     }
 
-    /// Prepares one statement.
     func prepare(_ sql: String) throws(Fault) -> Statement { Statement(try handle(sql), of: self) }
 
     private func handle(_ sql: String) throws(Fault) -> OpaquePointer {
@@ -74,7 +73,7 @@ final class Database {
     /// Whether a transaction is open; some errors end it by themselves.
     var isInTransaction: Bool { sqlite3_get_autocommit(connection) == 0 }
 
-    /// Runs `body` in one transaction: all of it is kept, or nothing and the fault says why.
+    /// Runs `body` in one transaction, which is rolled back if `body` or the commit throws.
     func transaction(_ body: () throws(Fault) -> Void) throws(Fault) {
         try run(begin)
         do throws(Fault) {
@@ -87,7 +86,7 @@ final class Database {
         }
     }
 
-    /// Writes the write-ahead log back into the file; `truncate` also empties the log's file.
+    /// Copies the write-ahead log into the database file. `truncate` also empties the log's file.
     func checkpoint(truncate: Bool) throws(Fault) {
         var pages: Int32 = 0
         var done: Int32 = 0

@@ -1,11 +1,11 @@
 internal import CLinux
 import Codes
 
-/// Holds a data directory for this process. The kernel lets go when the process ends, however it ends.
+/// An exclusive lock on a data directory. The kernel releases it when the process ends, however it ends.
 final class DirectoryLock: Sendable {
     private let descriptor: Int32
 
-    /// Takes the lock or says which process has it.
+    /// Takes the lock, or throws a fault that names the process that holds it.
     init(directory: String) throws(Fault) {
         let path = directory + "/node.lock"
         let opened = crl_open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -26,7 +26,7 @@ final class DirectoryLock: Sendable {
 
     deinit { close(descriptor) }
 
-    /// The text is for people; the lock itself is the kernel's.
+    /// Writes the process ID into the lock file. It serves only error messages; `flock` does the locking.
     private func writeHolder() {
         let text = Array("\(getpid())\n".utf8)
         guard ftruncate(descriptor, 0) == 0 else { return }
@@ -43,8 +43,8 @@ final class DirectoryLock: Sendable {
     /// The text of `errno`.
     static func reason() -> String { String(cString: strerror(crl_errno())) }
 
-    /// Makes an empty file that only its owner reads, if there is none: SQLite's own would be readable by all, and the
-    /// files beside it get the mode of this one.
+    /// Creates an empty file with mode 0600 unless it exists. SQLite would create a world-readable one, and it gives
+    /// its auxiliary files the mode of this one.
     static func makePrivateFile(_ path: String) throws(Fault) {
         let opened = crl_open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard opened >= 0 else { throw Fault(.storageUnusable, "cannot open: \(reason())", at: path) }

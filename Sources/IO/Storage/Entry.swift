@@ -34,15 +34,15 @@ struct Entry {
     let bytes: UnsafeRawBufferPointer
     /// Kind and key.
     let name: UnsafeRawBufferPointer
-    /// Nil: the key is removed.
+    /// The value, or nil if the entry removes the key.
     let value: UnsafeRawBufferPointer?
 
     var kind: UInt8 { name[0] }
     var key: UnsafeRawBufferPointer { UnsafeRawBufferPointer(rebasing: name[1...]) }
-    /// Whether the value is as it was written.
+    /// Whether the value matches its checksum.
     var isWhole: Bool { value.map { Self.checksum($0) == head.valueSum } ?? true }
 
-    /// Reads the entry that `rest` begins with; nil when its head is spoilt.
+    /// Reads the entry at the start of `rest`. Returns nil if its head is corrupt.
     private init?(_ rest: UnsafeRawBufferPointer) {
         var coder = Coder(reading: rest)
         head.code(&coder)
@@ -54,7 +54,7 @@ struct Entry {
         value = head.valueBytes == Head.removal ? nil : UnsafeRawBufferPointer(rebasing: rest[keyEnd..<end])
     }
 
-    /// The entries of a batch in the order in which they were written; nil when a head is spoilt.
+    /// Returns the entries of a batch in the order in which they were written, or nil if a head is corrupt.
     static func all(in batch: UnsafeRawBufferPointer) -> [Entry]? {
         var entries: [Entry] = []
         var offset = 0
@@ -66,7 +66,7 @@ struct Entry {
         return entries
     }
 
-    /// Writes a change behind the others of a batch.
+    /// Encodes a change and appends it to a batch.
     static func append(_ write: RawWrite, to batch: inout [UInt8]) {
         let start = batch.count
         var head = Head(

@@ -11,17 +11,17 @@ struct FilePathCheck {
 
     private let path: String
     private let identity: Identity?
-    /// A later write may give the file its length back, but not its contents.
+    /// Stays set, because a later write may restore a truncated file's length but not its contents.
     private var wasCutShort = false
 
-    /// Notes which file has the name now.
+    /// Records which file is at `path` now.
     init(_ path: String) throws(Fault) {
         self.path = path
         identity = Self.look(path)?.identity
         try check()
     }
 
-    /// Fails when the name is gone, another file has it, or the file has ever had fewer bytes than it should.
+    /// Throws if the file is gone or was replaced, or if this or an earlier check found it shorter than `bytesMin`.
     mutating func check(bytesMin: Int = 0) throws(Fault) {
         guard let found = Self.look(path) else {
             throw Fault(.storageIO, "the file was removed or its volume was unmounted; restart the node", at: path)
@@ -35,8 +35,9 @@ struct FilePathCheck {
         }
     }
 
-    /// Asks for no times. Once they have been asked for, Linux 6.13 and later give the file's next write a finer time
-    /// stamp, and the flush of the changed inode makes a commit take 50 % longer.
+    /// Reads the file's identity and size without requesting its timestamps. Once those have been requested, Linux 6.13
+    /// and later give the file's next write a finer timestamp, and flushing the changed inode makes a commit take 50 %
+    /// longer.
     private static func look(_ path: String) -> (identity: Identity, size: UInt64)? {
         var (device, number, size): (UInt64, UInt64, UInt64) = (0, 0, 0)
         guard crl_file_identity(path, &device, &number, &size) == 0 else { return nil }

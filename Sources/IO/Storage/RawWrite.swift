@@ -1,6 +1,6 @@
-/// One change: the newest value of a key, or its removal. The store knows nothing of what either means.
+/// A new value for a key, or the key's removal. The store interprets neither keys nor values.
 public struct RawWrite: Sendable, Hashable {
-    /// What kind of thing the key names; kinds do not share keys.
+    /// The namespace of the key. Equal keys of different kinds are unrelated.
     public var kind: UInt8
     /// The key's bytes; may be empty.
     public var key: [UInt8]
@@ -15,12 +15,13 @@ public struct RawWrite: Sendable, Hashable {
     }
 }
 
-/// Changes that are kept together or not at all.
+/// Changes that are stored together or not at all.
 ///
-/// Each batch depends on the earlier ones. After a failed write the store refuses all batches, including queued ones,
-/// until a retry batch arrives with the lost changes. After a batch that found no room it refuses the later ones.
+/// Each batch depends on the earlier ones. After a failed write, the store refuses all batches, including queued ones,
+/// until a retry batch arrives with the lost changes. If a batch is refused because the queue is full, the queued ones
+/// are still written, and later ones are refused until a retry.
 public struct StoreBatch: Sendable, Hashable {
-    /// The submitter's number, by which it is reported; must grow from batch to batch.
+    /// The number by which `onCommit` reports the batch. The submitter must increase it from batch to batch.
     public var number: UInt64
     /// The changes in order: the last one of a key wins.
     public var writes: [RawWrite]

@@ -1,10 +1,10 @@
 internal import CLinux
 import Codes
 
-/// The database tables, and which files this program takes.
+/// The database tables, and the checks that decide whether this program can open a file.
 ///
-/// `PRAGMA user_version` holds the layout (`StoreSettings.layout`), which stands for the form of everything in the data
-/// directory.
+/// `PRAGMA user_version` holds the layout (`StoreSettings.layout`), which is the format version of everything in the
+/// data directory.
 enum Schema {
     /// Marks the file as ours: "CRL1".
     static let applicationID: Int64 = 0x4352_4C31
@@ -22,8 +22,8 @@ enum Schema {
         SELECT max((SELECT up_to FROM swept), coalesce(max(number), 0)) - count(*) AS count FROM batches
         """
 
-    /// Refuses a file of ours by the layout in its header. This comes before anything else is done to the directory:
-    /// taking the lock writes a file, and SQLite folds the write-ahead log into a database that it has only read.
+    /// Throws if the header of a Carillon database has an unsupported layout. Call it before anything else touches the
+    /// directory: taking the lock writes a file, and SQLite checkpoints even a database that it has only read.
     static func checkHeader(of path: String, _ settings: StoreSettings) throws(Fault) {
         let file = crl_open(path, O_RDONLY | O_CLOEXEC, 0)
         guard file >= 0 else { return }

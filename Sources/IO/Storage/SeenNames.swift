@@ -1,8 +1,8 @@
-/// The names (kind and key) seen during a pass over the log, stored as 128-bit hashes with a per-process seed. A
-/// collision would take about 2^60 names.
+/// The set of kind and key pairs seen during a pass over the log, stored as 128-bit hashes with a per-process seed. A
+/// collision would take about 2^60 pairs.
 struct SeenNames {
-    /// A table with linear probing, in which zero is an empty slot. A `Set` would hash each mark again, and again
-    /// whenever it grows, which was an eighth of a start.
+    /// A table of hashes ("marks") with linear probing, in which zero is an empty slot. A `Set` would hash each mark
+    /// again on insertion and whenever it grows, which costs an eighth of the startup time.
     private struct Part {
         private var marks: [UInt128] = []
         private var count = 0
@@ -34,9 +34,9 @@ struct SeenNames {
     /// The table is split because moving millions of marks at once would delay commits.
     private var parts = [Part](repeating: Part(), count: 256)
 
-    /// The entries whose names are new, from the last of a batch to the first.
+    /// Returns the entries whose kind and key were not seen before, from the last of the batch to the first.
     mutating func insert(_ entries: [Entry]) -> [Entry] {
-        // With the hashing done before, the processor waits for the memory of several slots at once.
+        // Hashing everything first lets the processor overlap the cache misses of several slots.
         let marks = entries.map { Self.mark($0.name) }
         return entries.indices.reversed().compactMap { index in
             parts[Int(marks[index] >> 120)].insert(marks[index]) ? entries[index] : nil

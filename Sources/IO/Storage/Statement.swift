@@ -20,14 +20,14 @@ final class Statement {
         return result == SQLITE_ROW
     }
 
-    /// Runs a statement that gives no rows and makes it ready for the next time.
+    /// Runs a statement that returns no rows, and resets it for reuse.
     func run() throws(Fault) {
         let result = sqlite3_step(statement)
         sqlite3_reset(statement)
         try database.check(result)
     }
 
-    /// Makes a statement that was stepped ready for the next time.
+    /// Resets the statement for reuse after `step`.
     func reset() { sqlite3_reset(statement) }
 
     /// Binds an integer; parameters count from 1.

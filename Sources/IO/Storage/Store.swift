@@ -1,10 +1,16 @@
 public import Codes
 import Loops
 
-/// A durable map from (kind, key) to a value in which the latest write wins. It knows nothing of the contents.
+/// A durable map from (kind, key) to a value, in which the latest write wins. It does not interpret the contents.
 ///
-/// Life: `open`, `load` once, `start`, then `submit` from any thread until `stop`. One thread, "store", does all
-/// writing: whatever waits when it looks becomes one transaction (group commit), synced before it is reported.
+/// Call `open`, `load` once, `start`, and then `submit` from any thread until `stop`. One thread, "store", does all the
+/// writing. It commits all queued batches in one transaction (group commit).
+///
+/// Invariants:
+/// - Batches are written and reported in the order in which they were submitted.
+/// - A batch is stored whole or not at all, and is reported as durable only after it has been synced.
+/// - The stored batches have no gap: after a batch is refused or fails, no later one is written until one with
+///   `isRetry` arrives.
 public final class Store: Sendable {
     private let file: Lock<StoreFile?>
     private let settings: StoreSettings
@@ -36,13 +42,13 @@ public final class Store: Sendable {
         metrics.withLock { $0.batchBytes = bytes }
     }
 
-    /// Opens the directory for this process alone: makes it (mode 0700) and its `node.sqlite` when missing, and raises
-    /// the layout of an older file that it may read.
+    /// Opens and locks the directory. It creates the directory (mode 0700) and `node.sqlite` if they are missing, and
+    /// raises the layout of an older file that is still supported.
     ///
     /// `name` is the node that the directory must belong to; a directory without a name gets it. Nil skips the check.
     ///
-    /// Throws `storageOfAnother`, `storageLocked` with the process that has it, `storageNewer`, `storageTooOld`,
-    /// `storageForeign`, `storageCorrupt`, `storageShort`, `storageUnusable`, or what the disk said.
+    /// Throws `storageOfAnother`, `storageLocked` with the process that holds the lock, `storageNewer`,
+    /// `storageTooOld`, `storageForeign`, `storageCorrupt`, `storageShort`, `storageUnusable`, or a disk error.
     public static func open(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) throws(Fault) -> Store {
@@ -59,10 +65,10 @@ public final class Store: Sendable {
         }
     }
 
-    /// Hands every key's latest value to `body` (kind, key, value), in no order. Between `open` and `start` only, on
-    /// the caller's thread.
+    /// Calls `body` (kind, key, value) with every key's latest value, in no particular order and on the caller's
+    /// thread. Call it only between `open` and `start`.
     ///
-    /// Throws `storageCorrupt` when the disk has spoilt a key, or a value of one of the settings' `vitalKinds`.
+    /// Throws `storageCorrupt` if a key is corrupt, or a value of one of the settings' `vitalKinds`.
     public func load(_ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
         // Reading the file and skipping replaced entries take almost as long as the caller takes to restore the rows.
         try ReadAhead.run(name: "load") { [self] (hand: (RawWrite) -> Void) throws(Fault) in
@@ -76,9 +82,11 @@ public final class Store: Sendable {
         }
     }
 
-    /// Starts the writer. `onCommit` is called on its thread, once per transaction, in order: all batches after those
-    /// of the call before and up to number `upTo` are durable, or, with a failure, none of them is known to be. Must
-    /// not block or call `stop`.
+    /// Starts the writer thread.
+    ///
+    /// `onCommit` is called on that thread, in order, and covers the batches after those of the previous call up to
+    /// number `upTo`. If `failure` is nil, they are all durable; otherwise none is known to be. `onCommit` must not
+    /// block or call `stop`.
     public func start(onCommit: @escaping @Sendable (_ upTo: UInt64, _ failure: Fault?) -> Void) {
         let opened = phase.withLock { phase in
             defer { phase = .running }
@@ -99,8 +107,8 @@ public final class Store: Sendable {
         }
     }
 
-    /// Gives a batch to the writer. False when too many wait already or the store is stopping: nothing of it will be
-    /// kept. After a refusal all batches are refused until a retry is taken, so that the stored data has no gap.
+    /// Queues a batch for the writer. Returns false, and stores nothing of it, if the queue is full or the store is
+    /// stopping. After a refusal, all batches are refused until a retry is accepted.
     public func submit(_ batch: StoreBatch) -> Bool {
         let isTaken = isBehind.withLock { isBehind in
             if !isBehind || batch.isRetry { isBehind = !mailbox.post(batch) }
@@ -111,17 +119,19 @@ public final class Store: Sendable {
         return false
     }
 
-    /// Has the file rewritten in the background, so that no byte of what was deleted or replaced so far stays in it.
+    /// Requests a background rewrite of the file, after which it contains no byte of the data deleted or replaced so
+    /// far.
     package func rewrite() { wantsRewrite.withLock { $0 = true } }
 
-    /// Has the file's layout raised before later batches are written, to at most the settings' `newestLayout`.
+    /// Asks the writer to raise the file's layout before it writes later batches. The caller must not exceed the
+    /// settings' `newestLayout`.
     package func raiseLayout(to layout: Int) {
         wantedLayout.withLock { $0 = layout }
         thread.wakeup.signal()
     }
 
-    /// Writes and reports what waits, closes the file and lets go of the directory. From any thread but the store's;
-    /// a second call does nothing.
+    /// Commits and reports the queued batches, closes the file and unlocks the directory. Call it from any thread but
+    /// the store's. A second call does nothing.
     public func stop() {
         mailbox.close()
         let before = phase.withLock { phase in
@@ -157,7 +167,7 @@ public final class Store: Sendable {
                 if wantsRewrite.withLock({ exchange(&$0, with: false) }) { writer.wantsRewrite = true }
             }
             let longest: Int32 = min(writer.continueRewrite(), Self.lookMilliseconds)
-            // Read before taking: the mailbox is closed before the phase changes, so what was posted is taken.
+            // The phase is read first. The mailbox closes before the phase changes, so the last take misses nothing.
             let stopping = phase.withLock { $0 != .running }
             mailbox.take(into: &batches)
             writer.raiseLayout(to: wantedLayout.withLock { $0 })

@@ -1,13 +1,15 @@
 internal import CLinux
 import Codes
 
-/// The database of a directory, open and locked. Owned by one thread at a time: the opener, the loader, the writer.
+/// The open and locked database of a data directory.
+///
+/// Threads: one at a time. It passes from the thread that opens it to the one that loads it, and then to the writer.
 final class StoreFile {
     private let directory: String
     private var settings: StoreSettings
     private var database: Database
     private var freshCopy: FreshCopy?
-    /// The places of the database file and its write-ahead log.
+    /// Detect that the database file or its write-ahead log was removed, replaced or truncated.
     private var pathChecks: (database: FilePathCheck, log: FilePathCheck)
     private let note: CommitNote
     private let lock: DirectoryLock
@@ -45,7 +47,7 @@ final class StoreFile {
     }
 
     private static func configure(_ database: Database, _ settings: StoreSettings) throws(Fault) {
-        // A page of a new file holds about ten rows, which halves the system calls and copies of the default size.
+        // An 8 KiB page holds about ten rows, and needs half the system calls and copies of the default size.
         try database.execute("PRAGMA page_size = \(Self.pageBytes); PRAGMA cache_size = \(-settings.cacheKibibytes)")
         // WAL with FULL: a commit has been synced when it returns. Exclusive: no shared-memory file, no other reader.
         try database.execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")
@@ -109,8 +111,10 @@ final class StoreFile {
     /// Whether the files are still at their paths. Every commit checks this too.
     var isInPlace: Bool { (try? checkPaths()) != nil }
 
-    /// On a full disk someone may empty the write-ahead log as if it were a log of messages. A commit or sweep
-    /// would hide that by giving the file its length back, so each is preceded by this check.
+    /// Throws if the database or its write-ahead log was removed or replaced, or if the log was truncated.
+    ///
+    /// On a full disk, an operator may mistake the write-ahead log for a text log and empty it. A commit or sweep would
+    /// hide that by restoring the file's length, so this check precedes each of them.
     func checkPaths() throws(Fault) {
         try pathChecks.database.check()
         try pathChecks.log.check(bytesMin: logPages * Self.pageBytesMin)
@@ -127,7 +131,7 @@ final class StoreFile {
         note.write(self.batches.newest)
     }
 
-    /// Writes the write-ahead log back; `truncate` also gives its room back to the disk.
+    /// Copies the write-ahead log into the database file. `truncate` also frees the log's disk space.
     func checkpoint(truncate: Bool) throws(Fault) {
         try database.checkpoint(truncate: truncate)
     }

@@ -1,18 +1,20 @@
 /// How the store trades memory, disk and pauses.
 public struct StoreSettings: Sendable, Hashable {
-    /// Most batches that wait for the writer; beyond it `submit` says no. Memory: that many batches.
+    /// The most batches that may be queued in memory for the writer. Beyond it, `submit` returns false.
     public var waitingBatchesMax: Int
     /// The total batch size below which no sweep runs while the volume has room; without room, a quarter of it.
     /// Above it, a sweep begins when the size has doubled since the last sweep.
     public var sweepBytesMin: Int
     /// Bytes that one step of a sweep reads: a commit may have to wait for it, some 5 ms for each MiB.
     public var sliceBytes: Int
-    /// Milliseconds without a commit after which the writer is idle, and does what can wait.
+    /// The milliseconds without a commit after which the writer counts as idle and does non-urgent housekeeping.
     public var idleMilliseconds: Int
-    /// Pages in the write-ahead log from which it is written back when the writer is idle, or after 256 commits.
+    /// The pages in the write-ahead log at which a checkpoint runs once the writer is idle, or after 256 commits.
     public var checkpointPagesWhenIdle: Int
-    /// Pages in the write-ahead log from which it is written back after a commit, idle or not: a pause of some
-    /// milliseconds, after the commit was reported. A short log is soon overwritten, which is cheaper than growing.
+    /// The pages in the write-ahead log above which a checkpoint follows a commit, even if the writer is busy.
+    ///
+    /// That pauses the writer for a few milliseconds, after the commit was reported. A short log is soon overwritten,
+    /// which is cheaper than growing the file.
     public var checkpointPagesMax: Int
     /// Memory for pages of the file, in KiB.
     public var cacheKibibytes: Int
@@ -21,7 +23,8 @@ public struct StoreSettings: Sendable, Hashable {
     /// The version of the row format, which only grows. The store does not interpret rows: it refuses a file with a
     /// version above this and `newestLayout` without touching it, and raises a lower version to this one.
     public var layout: Int
-    /// The highest version that the caller reads, if that is above `layout`. `Store.raiseLayout` leads there.
+    /// The highest version that the caller can read, if it is above `layout`. Only `Store.raiseLayout` upgrades a file
+    /// beyond `layout`.
     public var newestLayout: Int = 1
     /// The lowest version that the caller reads. A file with a lower one is refused without being touched.
     public var oldestLayout = 1
@@ -60,9 +63,10 @@ public struct StoreSettings: Sendable, Hashable {
     /// they are faster when they need not grow the file.
     var keptLogBytes: Int { 8 * usualLogBytes }
 
-    /// The size of all batches above which a sweep is due. A sweep needs room for the write-ahead log, so on a volume
-    /// that is nearly full it begins early. It still waits for more growth than the quarter that comes in during a
-    /// sweep, because otherwise sweeps would never pause.
+    /// The total batch size above which a sweep is due.
+    ///
+    /// A sweep needs room for the write-ahead log, so it begins early on a nearly full volume. New commits add up to a
+    /// quarter to the size during a sweep, so the threshold is higher than that; otherwise sweeps would never pause.
     func sweepThreshold(sweptBytes: Int, freeBytes: Int64?) -> Int {
         guard let freeBytes, freeBytes < 16 * usualLogBytes else { return max(sweepBytesMin, 2 * sweptBytes) }
         return min(max(sweepBytesMin / 4, 2 * sweptBytes), sweptBytes + max(usualLogBytes, sweptBytes / 3))

@@ -1,19 +1,25 @@
 import Codes
 import Loops
 
-/// What the store's thread does with the file: commits first, housekeeping when nothing waits or when it must.
+/// The work of the store's thread: commits, and housekeeping when it is idle or when that cannot wait.
+///
+/// Invariants:
+/// - While `lost` is set, no batch is written. Each is reported with that fault until a retry batch arrives.
+/// - A commit is reported before the sweep or checkpoint that it triggers.
+/// - No regular sweep runs during a rewrite, because a `FreshCopy` needs the existing batches to stay unchanged.
 struct StoreWriter {
     private let file: StoreFile
     private let settings: StoreSettings
     private let metrics: Lock<StoreStatistics>
     private let onCommit: @Sendable (UInt64, Fault?) -> Void
-    /// After a failure housekeeping waits for the next commit or some time, so that a full disk is not hammered.
+    /// Set after housekeeping fails. It then backs off until the next commit or for `restMilliseconds`, so that a full
+    /// disk is not hammered.
     private var resting = false
     /// When housekeeping last failed, in milliseconds since boot.
     private var failedAt: Int64 = 0
     private static let restMilliseconds: Int64 = 30_000
     private var chores = Chores()
-    /// Why the last transaction was lost, until a retry comes.
+    /// The fault of the last transaction if it failed, until a retry batch arrives.
     private var lost: Fault?
     /// When the last commit ended, in milliseconds since boot.
     private var committedAt: Int64 = 0
@@ -25,7 +31,7 @@ struct StoreWriter {
     private var sweepsRestUntil = Int64.min
     /// Free bytes on the volume as of some seconds ago; nil if unknown.
     var freeBytes: Int64?
-    /// Most slices between a write that found no room and the next attempt.
+    /// The most slices that `makeRoom` sweeps after a commit has failed on a full disk.
     private static let slicesForRoom = 64
     /// Commits since a checkpoint was last tried.
     private var commitsInLog = 0
@@ -51,7 +57,8 @@ struct StoreWriter {
         metrics.withLock { $0.isInPlace = isInPlace }
     }
 
-    /// The caller repeats this, so a failure needs no report: commits report a disk that takes no writes.
+    /// Raises the file's layout and ignores a failure. The caller repeats this call every turn, and commits report a
+    /// disk that accepts no writes.
     func raiseLayout(to layout: Int) {
         if lost == nil { try? file.raiseLayout(to: layout) }
     }
@@ -97,8 +104,8 @@ struct StoreWriter {
         committedAt = Clock.bootMilliseconds()
     }
 
-    /// A flush costs half as much again while the log's file grows. Many small commits share a checkpoint well enough,
-    /// so they do not wait until the log is at its limit.
+    /// A sync takes 50 % longer while the log's file grows. After many small commits a checkpoint is cheap per commit,
+    /// so it runs before the log reaches its limit.
     private var isCheckpointDue: Bool {
         file.logPages > settings.checkpointPagesMax
             || commitsInLog >= Self.commitsPerCheckpoint && file.logPages >= settings.checkpointPagesWhenIdle
@@ -110,7 +117,7 @@ struct StoreWriter {
             || file.batches.bytes > settings.sweepThreshold(sweptBytes: file.batches.sweptBytes, freeBytes: freeBytes)
     }
 
-    /// Sweeps four times what came in, so that a sweep ends however fast batches are written.
+    /// Sweeps or rewrites four times as many bytes as were committed, so that it finishes at any write rate.
     private mutating func keepUp(with bytes: Int) {
         sweepBacklogBytes = isSweepDue || file.isRewriting ? sweepBacklogBytes + 4 * bytes : 0
         while sweepBacklogBytes >= settings.sliceBytes, isSweepDue || file.isRewriting, !resting {
@@ -172,7 +179,7 @@ struct StoreWriter {
         if !isLogLong, isSweepDue { sweep() } else { checkpoint(truncate: false) }
     }
 
-    /// Empties the write-ahead log.
+    /// Records a clean shutdown and empties the write-ahead log.
     mutating func finish() {
         resting = false
         // If this fails, the next start treats the shutdown as a crash, which is safe.
