@@ -1,12 +1,12 @@
 /// Limits the memory that peers' connections may occupy in this node. It only decides which connections to cut, and
 /// uses neither sockets nor clocks.
 ///
-/// Honest nodes wait for each other's answers, so little of their data is ever unread. An attacker with a node's key
+/// Honest nodes wait for each other's responses, so little of their data is ever unread. An attacker with a node's key
 /// need not wait.
 struct MeshBounds {
     /// The reasons for cutting a connection, named as in the metrics.
     enum Excess: String {
-        /// The connection's certificate was withdrawn.
+        /// The connection's certificate was revoked.
         case withdrawn
         /// The peer has more unread bytes queued here than an honest node would send.
         case waitingBytes = "waiting_bytes"
@@ -32,7 +32,7 @@ struct MeshBounds {
     /// Most unread bytes per node.
     let waitingBytesMax: Int
 
-    /// Returns the connections to cut. `name` maps a user ID to its node, or to nil if the certificate was withdrawn.
+    /// Returns the connections to cut. `name` maps a user ID to its node, or to nil if the certificate was revoked.
     func excess(_ loads: [ProducerPort.Load], name: (String) -> String?) -> [Cut] {
         var cuts: [Cut] = []
         var heard: [String: [ProducerPort.Load]] = [:]
@@ -56,7 +56,7 @@ struct MeshBounds {
         return cuts
     }
 
-    /// The oldest connections go first, then those with most bytes.
+    /// Chooses the oldest connections above `connectionsMax`, and then the largest ones until the unread bytes fit.
     private func excess(_ loads: [ProducerPort.Load], of account: String) -> [Cut] {
         let sorted = loads.sorted { ($0.acceptedAt, $0.descriptor) < ($1.acceptedAt, $1.descriptor) }
         let old = sorted.prefix(max(0, loads.count - Self.connectionsMax))

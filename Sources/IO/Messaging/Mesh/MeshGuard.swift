@@ -1,7 +1,7 @@
 /// Identifies and authorizes the sender of each mesh message. Every message is checked, because removing a certificate
 /// does not close the connections that were opened with it.
 struct MeshGuard {
-    /// Most senders that are remembered; then all are looked up anew.
+    /// The most senders that are cached. When the cache is full, it is emptied.
     private static let sendersMax = 4096
 
     private let allowList: AllowList?
@@ -12,7 +12,7 @@ struct MeshGuard {
     private var proven: [String: PublicKey] = [:]
     private var hasNewProof = false
 
-    /// With a nil list, every sender is accepted and has an empty name. So has a sender with the shared key.
+    /// With a nil list, every sender is accepted and has an empty name. A sender with the shared key has one too.
     init(_ allowList: AllowList?, sharedName: String? = nil) {
         self.allowList = allowList
         self.sharedName = sharedName
@@ -30,7 +30,7 @@ struct MeshGuard {
         return true
     }
 
-    /// The certificate's name behind a connection; nil when it is no node or not allowed any more.
+    /// The name in a connection's certificate, or nil if that is not a node's certificate or is no longer allowed.
     mutating func name(of userID: String) -> String? {
         guard allowList != nil else { return "" }
         if let known = names[userID] { return known }

@@ -9,6 +9,11 @@
 ///
 /// During a key change the peer has two keys, and only a handshake shows which one it listens with, so every address is
 /// tried with both.
+///
+/// Invariants:
+/// - A link has at most one socket, and `flight` counts only the frames of that socket.
+/// - The link neither dials nor resolves. It returns a `Step`, which `MeshPort` carries out.
+/// - `look` never redials a reachable link, because a new dial drops the queued messages.
 final class MeshLink {
     /// How long a link may be unreachable before it is dialled anew, at first; doubles up to `redialMillisecondsMax`.
     static let redialMilliseconds: Int64 = 3000
@@ -28,7 +33,7 @@ final class MeshLink {
     /// Most unexpected incoming messages that one call of `look` discards.
     static let dropsMax = 10_000
 
-    /// An address with the key that the peer may have there; nil without encryption.
+    /// An address to dial, and the server key to expect there. The key is nil without encryption.
     struct Way: Equatable {
         let address: TCPEndpoint
         let key: PublicKey?
@@ -91,7 +96,7 @@ final class MeshLink {
         return result == .unreachable && flight.load.frames > 0 ? .full : result
     }
 
-    /// Replaces the socket by one that was dialled with `key`; what the old one still held is dropped.
+    /// Replaces the socket with one that was dialled with `key`. Messages still queued in the old one are dropped.
     func use(_ new: Socket, dialledWith key: PublicKey?, now: Int64) {
         socket?.close()
         socket = new
@@ -142,7 +147,8 @@ final class MeshLink {
         for _ in 0..<Self.dropsMax { if socket.receive(into: &unwanted) == .empty { return } }
     }
 
-    /// Looks at the connection and says what is to be done about it.
+    /// Checks the connection and returns the next step. `isHeard` says that the peer has sent a message since the last
+    /// check.
     func look(now: Int64, isHeard: Bool) -> Step {
         dropWhatIsSaid()
         // With messages in flight there is a connection, however slow.
@@ -172,15 +178,15 @@ final class MeshLink {
         return !endpoint.isNumeric && now - askedAt >= Self.askMilliseconds ? .ask : .nothing
     }
 
-    /// Whether the peer is unreachable and its host name has no address or the name server does not answer.
+    /// Whether the peer is unreachable and its host name has no address or the name server does not respond.
     func isUnknown(now: Int64) -> Bool {
         !isReachable && (hasNoAddress || isOverdue(now))
     }
 
     private func isOverdue(_ now: Int64) -> Bool { isResolving && now - askedAt >= Self.silentMilliseconds }
 
-    /// Dials the last known addresses in place of an answer; nil if no dial is due or no address is known. A link that
-    /// works is left alone, because a dial drops what it holds.
+    /// Dials the last known addresses when a look-up fails or hangs. Returns nil if no dial is due or no address is
+    /// known. A link that works is left alone, because a dial drops its queued messages.
     private func dialKnown() -> Step? {
         guard mustDial, !isReachable, !addresses.isEmpty else { return nil }
         mustDial = false

@@ -2,12 +2,12 @@ internal import Codes
 import Loops
 
 /// Enforces limits that libzmq lacks: it bounds neither the frames of a message nor the number of queued messages, and
-/// does not close connections whose certificate was withdrawn.
+/// does not close connections whose certificate was revoked.
 extension MeshPort {
     /// The interval between checks of what is queued in libzmq.
     private static let boundsMilliseconds: Int64 = 100
 
-    /// Counts the message in the buffer as read. The first message of a connection tells whose the connection is.
+    /// Counts the message in the buffer as read. A connection's first message also identifies its peer.
     func countForItsConnection(_ plane: MeshPlane) {
         let inlet = self[plane]
         let message = inlet.buffer
@@ -19,7 +19,7 @@ extension MeshPort {
         _ = inlet.connections.read(message.connection, bytes: message.wireBytes)
     }
 
-    /// Cuts connections that fill memory, and those whose certificate was taken away.
+    /// Cuts the connections that exceed `MeshBounds`, and those whose certificate was revoked.
     func keepBounds(now: Int64) {
         guard now >= boundsAt else { return }
         boundsAt = now + Self.boundsMilliseconds

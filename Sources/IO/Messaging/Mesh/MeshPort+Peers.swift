@@ -1,7 +1,7 @@
 public import Codes
 import Loops
 
-/// How peers are found, and found again.
+/// Connects to peers, and reconnects when their addresses or keys change.
 extension MeshPort {
     /// How often `maintain` looks at the connections.
     private static let lookMilliseconds: Int64 = 500
@@ -44,8 +44,8 @@ extension MeshPort {
         }
     }
 
-    /// Sees to the connections: dials peers anew whose address may have changed, takes the resolver's answers and new
-    /// keys. Call it every turn with the milliseconds since boot; mostly it does nothing.
+    /// Redials peers whose address may have changed, and applies DNS results and new keys. Call it every turn with the
+    /// milliseconds since boot; most calls do nothing.
     public func maintain(now: Int64) {
         takeResponses(now)
         // libzmq blocks once a thousand monitor events are unread.
@@ -125,7 +125,7 @@ extension MeshPort {
     }
 
     private func takeResponses(_ now: Int64) {
-        // The resolver's signal may come after its answer was taken, and would end every wait until it is cleared.
+        // The resolver may signal after its result was taken. Unless cleared, that signal would end every wait.
         guard hasAskedResolver else { return }
         resolver.wakeup.clear()
         resolver.take(into: &answers)

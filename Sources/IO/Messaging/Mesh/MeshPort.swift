@@ -1,30 +1,34 @@
 public import Codes
 import Loops
 
-/// A node's sockets towards the other nodes: bytes in and out, with everything that goes wrong counted.
+/// A node's sockets to the other nodes. It sends and receives opaque messages, and counts every failure.
 ///
 /// On each plane one DEALER is bound and only read from, and each peer has one DEALER that is only written to. Replies
-/// use the replying node's own outgoing link. Nothing is queued for a disconnected peer and no call blocks: a message
-/// that cannot be sent now is lost, and the protocols retry or repair it. Peers are identified by the name in their
-/// certificate.
+/// use the replying node's own outgoing link. Peers are identified by the name in their certificate.
+///
+/// Invariants:
+/// - Nothing is queued for a disconnected peer, and sending never blocks. A message that cannot be sent now is lost,
+///   and the protocols retry or repair it.
+/// - The bytes queued for a peer are limited on each plane, except that a single message may exceed the limit.
+/// - With encryption, a received message is passed on only if its connection's certificate is still allowed.
 ///
 /// Threads: the core, which owns the sockets.
 public final class MeshPort {
     /// Longest message in bytes; callers must not exceed it. Receivers drop messages with too many frames.
     public static let messageBytesMax = 4 << 20
-    /// Longest ZeroMQ frame in bytes, encryption included; the connection of a peer that sends a longer one is cut.
-    /// Also what a stranger can make the node hold for each connection until its handshake has failed.
+    /// The longest ZeroMQ frame in bytes, including encryption. A peer that sends a longer one is disconnected. This
+    /// also limits what an unauthenticated peer can make the node buffer per connection before its handshake fails.
     public static let frameBytesMax: Int64 = 65_536
-    /// A longer message travels as several frames of so many bytes. Encryption adds some 33.
+    /// The frame size into which longer messages are split. Encryption adds 33 bytes to each frame.
     static let partBytes = Int(frameBytesMax) - 256
-    /// Most peers. Each takes two sockets of the context, which must be made for so many.
+    /// The most peers. Each uses two sockets, which the context's `socketsMax` must allow for.
     public static let peersMax = 1000
 
-    /// What became of a send.
+    /// The result of a send.
     public enum SendResult: Sendable, Equatable {
         /// libzmq has it; it may still be lost with the connection.
         case sent
-        /// Too much waits for the peer already.
+        /// The peer's send queue is full.
         case full
         /// The peer is not connected.
         case unreachable
@@ -95,7 +99,7 @@ public final class MeshPort {
     var sources: [String: String] = [:]
     var linksMade: UInt64 = 0
     var resolving: [UInt64: String] = [:]
-    /// Whether the resolver was ever asked. A cluster whose endpoints are addresses need not look for answers.
+    /// Whether a look-up was ever started. A cluster with only numeric endpoints need not poll for results.
     var hasAskedResolver = false
     var answers: [NameResolver.Answer] = []
     var looksAt: Int64 = 0
@@ -175,11 +179,11 @@ public final class MeshPort {
         }
     }
 
-    /// Whether a peer was connected when `maintain` looked last; a hint, since the kernel also answers for a process
-    /// that is stopped.
+    /// Whether a peer was connected at the last check in `maintain`. This is only a hint, because the kernel keeps the
+    /// connections of a stopped process open.
     public func isReachable(_ peer: String, _ plane: MeshPlane) -> Bool { peers[peer]?[plane]?.isReachable ?? false }
 
-    /// Peers whose names have no address, as far as the name servers of this machine say.
+    /// The certificate names of unreachable peers whose host name has no address or whose DNS look-up is overdue.
     public func unknownNames(now: Int64) -> [String] {
         peers.values.filter { $0.control?.isUnknown(now: now) ?? false }.map(\.certificate).sorted()
     }

@@ -10,23 +10,23 @@ public struct MeshSettings: Sendable {
     public var controlBytesMax = 8 << 20
     /// Most bytes that wait for one peer on the data plane.
     public var dataBytesMax = 64 << 20
-    /// Most unread bytes per peer on the control plane; beyond that, its connections are cut. The limit is higher than
-    /// what an honest peer queues on its own side.
+    /// The most unread bytes per peer on the control plane; beyond that, its connections are cut. The limit is higher
+    /// than what an honest peer queues on its own side.
     public var controlWaitingMax = 16 << 20
-    /// The same on the data plane.
+    /// The most unread bytes per peer on the data plane.
     public var dataWaitingMax = 128 << 20
     /// I/O threads of the two planes; nil: whichever has least to do.
     public var ioThreads: (control: Int, data: Int)?
-    /// How names become addresses; the system's resolver, unless a test has names of its own.
+    /// Resolves host names. It is the system's resolver, unless a test replaces it.
     public var lookUp: NameResolver.LookUp = NameResolver.addresses(of:)
 
     /// Called for each connection that was cut, or refused before presenting a key; `Authenticator` reports the other
-    /// refusals. If a limit was exceeded, the fault's place names it.
+    /// refusals. If a limit was exceeded, `Fault.place` names it.
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
 
     /// Called ten times a second with the connection changes and the accept times (milliseconds since boot) of
-    /// connections that have sent no message yet. The handshake counts connections from these. It is not called
-    /// without encryption.
+    /// connections that have sent no message yet. The connection limit that is checked during handshakes relies on
+    /// these. It is not called without encryption.
     public var whenLooked: @Sendable (_ changes: [ProducerPort.Change], _ silentSince: [Int64]) -> Void = { _, _ in }
 
     /// How nodes authenticate each other.
@@ -56,10 +56,10 @@ public struct MeshSettings: Sendable {
     }
 }
 
-/// The two planes between nodes, which share neither ports nor queues: a heartbeat never waits behind bulk.
+/// The two planes between nodes. They share neither ports nor queues, so a heartbeat never waits behind bulk data.
 public enum MeshPlane: Sendable, Hashable, CaseIterable {
     /// Membership, consensus, leases.
     case control
-    /// Copies, catch-up, forwarded requests.
+    /// Replication, catch-up and forwarded requests.
     case data
 }

@@ -1,16 +1,16 @@
-/// What has happened on one plane of the mesh so far; only grows.
+/// The cumulative counters of one plane of the mesh.
 public struct MeshStatistics: Sendable, Equatable {
-    /// Messages handed on.
+    /// Messages received and passed to the caller.
     public var received: UInt64 = 0
-    /// Their bytes.
+    /// The bytes of the received messages.
     public var receivedBytes: UInt64 = 0
     /// Messages dropped because they had too many frames.
     public var tooManyFrames: UInt64 = 0
-    /// Messages over connections whose certificate is no longer allowed, or is no node's; dropped.
+    /// Messages dropped because their connection's certificate is no longer allowed or is not a node's.
     public var revoked: UInt64 = 0
     /// Messages handed to libzmq.
     public var sent: UInt64 = 0
-    /// Their bytes.
+    /// The bytes of the sent messages.
     public var sentBytes: UInt64 = 0
     /// Messages dropped because too much waits for the peer already.
     public var sendsFull: UInt64 = 0
@@ -28,7 +28,7 @@ public struct MeshStatistics: Sendable, Equatable {
     public var handshakesFailed: UInt64 = 0
     /// Handshakes refused because of the key.
     public var handshakesRefused: UInt64 = 0
-    /// Connections of peers that were ended here.
+    /// Incoming connections that this node cut.
     public var cut: UInt64 = 0
     /// Connections of peers that ended.
     public var disconnected: UInt64 = 0
@@ -36,7 +36,7 @@ public struct MeshStatistics: Sendable, Equatable {
     public var dialled: UInt64 = 0
     /// Endpoints or sockets that could not be used.
     public var dialsFailed: UInt64 = 0
-    /// Names that had no address.
+    /// DNS look-ups that failed or returned no address.
     public var resolvesFailed: UInt64 = 0
 
     mutating func count(_ result: Socket.SendResult, bytes: Int) {

@@ -4,9 +4,9 @@ public import Loops
 /// Resolves host names on dedicated threads. libzmq would resolve them on its I/O thread, where a slow look-up blocks
 /// every connection of the context.
 ///
-/// The system resolver blocks for many seconds when a name server does not answer, which often affects only the name of
-/// a node that is gone. So each host has one look-up at a time, on a thread of its own, and all who ask meanwhile share
-/// its answer.
+/// The system resolver blocks for many seconds when a name server does not respond, which often affects only the name
+/// of a node that is gone. So each host has one look-up at a time, on a thread of its own, and concurrent requests for
+/// that host share its result.
 ///
 /// Threads: `ask` and `take` from one owner.
 public final class NameResolver: Sendable {
@@ -14,26 +14,26 @@ public final class NameResolver: Sendable {
     /// unknown. Throws when it cannot tell. May block. Called on any thread, also on several at a time.
     public typealias LookUp = @Sendable (_ host: String) throws(Fault) -> [String]
 
-    /// The outcome of one question.
+    /// The result of one call of `ask`.
     public struct Answer: Sendable {
-        /// The number that the question was asked with.
+        /// The number that was passed to `ask`.
         public let number: UInt64
-        /// The addresses with the port of the question, as `LookUp` tells them.
+        /// The addresses that `LookUp` returned, each with the port of the requested endpoint.
         public let result: Result<[TCPEndpoint], Fault>
     }
 
     /// Most look-ups at a time; further hosts wait for their turn.
     static let threadsMax = 64
-    /// Each link of the mesh asks one question at a time.
+    /// The most pending requests. Each link of the mesh has at most one.
     private static let questionsMax = 2 * MeshPort.peersMax
     /// Most addresses of a name that are tried.
     private static let addressesMax = 16
 
-    /// Becomes readable when answers wait; the owner clears it before `take`.
+    /// Becomes readable when results are ready. The owner clears it before `take`.
     public let wakeup: Wakeup
     private let pool: LookupPool<String, Result<[String], Fault>>
     private let answers: Mailbox<Answer>
-    /// How many questions have an answer still to come or to be taken.
+    /// The number of requests whose result has not been taken yet.
     private let pending: Lock<Int> = Lock(0)
 
     /// Starts no thread yet: an owner whose endpoints are addresses needs none.
@@ -45,7 +45,7 @@ public final class NameResolver: Sendable {
         answers = Mailbox(capacity: Self.questionsMax, wakeup: wakeup)
     }
 
-    /// Asks for the addresses of `endpoint`; false when too many questions wait or no thread can be had.
+    /// Starts a look-up of `endpoint`. Returns false if too many are pending or no thread can be started.
     public func ask(_ endpoint: TCPEndpoint, number: UInt64) -> Bool {
         guard pending.withLock({ $0 }) < Self.questionsMax else { return false }
         let isSubmitted = pool.submit(endpoint.host) { [answers] found in
@@ -56,14 +56,14 @@ public final class NameResolver: Sendable {
         return isSubmitted
     }
 
-    /// Hands over the answers that wait.
+    /// Moves the results that are ready into `batch`.
     public func take(into batch: inout [Answer]) {
         answers.take(into: &batch)
         let count = batch.count
         if count > 0 { pending.withLock { $0 -= count } }
     }
 
-    /// Ends the threads after the look-ups at hand. Not waited for: the system's resolver may block for half a minute.
+    /// Cancels the queued look-ups. It does not wait for running ones, which may block for half a minute.
     public func stop() {
         answers.close()
         pool.cancelQueued()

@@ -2,7 +2,13 @@
 /// incoming messages.
 ///
 /// libzmq closes descriptors by itself and the next connection may reuse one, so connections also have a number, which
-/// the ZAP handler never reuses.
+/// the ZAP handler never reuses. A connection is "unheard" until its first message arrives.
+///
+/// Invariants:
+/// - An entry's `number` is 0 exactly while it is unheard, and `unheardCount` counts those entries.
+/// - `descriptors` and `byIdentity` refer only to open connections that have been heard.
+/// - Each connection that was reported as `heard` is reported as `ended` once, when it closes or its descriptor is
+///   reused. Unheard connections are not reported.
 struct ConnectionTable {
     struct Entry {
         /// The connection number; 0 until the first message arrives.
@@ -26,8 +32,9 @@ struct ConnectionTable {
         var sight: Sight?
     }
 
-    /// A sample of how many bytes libzmq had taken from a connection. A message that was complete by then has been read
-    /// once the socket was drained or every connection had its turn: libzmq serves them round-robin.
+    /// A sample of how many bytes libzmq had taken from a connection. libzmq serves connections round-robin, so a
+    /// message that was complete at the time has been read once the socket is drained or every connection has had a
+    /// turn.
     struct Sight {
         let takenBytes: Int64
         /// Messages of all connections that had been read.
@@ -77,7 +84,7 @@ struct ConnectionTable {
     mutating func read(_ number: UInt64, bytes: Int) -> Bool {
         guard let descriptor = descriptors[number] else { return false }
         guard let index = open.index(forKey: descriptor) else { return true }
-        // Unlike a change through the key, this does not move the entry out and back in.
+        // Mutating through the index avoids moving the entry out of the dictionary and back in.
         open.values[index].readBytes += Int64(bytes)
         open.values[index].messages += 1
         return true
@@ -91,7 +98,7 @@ struct ConnectionTable {
         open.values[index].sentBytes += Int64(bytes)
     }
 
-    /// The first message of a connection has come.
+    /// Records the number, user ID and routing identity of a connection when its first message arrives.
     mutating func heard(_ number: UInt64, of userID: String, as identity: [UInt8], on descriptor: Int32) {
         // Leftover messages of a closed connection may follow the first message of the descriptor's next one.
         guard var entry = open[descriptor], entry.number < number else { return }

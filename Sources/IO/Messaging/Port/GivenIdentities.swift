@@ -74,7 +74,7 @@ struct GivenIdentities {
         return max(0, Int(handshakes) - generated - Int(chosenAndHeard))
     }
 
-    /// Closes the probe's socket, for which the end of the context would wait.
+    /// Closes the probe's socket, which would otherwise block the termination of the context.
     mutating func close() {
         probe?.socket.close()
         probe = nil

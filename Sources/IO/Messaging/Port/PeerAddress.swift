@@ -4,7 +4,7 @@ internal import CLinux
 struct PeerAddress: Equatable {
     private let bytes: [UInt8]
 
-    /// Nil when the descriptor is no connection any more.
+    /// Returns nil if the descriptor is no longer a connected socket.
     init?(_ descriptor: Int32) {
         var address = sockaddr_storage()
         var size = socklen_t(MemoryLayout<sockaddr_storage>.size)
@@ -17,7 +17,7 @@ struct PeerAddress: Equatable {
         bytes = withUnsafeBytes(of: &address) { Array($0.prefix(Int(size))) }
     }
 
-    /// The address in numbers, without the port.
+    /// The numeric address, without the port.
     var host: String {
         var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
         let result = bytes.withUnsafeBytes { raw in
@@ -38,8 +38,8 @@ struct PeerAddress: Equatable {
 
 /// What the kernel knows of a connection that libzmq owns.
 enum Descriptor {
-    /// Where the kernel's `tcp_info` has `tcpi_bytes_acked`, and after it `tcpi_bytes_received`, since Linux 4.1;
-    /// glibc's ends before them.
+    /// The offset of `tcpi_bytes_acked` in the kernel's `tcp_info` since Linux 4.1; `tcpi_bytes_received` follows it.
+    /// glibc's declaration of the struct lacks both fields.
     private static let bytesOffset = 120
 
     /// The bytes received on a connection and the sent bytes that the peer has acknowledged; nil if it is closed.

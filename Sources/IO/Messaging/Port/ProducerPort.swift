@@ -1,12 +1,13 @@
 public import Codes
 internal import Loops
 
-/// The node's ROUTER for producers and admins: bytes in and out, with everything that goes wrong counted.
+/// The node's ROUTER socket for producers and admins. It sends and receives opaque messages, and counts every failure.
 ///
-/// Threads: the core, which owns the socket. The port has no policy: `Wire` decodes the messages, and the allow-list
-/// and the core authorize the senders.
+/// The port has no policy: `Wire` decodes the messages, and the allow-list and the core authorize the senders.
+///
+/// Threads: the core, which owns the socket.
 public final class ProducerPort {
-    /// What has happened at the port so far; only grows.
+    /// The port's cumulative counters.
     public struct Statistics: Sendable, Equatable {
         /// Messages received and passed to the caller.
         public var received: UInt64 = 0
@@ -14,11 +15,11 @@ public final class ProducerPort {
         public var tooManyFrames: UInt64 = 0
         /// Messages handed to libzmq for sending.
         public var sent: UInt64 = 0
-        /// Answers that found the producer's queue full and were dropped.
+        /// Responses dropped because the producer's queue was full.
         public var sendsFull: UInt64 = 0
-        /// Answers whose producer was gone.
+        /// Responses dropped because the producer had disconnected.
         public var sendsUnreachable: UInt64 = 0
-        /// Answers that failed otherwise.
+        /// Responses that failed for another reason.
         public var sendsFailed: UInt64 = 0
         /// TCP connections accepted.
         public var accepted: UInt64 = 0
@@ -30,7 +31,7 @@ public final class ProducerPort {
         public var handshakesRefused: UInt64 = 0
         /// Connections that ended, among them those cut because of a frame above the limit.
         public var disconnected: UInt64 = 0
-        /// Connections that were ended here.
+        /// Connections that this node cut.
         public var cut: UInt64 = 0
         /// Connections cut for claiming a routing identity that libzmq may generate.
         public var claims: UInt64 = 0
@@ -44,7 +45,7 @@ public final class ProducerPort {
         public let userID: String
     }
 
-    /// What became of a connection.
+    /// A change in the state of a connection.
     public enum Change: Sendable, Equatable {
         /// The connection's first message has arrived.
         case heard(Connection)
@@ -66,8 +67,8 @@ public final class ProducerPort {
         public let descriptor: Int32
         /// When it was accepted, in milliseconds since boot.
         public let acceptedAt: Int64
-        /// Received bytes that were not read as part of a message (including heartbeats), plus answers that the peer
-        /// has not acknowledged. Before the first message: the bytes that form no complete message.
+        /// Received bytes that were not read as part of a message (including heartbeats), plus responses that the peer
+        /// has not acknowledged. Before the first message, it counts the bytes that form no complete message.
         public let waitingBytes: Int
     }
 
@@ -158,8 +159,8 @@ public final class ProducerPort {
         return true
     }
 
-    /// Begins to count the *hidden* connections since the port was opened: those that chose a routing identity and
-    /// have delivered no message. The result is a change that follows a `receive`.
+    /// Begins to count the *hidden* connections since the port was opened: those that chose a routing identity and have
+    /// delivered no message. The result arrives as `Change.hidden` after a later `receive`.
     public func countHidden() {
         readMonitor()
         countedAt = Clock.bootMilliseconds()
@@ -191,7 +192,7 @@ public final class ProducerPort {
     /// The number of open connections, and how many of them have not delivered a message yet.
     public var connectionCounts: (open: Int, unheard: Int) { (connections.open.count, connections.unheardCount) }
 
-    /// Whether the poll that has just waited saw no connection come or go.
+    /// Whether the last poll saw no monitor events, so that no connection was opened or closed.
     public var isCalm: Bool { monitor.isCalm }
 
     /// Tells `body` which connections have delivered their first message, and which of those have closed. Call it every
@@ -207,7 +208,7 @@ public final class ProducerPort {
         return connections.loads(isEmpty: !socket.isReadable, messages: counters.received + counters.tooManyFrames)
     }
 
-    /// Ends a connection: libzmq has no way to do it.
+    /// Shuts a connection down through its descriptor, because libzmq has no API for that.
     public func cut(_ descriptor: Int32) {
         guard let peer = connections.cut(descriptor) else { return }
         counters.cut += 1
@@ -234,10 +235,10 @@ public final class ProducerPort {
         }
     }
 
-    /// Closes the port, after giving producers half a second to take their answers.
+    /// Closes the port, after giving producers half a second to receive their responses.
     ///
-    /// Those who do not are cut first. libzmq stops reading a connection that lingers, and aborts the process if that
-    /// one's peer goes away before a heartbeat.
+    /// Connections that are still backed up are cut first. libzmq stops reading a lingering connection, and aborts the
+    /// process if its peer goes away before a heartbeat.
     public func close() {
         guard socket.isOpen else { return }
         wait(milliseconds: 500) { connections.backedUp.isEmpty }

@@ -15,8 +15,9 @@ public struct RefusedConnection: Sendable, Equatable {
 /// Detects connections that were refused before presenting a key. It must get every monitor event, in order.
 ///
 /// libzmq reports a handshake failure without naming the connection, and then the disconnect. One I/O thread carries
-/// all connections of a socket, so no event comes between the two. A peer that speaks another protocol or has the
-/// wrong socket type causes only a disconnect, and is recognised because nobody got a verdict since it was accepted.
+/// all connections of a socket, so no event comes between the two. A peer that speaks another protocol or has the wrong
+/// socket type causes only a disconnect. It is recognized because no handshake on the socket has succeeded or been
+/// refused since it was accepted.
 struct HandshakeWatch {
     private struct Guest {
         let address: String

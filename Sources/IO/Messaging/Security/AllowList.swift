@@ -76,7 +76,7 @@ public final class AllowList: Sendable {
 
     /// Reads `directories`; throws if one is unreadable. Bad files are skipped and listed in `Snapshot.faults`.
     public init(_ directories: [Certificate.Role: String]) throws(Fault) {
-        // Admins come first: of two files with one key or name, theirs counts.
+        // Admins are read first, so that an admin's file wins if two files have the same key or name.
         self.directories = [Certificate.Role.admin, .producer, .reader, .node].compactMap { role in
             directories[role].map { (role, $0) }
         }
@@ -146,7 +146,7 @@ public final class AllowList: Sendable {
     }
 
     /// Reads a certificate. If the file is unchanged but cannot be read for the moment, the previous certificate is
-    /// kept, because treating it as withdrawn would cut its connections.
+    /// kept, because treating it as revoked would cut its connections.
     private static func read(
         _ file: CertificateDirectory.File, former: Snapshot, _ isIncomplete: inout Bool
     ) throws(Fault) -> Certificate {

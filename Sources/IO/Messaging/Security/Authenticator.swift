@@ -35,7 +35,7 @@ public final class Authenticator: Sendable {
         public var refused: UInt64 = 0
         /// Handshakes with an allowed key that were refused because of a limit.
         public var tooMany: UInt64 = 0
-        /// Requests that were no ZAP 1.0.
+        /// Requests that were not valid ZAP 1.0.
         public var malformed: UInt64 = 0
         /// Times the directory was read again because it had changed.
         public var reloads: UInt64 = 0
@@ -169,7 +169,7 @@ public final class Authenticator: Sendable {
         let decision = decide(frames)
         count(decision.counter)
         if let refused = decision.refused { whenRefused(refused) }
-        // A ROUTER on inproc: the asking session waits for exactly one answer, so this cannot be full.
+        // The queue cannot be full, because the requesting session waits for exactly one response.
         _ = socket.send(
             [
                 [], Array("1.0".utf8), frames[2], Array(decision.status.utf8), Array(decision.text.utf8),
@@ -208,7 +208,7 @@ public final class Authenticator: Sendable {
         return Decision(status: "200", text: "OK", user: "\(certificate.userID) \(number)", counter: \.accepted)
     }
 
-    /// The parts of `Decision.user`. No name and no key holds a space.
+    /// Splits `Decision.user` into its parts. Neither names nor keys contain a space.
     static func parse(_ text: String) -> (userID: String, connection: UInt64) {
         guard let space = text.lastIndex(of: " "), let number = UInt64(text[text.index(after: space)...]) else {
             return (text, 0)

@@ -18,7 +18,7 @@ extension Certificate {
         return certificate
     }
 
-    /// Reads the public half of a file in the directory of `role`; refused when it says another name or role.
+    /// Reads the public key from a file in the directory of `role`. Throws if the file states another name or role.
     static func read(_ path: String, in role: Role) throws(Fault) -> Certificate {
         let file = try CertificateFile.read(path)
         return try CertificateText.parse(
@@ -70,8 +70,8 @@ enum CertificateFile {
         return String(file)
     }
 
-    /// Whether the file is there and may be read. If reading it has failed nevertheless, the machine is to blame, for
-    /// example for lack of descriptors.
+    /// Whether the file exists and this process may read it. If so, a failed read had a cause outside the file, such as
+    /// a lack of descriptors.
     static func isReadable(_ path: String) -> Bool {
         let path = KeyDirectory.locate(path)
         var status = stat()

@@ -7,11 +7,11 @@ public import Codes
 public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringConvertible {
     /// What the owner of a certificate may do.
     public enum Role: String, Sendable, CaseIterable {
-        /// Publishes, asks, registers.
+        /// Can publish, query and register.
         case producer
         /// Can read the cluster's status, but no payloads.
         case reader
-        /// All of that, and administers the cluster.
+        /// Can do what producers and readers can, and administer the cluster.
         case admin
         /// Is a node of the cluster.
         case node

@@ -28,7 +28,7 @@ enum CertificateDirectory {
             var status = stat()
             let path = "\(directory)/\(name)"
             guard stat(KeyDirectory.locate(path), &status) == 0 else {
-                // A file that was just removed, or a link that leads nowhere, must not keep other keys in force.
+                // A file that was just removed, or a dangling link, must not fail the reload and delay revocations.
                 guard crl_errno() == EIO || crl_errno() == ENOMEM else { continue }
                 throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: path)
             }
@@ -43,7 +43,7 @@ enum CertificateDirectory {
 
     private static func names(in directory: String, of role: Certificate.Role) throws(Fault) -> [String] {
         if let names = try KeyDirectory.names(in: directory) { return names }
-        // A cluster needs no readers, and their directory is made with the first of them.
+        // Readers are optional, and their directory is created with the first one.
         if role == .reader { return [] }
         if role != .node, KeyDirectory.isWithdrawn(missing: directory) { return [] }
         throw Fault(.allowListUnreadable, String(cString: strerror(ENOENT)), at: directory)

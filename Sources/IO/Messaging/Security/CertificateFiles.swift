@@ -6,8 +6,8 @@ internal import Loops
 /// `NAME.next.key` and `NAME.next.key_secret`, is added next to the first. Both are accepted until the second replaces
 /// the first.
 ///
-/// Each step can be repeated and works with those files that are there: a machine may have the public ones only. A new
-/// secret without its public file is never used, because removing that file is how a stolen key is withdrawn.
+/// Each step can be repeated and works with the files that exist, because a machine may have only the public ones. A
+/// new secret without its public file is never used, because removing that file is how a stolen key is revoked.
 public struct CertificateFiles: Sendable {
     static let nextEnding = ".next.key"
 
@@ -16,14 +16,14 @@ public struct CertificateFiles: Sendable {
     /// The files of `name` in a directory.
     public init(directory: String, name: String) { stem = "\(directory)/\(name)" }
 
-    /// The files beside a secret one.
+    /// The files that belong to the secret certificate at `path`.
     init(secret path: String) {
         stem = path.hasSuffix(".key_secret") ? String(path.dropLast(".key_secret".count)) : path
     }
 
     /// The public certificate.
     public var publicPath: String { stem + ".key" }
-    /// The secret one.
+    /// The secret certificate.
     public var secretPath: String { stem + ".key_secret" }
     /// The new public certificate during a key change.
     public var nextPublicPath: String { stem + Self.nextEnding }
@@ -32,7 +32,7 @@ public struct CertificateFiles: Sendable {
     /// Where the new secret is kept during a rollback, so that a restarting process does not load it.
     var asidePath: String { nextSecretPath + ".aside" }
 
-    /// Whether the owner is known here at all.
+    /// Whether the public certificate exists.
     public var exists: Bool { has(publicPath) }
     var hasNextSecret: Bool { has(nextSecretPath) }
 
@@ -66,7 +66,7 @@ public struct CertificateFiles: Sendable {
         let former = try Certificate.read(publicPath, secret: false)
         let certificate = try Certificate.generate(name: former.name, role: former.role)
         let text = CertificateText.write(certificate, secret: try certificate.secretBytes())
-        // The secret gets its name last, because a node does not start with one whose public file is missing.
+        // The secret is moved into place last, because a node does not start with one whose public file is missing.
         try CertificateFile.write(text, path: asidePath, mode: 0o600)
         try CertificateFile.write(CertificateText.write(certificate, secret: nil), path: nextPublicPath, mode: 0o644)
         try fetchAside()

@@ -57,7 +57,8 @@ enum CertificateText {
         return Array("curve\n    public-key = \"\(key)\"\n    secret-key = \"\(secret)\"\n".utf8)
     }
 
-    /// `section/name` → value of every assignment; the first of two wins. Web pages drop the indentation.
+    /// Returns the value of every assignment by `section/name`; of two with the same name, the first wins. Lost
+    /// indentation is tolerated, as in text that was copied from a web page.
     private static func settings(of text: String) -> [String: String] {
         var section = ""
         var values: [String: String] = [:]

@@ -7,7 +7,7 @@ enum Z85 {
 
     /// Decodes 40 characters into 32 bytes; nil for invalid input.
     static func decode(_ text: String) -> [UInt8]? {
-        // Checked here because libzmq's decoder has read beyond its table for other characters.
+        // libzmq's decoder may read beyond its table for characters outside the alphabet.
         guard text.utf8.count == 40, text.utf8.allSatisfy(alphabet.contains) else { return nil }
         var bytes = [UInt8](repeating: 0, count: 32)
         guard zmq_z85_decode(&bytes, text) != nil else { return nil }

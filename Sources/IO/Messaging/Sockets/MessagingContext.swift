@@ -1,10 +1,11 @@
 internal import CLinux
 internal import CZeroMQ
 
-/// A libzmq context: the I/O thread and the inproc names that sockets share. One per process, or one per node in tests.
+/// A libzmq context: the I/O threads and the inproc names that sockets share. There is one per process, or one per node
+/// in tests.
 ///
-/// Threads: any; sockets of one context may live on different threads. Every socket keeps its context, so the context
-/// ends after the last of them, and waits then for what their linger allows.
+/// Threads: any; sockets of one context may live on different threads. Every socket retains its context, so the context
+/// ends after the last of them. It then waits for unsent messages for as long as the sockets' linger periods allow.
 public final class MessagingContext: @unchecked Sendable {  // libzmq contexts are made for use by many threads
     let pointer: UnsafeMutableRawPointer
 
@@ -14,10 +15,10 @@ public final class MessagingContext: @unchecked Sendable {  // libzmq contexts a
         self.init(context, ioThreads: ioThreads, socketsMax: socketsMax)
     }
 
-    /// How many sockets a context may have unless its maker says otherwise.
+    /// The default limit on the sockets of a context.
     public static let usualSocketsMax: Int32 = 1024
 
-    /// Starts a context with one I/O thread in a process that is running; nil when it has no descriptor left.
+    /// Starts a context with one I/O thread without trapping. Returns nil if the process is out of descriptors.
     public static func ifPossible() -> MessagingContext? {
         zmq_ctx_new().map { MessagingContext($0, ioThreads: 1, socketsMax: usualSocketsMax) }
     }

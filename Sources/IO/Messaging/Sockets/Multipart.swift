@@ -1,12 +1,12 @@
 internal import CLinux
 internal import CZeroMQ
 
-/// A received message; one buffer serves all receives of a socket.
+/// A received message. One value serves as the buffer for all receives of a socket.
 ///
 /// Frames are copied out of libzmq, which costs about a tenth of a microsecond each and makes them ordinary values: the
-/// next receive never changes an array that somebody kept.
+/// next receive never changes an array that the caller kept.
 public struct Multipart: Sendable {
-    /// ROUTER: which connection it came from, and where an answer must go.
+    /// On a ROUTER, the routing identity of the sender, to which a response must be addressed.
     public private(set) var identity: [UInt8] = []
     /// The frames after the routing identity.
     public private(set) var frames: [[UInt8]] = []
@@ -46,8 +46,8 @@ public struct Multipart: Sendable {
         if !Self.same(identity, body) { identity = [UInt8](body) }
     }
 
-    /// A frame equal to the one in the same place of the last message keeps its array: the protocol's tag is never
-    /// copied.
+    /// Adds a frame. A short frame that equals the previous message's frame at the same index reuses its array, so the
+    /// protocol's tag is not copied for every message.
     mutating func append(_ body: UnsafeRawBufferPointer) {
         weigh(body)
         if count == frames.count {
@@ -58,7 +58,7 @@ public struct Multipart: Sendable {
         count += 1
     }
 
-    /// Counts a frame with what ZMTP and CURVE put around it; also one that is dropped.
+    /// Adds a frame's size, with the overhead of ZMTP and CURVE, to `wireBytes`. Dropped frames count too.
     mutating func weigh(_ body: UnsafeRawBufferPointer) {
         wireBytes += Self.wireBytes(of: body.count, isEncrypted: !userID.isEmpty)
     }

@@ -16,8 +16,8 @@ final class SendFlight: Sendable {
     /// What is in flight at this moment.
     var load: Load { state.withLock { $0 } }
 
-    /// Counts a message of so many frames; false when the bytes in flight would exceed `bytesMax`. One message alone
-    /// may be larger.
+    /// Counts a message as in flight, or returns false if that would exceed `bytesMax`. A message of any size is
+    /// accepted when nothing else is in flight.
     func begin(_ bytes: Int, frames: Int, bytesMax: Int) -> Bool {
         state.withLock { load in
             guard load.frames == 0 || load.bytes + bytes <= bytesMax else { return false }

@@ -28,9 +28,9 @@ extension Socket {
         if kind == .router {
             try set(ZMQ_ROUTER_MANDATORY, options.routerMandatory ? 1 : 0)
         } else {
-            // With 1 libzmq 4.3 takes the pipe away when a connection is lost, and aborts the process when that falls
-            // between two frames that are being received (fq.cpp, `!_more`). With 0 what is queued for the lost peer
-            // reaches the next one instead.
+            // With 1, libzmq 4.3 removes the pipe when a connection is lost, and aborts the process if that happens
+            // between two frames of an incoming message (fq.cpp, `!_more`). So only write-only sockets use 1. With 0,
+            // messages queued for the lost connection are sent on the next one.
             try set(ZMQ_IMMEDIATE, options.isWriteOnly ? 1 : 0)
         }
         if let routingID = options.routingID { try set(ZMQ_ROUTING_ID, bytes: routingID) }
@@ -53,7 +53,7 @@ extension Socket {
             try set(ZMQ_CURVE_SERVER, 1)
             try set(ZMQ_CURVE_SECRETKEY, bytes: certificate.secretBytes())
             try set(ZMQ_ZAP_DOMAIN, bytes: Array(domain.utf8))
-            // Without a handler libzmq would let everybody in who knows the server's key.
+            // Without this, libzmq would accept any client that knows the server's key when no ZAP handler is running.
             try set(CRL_ZMQ_ZAP_ENFORCE_DOMAIN, 1)
         case .client(let certificate, let serverKey):
             try requireCurve()

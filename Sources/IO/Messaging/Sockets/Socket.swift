@@ -16,7 +16,7 @@ public final class Socket {
         case pair
     }
 
-    /// What became of a send.
+    /// The result of a send.
     public enum SendResult: Sendable, Equatable {
         /// libzmq has taken the message.
         case sent
@@ -24,17 +24,17 @@ public final class Socket {
         case full
         /// No peer has this routing identity.
         case unreachable
-        /// Anything else, in libzmq's words.
+        /// Any other error, with libzmq's message.
         case failed(String)
     }
 
-    /// What became of a receive.
+    /// The result of a receive.
     public enum ReceiveResult: Sendable, Equatable {
         /// A message is in the buffer.
         case received
         /// Nothing waits.
         case empty
-        /// A message had too many frames and was dropped.
+        /// A message had more than `framesMax` frames. The buffer holds the first ones, and the rest were dropped.
         case tooManyFrames
     }
 
@@ -50,7 +50,8 @@ public final class Socket {
     var isSettled = false {
         didSet { wasFoundEmpty = false }
     }
-    /// Whether a `SocketPoll` has just found no message, and nobody has used the socket or asked for this since.
+    /// Whether the last `SocketPoll` wait found no message. Any use of the socket resets it, as does
+    /// `SocketMonitor.takeCalm`.
     var wasFoundEmpty = false
 
     /// Opens a socket with all of `options`; throws when one is refused.
@@ -79,7 +80,7 @@ public final class Socket {
         zmq_close(pointer)
     }
 
-    /// What libzmq says can be done without waiting.
+    /// The `ZMQ_EVENTS` flags: whether a receive or a send would succeed now.
     var events: Int32 {
         var events: Int32 = 0
         var size = MemoryLayout<Int32>.size
@@ -88,7 +89,7 @@ public final class Socket {
         return events
     }
 
-    /// Becomes readable when the socket has news; `SocketPoll` says how to use it.
+    /// The `ZMQ_FD`, which becomes readable when the socket's state may have changed. See `SocketPoll` for its use.
     var descriptor: Int32 {
         var descriptor: Int32 = -1
         var size = MemoryLayout<Int32>.size
@@ -113,7 +114,7 @@ public final class Socket {
         guard zmq_connect(pointer, endpoint) == 0 else { throw Fault(.badEndpoint, ZMQError.last.text, at: endpoint) }
     }
 
-    /// Gives up the connection to `endpoint`, also what waits to be sent there.
+    /// Disconnects from `endpoint`, and drops the messages that are queued for it.
     public func disconnect(_ endpoint: String) {
         isSettled = false
         zmq_disconnect(pointer, endpoint)

@@ -1,9 +1,11 @@
 internal import CZeroMQ
 public import Codes
 
-/// What happens to a socket's connections. Threads: the owner of the socket.
+/// Reports the connection events of a socket.
+///
+/// Threads: the owner of the socket.
 public final class SocketMonitor {
-    /// Something that happened.
+    /// A connection event.
     public enum Event: Sendable, Equatable {
         /// The socket listens with a descriptor of this process.
         case listening(descriptor: Int32)
@@ -62,10 +64,10 @@ public final class SocketMonitor {
     /// Lets `poll` end its wait when something happened.
     public func add(to poll: SocketPoll) -> SocketPoll.Place { poll.add(pair) }
 
-    /// Whether the poll that has just waited saw nothing happen, so that a loop need not call `next` in this turn.
+    /// Whether the last poll found no event, so that a loop need not call `next` in this turn.
     var isCalm: Bool { pair.wasFoundEmpty }
 
-    /// `isCalm`, but true only once after each wait: a caller that does not wait in between has to look.
+    /// Returns `isCalm` and resets it, so that a caller that does not poll again has to check for events.
     func takeCalm() -> Bool {
         defer { pair.wasFoundEmpty = false }
         return isCalm

@@ -1,4 +1,4 @@
-/// Every libzmq option that matters, said outright: the library's own defaults wait for ever or queue without bound.
+/// The libzmq options that matter, set explicitly because the library's defaults wait forever or queue without bound.
 public struct SocketOptions: Sendable {
     /// How long closing may wait for what is still to be sent.
     public var lingerMilliseconds: Int32 = 2000
@@ -23,23 +23,23 @@ public struct SocketOptions: Sendable {
     public var connectMilliseconds: Int32 = 5000
     /// Seconds of silence before the kernel probes the connection.
     public var keepAliveIdleSeconds: Int32 = 30
-    /// How long the kernel may try in vain to deliver what was sent before it drops the connection, also after the
-    /// socket is closed. If nil, a write-only socket takes the heartbeat time-out and any other the system's.
+    /// How long the kernel may retransmit without success before it drops the connection, even after the socket is
+    /// closed. If nil, a write-only socket uses the heartbeat timeout, and any other uses the system's default.
     public var retransmitMilliseconds: Int32?
     /// First wait before connecting again.
     public var reconnectMilliseconds: Int32 = 100
     /// Longest wait before connecting again: it doubles up to this.
     public var reconnectMillisecondsMax: Int32 = 3000
-    /// ROUTER: sending to a peer that is gone or full is an error, not silence.
+    /// For a ROUTER: sending to a peer that is gone or whose queue is full fails instead of dropping the message.
     public var routerMandatory = true
-    /// DEALER: nothing is ever received. Messages then go only to a peer that is connected, and what waits for one that
-    /// is lost is dropped with it.
+    /// For a DEALER that never receives: messages are queued only for a connected peer, and are dropped if its
+    /// connection is lost.
     public var isWriteOnly = false
     /// Which of the context's I/O threads carries the socket's connections, from 0; nil: whichever has least to do.
     public var ioThread: Int?
     /// The socket's own routing identity, 1…255 bytes; nil: the peer makes one.
     public var routingID: [UInt8]?
-    /// Waiting connections of the listening socket.
+    /// The length of the listening socket's queue of unaccepted connections.
     public var backlog: Int32 = 256
     /// How peers are authenticated.
     public var security: Security = .insecure

@@ -3,9 +3,11 @@ public import Loops
 
 /// Waits for a handful of sockets and wake-ups at once.
 ///
-/// `zmq_poll` asks every socket for its state before and after the wait, at two system calls each. This asks only those
-/// that may have changed. A socket's descriptor signals news, unless a call on the socket has consumed the signal; so a
-/// socket that was used is asked once more before the wait (`Socket.isSettled`). Threads: the owner of the sockets.
+/// `zmq_poll` queries every socket's state before and after the wait, at two system calls each. This queries only those
+/// that may have changed. A socket's descriptor signals a change unless a call on the socket has consumed the signal,
+/// so a socket that was used is queried once more before the wait (`Socket.isSettled`).
+///
+/// Threads: the owner of the sockets.
 public final class SocketPoll {
     /// Identifies an entry of the poll.
     public struct Place: Sendable, Hashable {
@@ -40,7 +42,7 @@ public final class SocketPoll {
         return Place(index: entries.count - 1)
     }
 
-    /// Waits up to `milliseconds` (-1: forever, 0: not at all) and returns whether anything is readable. What is at
+    /// Waits up to `milliseconds` (-1: forever, 0: not at all) and returns whether anything is readable. The entry
     /// `ignored` neither ends the wait nor counts as readable.
     @discardableResult
     public func wait(milliseconds: Int, ignoring ignored: Place? = nil) -> Bool {
@@ -56,7 +58,7 @@ public final class SocketPoll {
         }
         let end = Clock.monotonicNanoseconds() + Int64(Int32(clamping: milliseconds)) * 1_000_000
         var left = isAnyReadable ? 0 : Int32(clamping: milliseconds)
-        // A socket also signals what is no message, such as a new connection; then the wait goes on.
+        // A socket also signals events other than messages, such as a new connection. The wait then continues.
         while poll(&items, nfds_t(items.count), left) >= 0 {
             if takeSignals() || isAnyReadable { return true }
             guard milliseconds >= 0 else { continue }
