@@ -6,7 +6,7 @@ public import Wire
 
 /// What the web loop asks of the node's core.
 public enum ListenerRequest: Sendable {
-    /// A request of a caller; every answer to it carries its number.
+    /// A caller's request. Every response to it carries its sequence number.
     case message(ProducerMessage, HTTPCaller)
     /// Asks whether the core loop is running and accepts callers.
     case pulse(number: Int64)
@@ -26,8 +26,8 @@ public struct HTTPCaller: Sendable, Hashable {
     public let owner: AccessTokens.Owner
     /// The caller's address, without a port.
     public let address: String
-    /// The earliest time at which the request may have arrived, in milliseconds since boot. It is nil for questions
-    /// that the web loop asks on a caller's behalf.
+    /// The earliest time at which the request may have arrived, in milliseconds since boot. It is nil for queries that
+    /// the web loop makes on a caller's behalf.
     public var sinceMilliseconds: Int64?
     /// The thread of the phone listener that waits for the response; nil for the HTTP API.
     package var phoneThread: Int?
@@ -35,7 +35,7 @@ public struct HTTPCaller: Sendable, Hashable {
 
 /// What the core sends to the web loop.
 public enum ListenerResponse: Sendable {
-    /// The frames of a message for a caller: an answer, or an unsolicited message such as a receipt.
+    /// The frames of a message for a caller: a response, or an unsolicited message such as a receipt.
     case frames([[UInt8]], to: String)
     /// The core loop is running. `isLive` says whether the APNs loops are running too.
     case pulse(number: Int64, isReady: Bool, isLive: Bool)

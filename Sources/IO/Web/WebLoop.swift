@@ -26,7 +26,7 @@ actor WebLoop {
     private static let activeMilliseconds: Int64 = 250
     /// The interval between checks for time-outs and changed files.
     private static let lookMilliseconds: Int64 = 1000
-    /// How long answers may still leave when the node stops, in milliseconds.
+    /// How long the loop keeps sending responses when the node stops, in milliseconds.
     private static let endMilliseconds: Int64 = 500
 
     nonisolated let thread: LoopThread
@@ -36,7 +36,7 @@ actor WebLoop {
     nonisolated let stage: Lock<Stage> = Lock(.serving)
     /// Signalled when the stage is `finishing` and no request is left.
     nonisolated let finished: Wakeup = Wakeup()
-    /// Those of the listener for the API or for phones.
+    /// The counters of the listener for the API or for phones; nil without that listener.
     nonisolated let counts: Lock<ListenerCounts>?
     nonisolated let apiPort: UInt16?
     nonisolated let probePort: UInt16?
@@ -53,13 +53,13 @@ actor WebLoop {
     private var batch: [ListenerResponse] = []
     private var lookAt: Int64 = 0
     private var stopCheckAt: Int64 = .max
-    /// Turns in a row in which a server wanted to go on although no descriptor was ready.
+    /// Consecutive turns in which a server reported that it was busy although no descriptor was ready.
     private var restlessTurns = 0
-    /// Turns since a descriptor was last found to be free.
+    /// Turns since the process was last found to have a free descriptor.
     private var turnsUnchecked = 0
     /// Why the TLS certificate on disk is unusable; kept so that it is reported only once.
     private var identityFault: Fault?
-    /// Of the loops that share a listener, one does.
+    /// Whether this loop logs an unusable certificate. Only one of the loops that share a listener does.
     private let warnsOfIdentity: Bool
     /// What the core was last told about the certificate in use.
     private var validity: ClosedRange<Int64>?
@@ -120,7 +120,7 @@ actor WebLoop {
             if let intake = phones?.intake { isBusy = gather(in: intake, isBusy: isBusy) }
         }
         api?.outcomes.stop()
-        // Deliver the core's last answers before closing the connections.
+        // Deliver the core's last responses before closing the connections.
         takeResponses()
         apiServer?.drain()
         probeServer?.drain()
@@ -134,8 +134,8 @@ actor WebLoop {
     private func turn(isBusy: Bool) -> Bool {
         pauseWithoutDescriptors()
         var ready: [UInt64] = []
-        // libmicrohttpd 0.9.75 calls itself busy for as long as a TLS handshake cannot write, which a stranger can
-        // bring about at will. So after more turns than honest work takes, each waits a little.
+        // libmicrohttpd 0.9.75 reports that it is busy for as long as a TLS handshake cannot write, which any client
+        // can cause. To avoid spinning, each turn pauses briefly after more idle turns than real work takes.
         let pause: Int64 = restlessTurns < 64 ? 0 : 2
         let wakeAt = min(lookAt, api?.held.nextDeadline ?? .max, api?.outcomes.nextDeadline ?? .max, stopCheckAt)
         let sleep = isBusy ? pause : max(0, wakeAt - Clock.bootMilliseconds())
@@ -181,7 +181,8 @@ actor WebLoop {
         if apiServer?.isInUse(after: now - Self.activeMilliseconds) != true { finished.signal() }
     }
 
-    /// A listener whose client cannot be accepted stays ready, and would end every wait at once.
+    /// Pauses while the process is out of descriptors. A listener that cannot accept its client stays readable, so the
+    /// loop would spin.
     private func pauseWithoutDescriptors() {
         turnsUnchecked += 1
         guard turnsUnchecked > 256 else { return }
@@ -195,7 +196,7 @@ actor WebLoop {
         for response in batch {
             switch response {
             case .frames(let frames, let name):
-                // An undecodable answer from another node is dropped, and the request times out.
+                // An undecodable response from another node is dropped, and the request times out.
                 guard case .success(let message) = GatewayMessage.decode(frames) else { continue }
                 api?.take(message, for: name)
                 phones?.take(response: message)

@@ -14,7 +14,7 @@ public final class WebService: Sendable {
     /// What callers and probes ask of the core.
     public let asked: Mailbox<ListenerRequest>
 
-    /// Opens the ports; nothing is answered before `start`.
+    /// Opens the ports. No request is served before `start`.
     public init(_ settings: WebSettings, _ node: ListenerNode) throws(Fault) {
         asked = node.asked
         var listener: HTTPListener?
@@ -58,7 +58,7 @@ public final class WebService: Sendable {
         )
         for case var trial? in [settings, settings.ofPhoneListener] {
             guard trial.api != nil, let files = trial.identityFiles else { continue }
-            // A running node holds the real port, and only a server that starts shows whether the files fit.
+            // Use another port, since a running node holds the real one. Only starting a server validates the files.
             trial.phones = nil
             (trial.api, trial.probes) = (WebSettings.Place(host: "127.0.0.1", port: 0), nil)
             do throws(Fault) { _ = try WebService(trial, nobody) } catch {
@@ -82,7 +82,7 @@ public final class WebService: Sendable {
     /// Where probes connect; nil: nowhere.
     public var probePort: UInt16? { loop.probePort }
 
-    /// Begins to answer.
+    /// Starts the threads that serve requests.
     public func start() { for loop in loops { loop.start() } }
 
     /// Sends clients to other nodes: `/ready` fails and each response closes its connection. Requests are still served.
@@ -102,7 +102,7 @@ public final class WebService: Sendable {
         for loop in loops { loop.finished.wait(milliseconds: max(0, deadline - Clock.bootMilliseconds())) }
     }
 
-    /// Sends the pending answers and closes every connection.
+    /// Sends the pending responses and closes every connection.
     public func stop() {
         for loop in loops {
             loop.responses.close()

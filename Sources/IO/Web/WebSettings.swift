@@ -9,7 +9,7 @@ public struct WebSettings: Sendable {
         /// 0: any free one.
         public let port: UInt16
 
-        /// Makes a place.
+        /// Creates an address to listen on.
         public init(host: String, port: UInt16) { (self.host, self.port) = (host, port) }
     }
 
@@ -30,7 +30,7 @@ public struct WebSettings: Sendable {
     }
 
     package var phones: Phones?
-    /// Where the interface listens; nil: nowhere.
+    /// Where the HTTP API listens; nil disables it.
     public var api: Place?
     /// Where the probes listen; nil: nowhere.
     public var probes: Place?
@@ -44,7 +44,7 @@ public struct WebSettings: Sendable {
     /// Creates settings with no listeners.
     public init() {}
 
-    /// Settings in which the phone listener takes the place of the API; nil if there is none.
+    /// Settings with the phone listener as their `api`; nil if there is no phone listener.
     package var ofPhoneListener: WebSettings? {
         guard let phones else { return nil }
         var own = WebSettings()

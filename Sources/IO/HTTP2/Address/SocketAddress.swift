@@ -16,7 +16,7 @@ public struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
     /// Every address of `host` in the resolver's order of preference, IPv4 and IPv6, uncached. `host` may be an address
     /// itself.
     ///
-    /// Blocks until the resolver answers: call it outside the loops. Throws `resolve-failed`.
+    /// Blocks until the resolver responds, so call it outside the loops. Throws `resolve-failed`.
     public static func resolve(host: String, port: UInt16) throws(Fault) -> [SocketAddress] {
         try lookUp(host, port, flags: 0)
     }
@@ -58,7 +58,7 @@ public struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
         }
     }
 
-    /// The port in host byte order; it lies at the same place in both families.
+    /// The port in host byte order. Both address families store it at the same offset.
     public var port: UInt16 { UInt16(bytes[2]) << 8 | UInt16(bytes[3]) }
 
     /// `127.0.0.1:443` or `[::1]:443`.

@@ -46,7 +46,7 @@ func setting(_ id: nghttp2_settings_id, _ value: Int) -> nghttp2_settings_entry 
     nghttp2_settings_entry(settings_id: Int32(id.rawValue), value: UInt32(clamping: min(value, Int(Int32.max))))
 }
 
-/// The connection is alive: it is inside the call that runs nghttp2.
+/// The unretained reference is safe, because nghttp2 calls back only from within a method of the connection.
 @inline(__always)
 private func withConnection<Result>(_ data: UnsafeMutableRawPointer, _ body: (ClientConnection) -> Result) -> Result {
     Unmanaged<ClientConnection>.fromOpaque(data)._withUnsafeGuaranteedRef(body)

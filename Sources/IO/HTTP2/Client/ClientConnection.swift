@@ -5,13 +5,16 @@ internal import Loops
 
 /// One HTTP/2 connection over TLS, as a client.
 ///
-/// The owner waits on `descriptor` for reading, and for writing while `wantsWrite` holds; calls `ready` when the
-/// descriptor is; submits requests; and calls `flush` once at the end of each turn of its loop, so that all requests
-/// and acknowledgements of the turn leave in few large writes. Events are appended to the caller's array.
+/// The owner polls `descriptor` for reading, and for writing while `wantsWrite` holds, and calls `ready` when it is
+/// ready. It calls `flush` once at the end of each turn of its loop, so that the turn's requests and acknowledgements
+/// leave in a few large writes. Events are appended to the caller's array. The owner enforces all timeouts, including
+/// that of connecting, with `cancel` and `close`. After `closed`, it removes `descriptor` from its poller and releases
+/// the connection.
 ///
-/// Every submitted tag is reported exactly once, as `response` or as `streamFailed`, at the latest before `closed`.
-/// After `closed` the owner takes `descriptor` out of its poller and lets the connection go. Time-outs, also of
-/// connecting, are the owner's: `cancel` and `close`.
+/// Invariants:
+/// - Every tag that `submit` accepts is reported exactly once, as `response` or `streamFailed`, before `closed`.
+/// - `closed` is reported at most once, and no event follows it.
+/// - A connection that ends with open requests is reset, so the kernel cannot deliver them later.
 ///
 /// Threads: everything on one loop thread. Nothing blocks.
 public final class ClientConnection {
@@ -23,8 +26,7 @@ public final class ClientConnection {
     @exclusivity(unchecked) var table: SlotTable<ClientSlot>
     @exclusivity(unchecked) var events: [ClientEvent] = []
 
-    /// Set by the callbacks.
-    /// What nghttp2 last said about the peer's frames, and with which code it ended the session.
+    /// nghttp2's last error message about the peer's frames, and the error code of the GOAWAY that it sent, if any.
     var lastViolation = ""
     var ownVerdict: ErrorCode?
     /// The stream that the last callback was about (0: none), and its slot.
@@ -34,7 +36,7 @@ public final class ClientConnection {
     @exclusivity(unchecked) var endingSlot = -1
     var pingSent: Int64 = 0
     var isDraining = false
-    /// Outcomes of `cancel`, which has no array to append to.
+    /// Events from `submit` and `cancel`, which have no array to append to. The next call that has one reports them.
     private var deferred: [ClientEvent] = []
     private let context: TLSClientContext
     private var isOver = false
@@ -52,7 +54,7 @@ public final class ClientConnection {
     public var descriptor: Int32 { channel.descriptor }
     /// Write readiness should be waited for.
     public var wantsWrite: Bool { !isOver && (channel.isBlocked || hasMoreInput) }
-    /// Somebody answered at the address: TCP is connected, or was.
+    /// Whether the TCP connection was ever established.
     public var isHeard: Bool { channel.isHeard }
     /// The proxy has accepted the connection, but has not responded to CONNECT yet.
     package var awaitsTunnel: Bool { channel.phase == .tunneling }
@@ -132,8 +134,10 @@ public final class ClientConnection {
         collect(into: &target) { () throws(Fault) in try pump() }
     }
 
-    /// Ends the connection now; open tags are reported, then `closed(nil)`. With a goodbye when no request is open;
-    /// else like `abandon`, since whoever gives up a request does not want it to arrive some time later.
+    /// Ends the connection now, and reports the open tags and then `closed(nil)`.
+    ///
+    /// With no open request, TLS is shut down cleanly. Otherwise the connection is reset as by `abandon`, so that a
+    /// request that the caller has given up on cannot arrive later.
     public func close(into target: inout [ClientEvent]) {
         collect(into: &target) { finish(nil) }
     }
@@ -147,7 +151,7 @@ public final class ClientConnection {
         }
     }
 
-    /// Whether requests are open and the kernel has not yet brought everything to the peer.
+    /// Whether requests are open and the kernel has bytes that the peer has not acknowledged.
     public var hasUndeliveredRequests: Bool { !isOver && openStreams > 0 && channel.hasUndelivered }
 
     /// Whether a request was submitted whose last byte has not left the process. Looks at every open request.
@@ -160,7 +164,7 @@ public final class ClientConnection {
         }
     }
 
-    /// Lends the caller's array to the callbacks while `body` runs, and turns its fault into the end.
+    /// Lends the caller's array to the callbacks while `body` runs, and closes the connection if `body` throws.
     private func collect(into target: inout [ClientEvent], _ body: () throws(Fault) -> Void) {
         guard !isOver else { return }
         swap(&events, &target)
@@ -195,7 +199,7 @@ public final class ClientConnection {
                 total += count
             }
             if total >= Self.readBudget {
-                // OpenSSL may hold bytes that epoll does not know of: waiting for write readiness brings us back.
+                // OpenSSL may hold input that epoll cannot see, so `wantsWrite` is set to get another call of `ready`.
                 hasMoreInput = true
                 return
             }
@@ -223,8 +227,8 @@ public final class ClientConnection {
         }
     }
 
-    /// Hands a frame on to TLS and notes what it means for its request; a HEADERS frame gets its real header block in
-    /// place of nghttp2's.
+    /// Passes a frame to TLS and records how much of its request is staged. In a HEADERS frame, our header block
+    /// replaces nghttp2's.
     private func stage(_ frame: UnsafePointer<UInt8>, _ count: Int) throws(Fault) {
         switch frame[3] {
         case FrameType.headers where count >= Self.frameHeader:
@@ -317,7 +321,7 @@ public final class ClientConnection {
         return true
     }
 
-    /// nghttp2 is only told the method, which it needs to judge the response; the header block is ours (see `stage`).
+    /// nghttp2 gets only the method, which it needs to validate the response. `stage` supplies the real header block.
     private func withMethod(_ template: RequestTemplate, _ body: (UnsafePointer<nghttp2_nv>) -> Int32) -> Int32 {
         let method = template.pseudo[0]
         return method.name.withUnsafeBufferPointer { name in
@@ -337,14 +341,14 @@ public final class ClientConnection {
             let slot = table.slots + index
             nghttp2_submit_rst_stream(session, FrameFlag.none, slot.pointee.streamID, ErrorCode.cancel.rawValue)
             guard !slot.pointee.begun, !slot.pointee.reported else { continue }
-            // nghttp2 may hold it back for long when the peer's limit fell: the caller need not wait for that.
+            // nghttp2 may hold the stream for a long time if the peer's limit has fallen, so it is reported at once.
             slot.pointee.reported = true
             openStreams -= 1
             deferred.append(.streamFailed(tag: tag, .unprocessed))
         }
     }
 
-    /// Asks the peer for a sign of life; `pong` follows. A second ping replaces the first.
+    /// Sends a PING, whose acknowledgement is reported as `pong`. A second ping replaces the first.
     public func ping() {
         guard isEstablished else { return }
         pingSent = Clock.monotonicNanoseconds()
@@ -371,7 +375,7 @@ private func connectSocket(_ address: SocketAddress, _ options: ClientOptions) t
         var size = Int32(clamping: size)
         setsockopt(opened, Int32(IPPROTO_TCP), TCP_MAXSEG, &size, socklen_t(MemoryLayout<Int32>.size))
     }
-    // A process that is killed must not leave requests behind: others may have sent newer ones before they arrive.
+    // A killed process must not leave requests in the kernel, which could arrive after another node's newer ones.
     setLinger(opened, discards: true)
     let result = address.withSockaddr { connect(opened, __CONST_SOCKADDR_ARG(__sockaddr__: $0), $1) }
     guard result == 0 || crl_errno() == EINPROGRESS else {

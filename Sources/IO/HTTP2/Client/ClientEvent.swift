@@ -1,6 +1,6 @@
 public import Codes
 
-/// A response with everything in it.
+/// A complete response.
 public struct ClientResponse: Sendable, Hashable {
     /// The tag given at `submit`.
     public let tag: UInt64
@@ -14,12 +14,12 @@ public struct ClientResponse: Sendable, Hashable {
 
 /// Why a request has no response.
 public enum StreamFailure: Sendable, Hashable {
-    /// The peer has not acted on the request: it never left whole, was refused, or lies above GOAWAY's last stream.
-    /// Sending it again cannot double it.
+    /// The peer has not acted on the request: it was never sent in full, was refused, or is above GOAWAY's last stream.
+    /// A retry cannot cause a duplicate.
     case unprocessed
     /// The request was sent and its fate is unknown: the peer reset it, we cancelled it, or the connection was lost.
     case unknown(errorCode: ErrorCode)
-    /// The peer answered with more than the options allow.
+    /// The response exceeded `maxResponseBytes` or `maxHeaderBytes`.
     case responseTooLarge
 }
 
@@ -29,14 +29,14 @@ public enum ClientEvent: Sendable {
     case connected(ConnectionInfo)
     /// How many streams the peer allows from now on, already cut to `maxOpenStreams`; 0 is possible.
     case peerLimit(Int)
-    /// A request was answered.
+    /// A request got its response.
     case response(ClientResponse)
-    /// A request will not be answered.
+    /// A request will get no response.
     case streamFailed(tag: UInt64, StreamFailure)
     /// The peer takes no more requests. Streams above `lastStreamID` are reported as `unprocessed` next.
     case goAway(lastStreamID: Int32, errorCode: ErrorCode, debugData: [UInt8])
-    /// The answer to `ping` came after so many nanoseconds.
+    /// The peer acknowledged `ping` after this round-trip time.
     case pong(nanoseconds: Int64)
-    /// The connection is over and all its tags were reported. Nil: it ended in order.
+    /// The connection has ended and all its tags were reported. The fault is nil after a clean shutdown.
     case closed(Fault?)
 }

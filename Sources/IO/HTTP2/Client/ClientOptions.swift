@@ -12,8 +12,8 @@ public struct ClientOptions: Sendable, Hashable {
     public var streamWindow = 1 << 20
     /// Receive window of the connection, in bytes.
     public var connectionWindow = 16 << 20
-    /// Most bytes of TCP segments in both directions, for ways on which larger packets vanish without a word; nil: what
-    /// the interface takes.
+    /// The largest TCP segment in both directions, for paths that silently drop larger packets. Nil uses the
+    /// interface's default.
     public var maxSegmentBytes: Int?
     /// No stream gets a higher identifier; then the connection must be replaced (RFC 9113 5.1.1).
     public var maxStreamID: Int32 = .max

@@ -100,7 +100,7 @@ extension ClientConnection {
                 debugData: debugData))
     }
 
-    /// nghttp2 has let go of a stream.
+    /// Called when nghttp2 has closed a stream.
     func streamClosed(_ stream: Int32, _ code: ErrorCode) {
         guard let slot = slot(of: stream) else { return }
         // A request that nghttp2 never serialised cannot have been acted on; neither can a refused one.

@@ -21,7 +21,7 @@ struct ClientSlot {
     var headerBytes = 0
     /// How far the body was handed to nghttp2.
     var bodyOffset = 0
-    /// The channel's plaintext position behind the last byte of the request.
+    /// The channel's plaintext offset just past the last byte of the request, or `notStaged`.
     var endPosition = ClientSlot.notStaged
     /// The fixed fields, encoded when the request leaves.
     var template: RequestTemplate?

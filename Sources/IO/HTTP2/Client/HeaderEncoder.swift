@@ -1,11 +1,13 @@
 /// Encodes the header blocks of one client connection (HPACK, RFC 7541).
 ///
 /// nghttp2 would Huffman-code the provider token and search its tables anew for every request, which is half of a
-/// request's CPU time. Here a template's fixed part is encoded once and copied afterwards. To stay simple the dynamic
-/// table is only ever added to: once it is full, further fields are literals, so that nothing is evicted and an encoded
-/// part stays valid until the next addition.
+/// request's CPU time. Here a template's fixed part is encoded once and copied afterwards.
 ///
-/// Blocks must be encoded in the order in which they are sent.
+/// Invariants:
+/// - The dynamic table mirrors the peer's, so blocks must be encoded in the order in which they are sent.
+/// - No entry is evicted to make room. A field that does not fit is sent as a literal, and if the peer announces a
+///   smaller table, ours is emptied and never used again.
+/// - A cached encoding is reused only while `tableVersion` is unchanged, because each addition shifts the indexes.
 struct HeaderEncoder {
     /// An encoded template.
     private struct Encoded {
@@ -13,7 +15,7 @@ struct HeaderEncoder {
         let tableVersion: Int
         let head: [UInt8]
         let tail: [UInt8]
-        /// Per variable field, everything in front of its value's length.
+        /// For each variable field, the encoded bytes that precede its value's length.
         let names: [[UInt8]]
     }
 
@@ -145,7 +147,8 @@ struct HeaderEncoder {
         }
     }
 
-    /// What stands in front of a variable value; may add name and value to the table, for later use of the name.
+    /// Encodes the bytes that precede a variable value. It may add the field to the table, so that later requests can
+    /// refer to its name by index.
     private mutating func encodeName(of field: RequestTemplate.Variable, value: UnsafeBufferPointer<UInt8>) -> [UInt8] {
         let name = nameIndex(field.name)
         let isAdded = name == 0 && field.indexing != .never && !value.isEmpty && add(field.name, [UInt8](value))

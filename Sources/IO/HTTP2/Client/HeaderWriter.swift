@@ -20,7 +20,7 @@ struct HeaderWriter {
         count = 9
     }
 
-    /// Writes the length of the whole but for the frame header into that header.
+    /// Writes the length of the frame's payload into the frame header.
     func setFrameLength() {
         let length = count - 9
         start[0] = UInt8(length >> 16)
@@ -45,8 +45,8 @@ struct HeaderWriter {
         count += length
     }
 
-    /// A string literal without Huffman code (RFC 7541 5.2): a token would gain a quarter of its bytes at far more CPU
-    /// time.
+    /// Appends a string literal without Huffman coding (RFC 7541 5.2), which would save a quarter of a token's bytes
+    /// but cost far more CPU time.
     mutating func appendString(_ from: UnsafePointer<UInt8>, _ length: Int) {
         precondition(length + 4 <= Self.capacity - count, "header block too long")
         if length < 127 {

@@ -10,7 +10,7 @@ public final class RequestTemplate: Sendable {
     public enum Indexing: Sendable, Hashable {
         /// The value repeats: it may enter the table, and later requests send one or two bytes.
         case table
-        /// The value changes: only the first request of a connection may put it there, for the sake of the name.
+        /// The value changes. The field enters the table at most once, so that later requests can index its name.
         case nameOnly
         /// The value is secret or unique: never indexed (RFC 7541 7.1.3).
         case never

@@ -24,11 +24,11 @@ public struct ErrorCode: RawRepresentable, Hashable, Sendable, CustomStringConve
     public static let refusedStream = ErrorCode(rawValue: 7)
     /// The stream is no longer wanted.
     public static let cancel = ErrorCode(rawValue: 8)
-    /// Header compression is out of step.
+    /// The header compression state can no longer be kept in sync.
     public static let compressionError = ErrorCode(rawValue: 9)
     /// A tunnel was closed.
     public static let connectError = ErrorCode(rawValue: 10)
-    /// The peer finds us too busy.
+    /// The peer considers the load excessive.
     public static let enhanceYourCalm = ErrorCode(rawValue: 11)
     /// TLS is too weak.
     public static let inadequateSecurity = ErrorCode(rawValue: 12)

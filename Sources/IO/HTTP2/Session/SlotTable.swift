@@ -1,6 +1,6 @@
-/// Stream states at stable small numbers, reused through a free list; a number is what nghttp2 keeps per stream.
+/// The states of streams, at stable indexes that are reused through a free list. nghttp2 keeps each stream's index.
 ///
-/// The memory grows by doubling up to `limit` and holds no more than that: the bound on open streams.
+/// The table grows by doubling up to `limit`, which therefore bounds the open streams.
 public struct SlotTable<Slot> {
     /// The states by number. The pointer is valid until the next `take`.
     public private(set) var slots: UnsafeMutablePointer<Slot>

@@ -67,7 +67,7 @@ private func bytes(of source: PEM) throws(Fault) -> [UInt8] {
     }
 }
 
-/// Without it OpenSSL would ask on the terminal.
+/// A password callback that always fails. Without one, OpenSSL would prompt on the terminal for an encrypted key.
 package func refusePassword(
     _ buffer: UnsafeMutablePointer<CChar>?, _ size: Int32, _ writing: Int32, _ argument: UnsafeMutableRawPointer?
 ) -> Int32 { -1 }

@@ -2,17 +2,23 @@ internal import CLinux
 internal import COpenSSL
 package import Codes
 
-/// One non-blocking socket with TLS on it: connects, shakes hands, and moves plaintext in 16 KiB records.
+/// One non-blocking TLS socket: it connects, performs the handshake, and moves plaintext in records of 16 KiB.
 ///
-/// Threads: one loop thread. The descriptor stays open until deinit, so that an owner can still take it out of its
-/// poller.
+/// Plaintext is staged, then encrypted into an output buffer, and then written to the kernel.
+///
+/// Invariants:
+/// - `bytesWritten <= encrypted <= staged`. All three count plaintext bytes since the start.
+/// - No byte beyond `bytesWritten` has left the process. Bytes before it may or may not have.
+/// - The descriptor stays open until `deinit`, so that an owner can still remove it from its poller.
+///
+/// Threads: one loop thread.
 package final class TLSChannel {
     enum Phase { case connecting, tunneling, handshaking, open, closed }
 
     package let descriptor: Int32
     package let place: String
     private(set) var phase: Phase
-    /// The TCP connection came about.
+    /// Whether the TCP connection was ever established.
     private(set) var isHeard: Bool
     /// Write readiness should be waited for: the socket was full, or the connection is being opened.
     package private(set) var isBlocked: Bool
@@ -88,7 +94,8 @@ package final class TLSChannel {
 
     // MARK: Opening
 
-    /// Carries connect and handshake on as far as they go without blocking; true once open.
+    /// Advances the connect and the handshake as far as possible without blocking. Returns true once the channel is
+    /// open.
     package func advance() throws(Fault) -> Bool {
         switch phase {
         case .open: return true
@@ -201,7 +208,8 @@ package final class TLSChannel {
         }
     }
 
-    /// TLS 1.3 servers refuse a client certificate only after the client's handshake is done, hence here.
+    /// Classifies a failed read. It checks for handshake errors too, because a TLS 1.3 server rejects a client
+    /// certificate only after the client's handshake is done.
     private func readFault() -> Fault {
         if Int32(truncatingIfNeeded: ERR_peek_error() & 0x7f_ffff) == SSL_R_UNEXPECTED_EOF_WHILE_READING {
             ERR_clear_error()
@@ -266,11 +274,11 @@ package final class TLSChannel {
         }
     }
 
-    /// The kernel holds bytes that it still has to deliver, or does not know to have arrived.
+    /// Whether the kernel holds bytes that are unsent or not yet acknowledged.
     var hasUndelivered: Bool { phase == .open && crl_undelivered(descriptor) > 0 }
 
-    /// Cuts the connection: nothing more leaves, neither what waits here nor what the kernel holds. Without that the
-    /// kernel would go on delivering for minutes, and old messages would arrive after newer ones of other connections.
+    /// Resets the connection, which discards what is buffered here and in the kernel. Otherwise the kernel would keep
+    /// delivering for minutes, and old messages would arrive after newer ones of other connections.
     func abandon() {
         guard phase != .closed else { return }
         ERR_clear_error()
@@ -279,7 +287,7 @@ package final class TLSChannel {
         cutSocket(descriptor)
     }
 
-    /// Says goodbye as far as the socket takes it, and ends both directions.
+    /// Sends the buffered bytes and a TLS close_notify as far as the socket accepts them, and shuts it down.
     package func close() {
         guard phase != .closed else { return }
         if phase == .open {

@@ -7,8 +7,8 @@ public struct TLSClientSettings: Sendable, Hashable {
     public var authorities: PEM?
     /// A certificate to show if the server asks for one.
     public var credentials: Credentials?
-    /// A file that receives the session secrets in the format of SSLKEYLOGFILE. Tests only: whoever reads it reads
-    /// everything.
+    /// A file that receives the session secrets in the format of SSLKEYLOGFILE. It is for tests only, because it allows
+    /// all traffic to be decrypted.
     public var keyLogFile: String?
 
     /// System roots unless `authorities` is given; no client certificate unless `credentials` is given.
@@ -53,7 +53,7 @@ public final class TLSClientContext: Sendable {
     deinit { SSL_CTX_free(context) }
 }
 
-/// A context with what both ends have in common.
+/// Creates a context with the settings that clients and servers share.
 package func makeContext(_ method: OpaquePointer?) throws(Fault) -> OpaquePointer {
     ERR_clear_error()
     guard let context = SSL_CTX_new(method), crl_ssl_ctx_require_tls12(context) == 1 else {

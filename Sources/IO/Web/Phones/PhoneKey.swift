@@ -141,7 +141,7 @@ package struct PhoneKeys: Sendable {
 
     package init(byApp: [String: [PhoneKey]]) { self.byApp = byApp }
 
-    /// The claims of a request's JWT. An unknown app looks like a wrong key.
+    /// Returns the claims of a request's JWT. An unknown app gets the same error as a wrong key.
     func authenticate(_ request: HTTPRequest, app: String, nowMilliseconds: Int64) throws(Fault) -> PhoneClaims {
         guard let text = AccessTokens.token(in: request) else {
             throw Fault(.phoneTokenInvalid, "The request has no `Authorization: Bearer JWT` header")

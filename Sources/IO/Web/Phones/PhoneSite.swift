@@ -97,7 +97,7 @@ final class PhoneSite: HTTPHandler {
     /// A request stays pending after its client has gone, so that its charge can be refunded.
     func end(_ exchange: HTTPExchange) {}
 
-    /// Takes a response of the core.
+    /// Handles the core's response to a pending request.
     func take(response: GatewayMessage) {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
         intake.load.withLock { $0.end() }

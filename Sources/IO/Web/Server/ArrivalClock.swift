@@ -1,5 +1,5 @@
-/// Estimates since when a request that is read now may have lain unread, because the loop was busy or a disk hung.
-/// Time in which the loop waits does not count, since a request would have ended that wait.
+/// Estimates the earliest arrival time of a request that is read now. It may have waited unread because the loop was
+/// busy or a disk hung. Time in which the loop sleeps does not count, since a request would have woken it.
 ///
 /// All times are in milliseconds since boot.
 struct ArrivalClock {

@@ -16,12 +16,12 @@ struct ConnectionRoom {
 
         /// The client's address, without a port.
         let address: String
-        /// When the connection was opened or last answered, in milliseconds since boot.
+        /// When the connection was opened or its last request ended, in milliseconds since boot.
         let idleSince: Int64
         let state: State
     }
 
-    /// What becomes of a connection that has just come.
+    /// The decision about a new connection.
     enum Welcome: Equatable {
         /// There is room.
         case free
@@ -33,7 +33,8 @@ struct ConnectionRoom {
 
     let connectionsMax: Int
     let perAddressMax: Int
-    /// Whether idle connections keep half of the places, so that a flood cannot close all those of a backend's pool.
+    /// Whether idle connections are spared while they do not outnumber the arriving ones, so that a flood of new
+    /// connections cannot close a backend's whole pool.
     let protectsIdle: Bool
 
     /// Decides for a connection from `address` that is not among `guests` yet.

@@ -24,7 +24,7 @@ struct ForwardedClients {
 
     /// Counts the current request of a proxy's connection. Call `end` for it, even if it is refused.
     mutating func begin(_ connection: OpaquePointer, peer: String) -> (client: String, refusal: HTTPResponse?) {
-        // Some proxies add a line instead of extending the client's.
+        // Some proxies add a second header line instead of extending the existing one.
         let client: String = trust.client(forwardedFor: listField("x-forwarded-for", of: connection)) ?? peer
         inProgress[client, default: 0] += 1
         guard inProgress[client, default: 0] > limit else { return (client, nil) }

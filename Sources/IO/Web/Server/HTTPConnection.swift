@@ -12,18 +12,18 @@ final class HTTPConnection {
     var isKnown = false { didSet { if isKnown != oldValue { reportState() } } }
     /// Whether the peer is a trusted reverse proxy.
     var isFromProxy: Bool = false
-    /// When it came, or was answered last, in milliseconds since boot.
+    /// When the connection was opened or its last request ended, in milliseconds since boot.
     var idleSince = Clock.bootMilliseconds()
     /// The connection has been shut down and will close soon.
     private(set) var isCut = false
-    /// Where it counts against the listener's limits.
+    /// The listener's table of connections, while this one counts against its limits.
     private var others: OpenConnections?
 
     init(_ descriptor: Int32) {
         self.descriptor = descriptor
         deadline = Clock.bootMilliseconds() + HTTPServer.firstHeaderMilliseconds
-        // A stream whose client has vanished would otherwise keep its place while the kernel repeats a sign of life,
-        // which it does for a quarter of an hour.
+        // Otherwise a stream whose client has vanished would count against the limits while the kernel retransmits a
+        // keep-alive, which it does for a quarter of an hour.
         var limit = UInt32(clamping: HTTPServer.transferMilliseconds)
         setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, socklen_t(MemoryLayout<UInt32>.size))
     }

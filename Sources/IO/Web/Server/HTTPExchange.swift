@@ -4,14 +4,14 @@ public import CarillonAPI
 internal import Codes
 internal import Loops
 
-/// One request and its answer.
+/// One request and its response.
 ///
 /// Threads: the server's.
 public final class HTTPExchange {
     private enum Phase {
         case begun
         case reading
-        /// The library waits until there is an answer.
+        /// The connection is suspended until there is a response.
         case waiting
         /// The response is ready and is sent in the library's next callback.
         case responding(HTTPResponse)
@@ -194,7 +194,7 @@ public final class HTTPExchange {
         server.shared.counts.withLock { $0.noteTurnedAway(reason, now: Clock.bootMilliseconds()) }
     }
 
-    /// Answers a suspended request; does nothing in any other phase.
+    /// Responds to a suspended request. It does nothing in any other phase.
     public func respond(_ response: HTTPResponse) {
         guard case .waiting = phase else { return }
         phase = .responding(response)
@@ -206,7 +206,8 @@ public final class HTTPExchange {
         server.isDue = true
     }
 
-    /// Answers with a stream that begins with some bytes: from `HTTPHandler.take`, which then returns nil, or later.
+    /// Responds with a stream whose first bytes are `beginning`. Call it from `HTTPHandler.take`, which must then
+    /// return nil, or later.
     func startStream(contentType: String, _ beginning: [UInt8], feed: HTTPFeed = HTTPFeed()) -> HTTPStream {
         let stream = HTTPStream(self, pointer, connection, beginning, feed)
         self.stream = stream

@@ -1,5 +1,5 @@
-/// The bytes that wait for the readers of some streams. They are held once, however many streams there are, so a
-/// stream that stalls takes no room from the others. A position counts all bytes that were ever written.
+/// The unread bytes of a group of streams. They are stored once, however many streams there are, so a stalled stream
+/// takes no buffer space from the others. A position is an offset into all bytes that were ever written.
 ///
 /// Threads: the server's.
 final class HTTPFeed {
@@ -12,7 +12,8 @@ final class HTTPFeed {
 
     init(room: Int = HTTPStream.waitingBytesMax) { self.room = room }
 
-    /// Sends some bytes, and forgets those that nobody waits for. `streams` must be all the streams of this feed.
+    /// Appends bytes for the streams, and drops those that all have read. `streams` must be all the streams of this
+    /// feed.
     func write(_ bytes: [UInt8], to streams: some Sequence<HTTPStream>) {
         var oldest = end
         for stream in streams {

@@ -7,23 +7,25 @@ internal import Loops
 
 /// Handles the requests of an `HTTPServer`. It is called on the server's thread.
 public protocol HTTPHandler: AnyObject {
-    /// The header of a request has come; says how long its body may be, or refuses it unread.
+    /// Called when a request's header has arrived. Returns the limit for its body, or a refusal.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening
-    /// Handles a complete request. Return nil to answer with `HTTPExchange.respond` or `startStream` instead.
+    /// Handles a complete request. Return nil to respond with `HTTPExchange.respond` or `startStream` instead.
     func take(_ exchange: HTTPExchange) -> HTTPResponse?
-    /// Called when the request was answered, or its client is gone.
+    /// Called when the response has been sent, or the client is gone.
     func end(_ exchange: HTTPExchange)
 }
 
-/// What becomes of a request whose header has come.
+/// How to proceed with a request whose header has arrived.
 public enum HTTPOpening {
     /// The body is read, up to `bytesMax` bytes.
     case read(bytesMax: Int)
-    /// The request is answered at once.
+    /// The handler does not get the body, and this response is sent.
     case refuse(HTTPResponse)
 }
 
-/// HTTP/1.1 on one listener, by GNU libmicrohttpd (Docs/Decisions/0011). It only works inside of `run`.
+/// Serves HTTP/1.1 on one listener with GNU libmicrohttpd (Docs/Decisions/0011).
+///
+/// The library has no thread of its own, and makes progress only when the loop calls `run`.
 ///
 /// Threads: one loop thread. Servers on several threads may share a listener, and whichever is free accepts.
 public final class HTTPServer {
@@ -61,7 +63,7 @@ public final class HTTPServer {
     /// Longest time from one request to the complete header of the next, in milliseconds. It disconnects clients that
     /// send a header byte by byte.
     static let headerMilliseconds: Int64 = 60_000
-    /// Longest time that a client may take to send a body or to read an answer.
+    /// Longest time that a client may take to send a body or to read a response.
     static let transferMilliseconds: Int64 = 30_000
     /// Extra connections that the library may hold, to allow for evicted ones that have not closed yet.
     private static let leavingMax = 64
@@ -88,9 +90,9 @@ public final class HTTPServer {
     /// Server instances with an earlier certificate. They run until their last connection closes.
     private var former: [OpaquePointer] = []
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
-    /// How many looks in a row have found a client waiting, with none accepted in between.
+    /// How many calls of `look` in a row have found a client waiting, with none accepted in between.
     private var deafLooks = 0
-    /// Whether something was done for a connection that `run` has to carry on with.
+    /// Whether `run` must be called even if no descriptor is ready, as after a connection was resumed.
     var isDue = true
     /// Called for each client that speaks ZeroMQ.
     var whenRefused: @Sendable (_ fault: Fault, _ address: String) -> Void = { _, _ in }
@@ -200,7 +202,7 @@ public final class HTTPServer {
     /// Cuts connections past their deadline and stops unused former servers. Call it about once a second.
     public func look(now bootMilliseconds: Int64) {
         for connection in connections.values where connection.deadline < bootMilliseconds { connection.cut() }
-        // The library does not watch a suspended connection, and a stream without a client would keep its place.
+        // The library does not watch suspended connections, so it would not notice that a stream's client has left.
         for connection in connections.values {
             if let stream = connection.exchange?.stream, connection.hasHungUp { stream.end() }
         }
@@ -214,14 +216,16 @@ public final class HTTPServer {
         isDue = true
     }
 
-    /// Once an accept has failed for lack of descriptors, the library accepts nobody until a connection closes, which a
-    /// stream or a scraper may never do. So one is cut.
+    /// Cuts one connection if clients are waiting and none is being accepted.
+    ///
+    /// After an accept has failed for lack of descriptors, the library accepts no more until a connection closes, which
+    /// a stream or a metrics scraper may never do.
     private func resumeAccepting() {
         var waiting = pollfd(fd: listener.descriptor, events: Int16(POLLIN), revents: 0)
         deafLooks = poll(&waiting, 1, 0) > 0 ? deafLooks + 1 : 0
         guard deafLooks > 2, Wakeup.ifPossible() != nil else { return }
         deafLooks = 0
-        // As when room is made, a stranger goes before a caller who is known.
+        // Unauthenticated connections are cut first, and among equals the longest idle one.
         func rank(_ connection: HTTPConnection) -> (Int, Int64) { (connection.isKnown ? 1 : 0, connection.idleSince) }
         connections.values.filter { !$0.isCut }.min { rank($0) < rank($1) }?.cut()
     }
@@ -246,8 +250,8 @@ public final class HTTPServer {
     /// A server that never ran has no connections to drain, so it can simply be stopped.
     deinit { if !isStopped { stop() } }
 
-    /// Answers all suspended requests and ends all streams, as the library requires before it is stopped. Call `run`
-    /// afterwards to send the answers.
+    /// Responds to all suspended requests and ends all streams, as the library requires before it is stopped. Call
+    /// `run` afterwards to send the responses.
     public func drain() {
         for connection in connections.values { connection.exchange?.abandon() }
     }

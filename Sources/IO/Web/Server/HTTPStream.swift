@@ -1,11 +1,11 @@
 internal import CMicroHTTP
 internal import Loops
 
-/// An open-ended answer. A client that stops reading is disconnected without affecting others.
+/// An open-ended response. A client that stops reading is disconnected without affecting others.
 ///
 /// Threads: the server's.
 public final class HTTPStream {
-    /// Most bytes that usually wait for its reader, besides those that the stream began with.
+    /// The default limit on a stream's unread bytes, not counting its initial backlog.
     public static let waitingBytesMax = 262_144
 
     private weak var exchange: HTTPExchange?
@@ -51,7 +51,7 @@ public final class HTTPStream {
         end()
     }
 
-    /// Ends the answer after the bytes written so far.
+    /// Ends the response after the bytes written so far.
     public func end() {
         hasEnded = true
         resume()

@@ -2,8 +2,8 @@ internal import CLinux
 internal import COpenSSL
 
 extension HTTPServer.Identity {
-    /// When the first certificate of the chain is valid, in milliseconds since 1970; nil if it cannot be read. The
-    /// others are left out, because clients often have their own way to a root.
+    /// When the leaf certificate is valid, in milliseconds since 1970; nil if it cannot be read. The rest of the chain
+    /// is ignored, because clients often build their own path to a root.
     func readValidity() -> ClosedRange<Int64>? {
         defer { ERR_clear_error() }
         let leaf = certificate.withUnsafeBytes { bytes in

@@ -4,7 +4,13 @@ import Loops
 /// The connections of one listener, by descriptor. At a limit it evicts one, whichever thread serves it. The library
 /// itself would reject new connections, so idle ones could lock everybody out.
 ///
-/// Threads: any. A descriptor must be removed before it is closed, because its number is then used again.
+/// Invariants:
+/// - `guests` and `descriptors` are parallel arrays, and `places` maps each descriptor to its index in them.
+/// - After `add`, the table has no more connections than the listener's limit, because an evicted connection leaves it
+///   at once.
+/// - Every descriptor in the table is open. Callers must remove it before closing it, because its number is reused.
+///
+/// Threads: any.
 final class OpenConnections: Sendable {
     private struct Table {
         var guests: [ConnectionRoom.Guest] = []

@@ -4,8 +4,9 @@ import Loops
 
 /// Suspends new TLS connections while they wait for their client.
 ///
-/// libmicrohttpd retries every unfinished handshake in every run, and calls itself busy meanwhile. A phone's round trip
-/// takes tens of milliseconds, so the thread would never sleep, and each run would cost more with each waiting phone.
+/// libmicrohttpd retries every unfinished handshake in every run, and reports that it is busy meanwhile. A phone's
+/// round trip takes tens of milliseconds, so the thread would never sleep, and each run would cost more with each
+/// waiting phone.
 ///
 /// Threads: the server's, outside of the library's runs except for `add` and `remove`.
 final class TLSHandshakes {

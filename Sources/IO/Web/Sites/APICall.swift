@@ -3,7 +3,7 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// An API request in progress, with its caller and the answers collected so far.
+/// An API request in progress, with its caller and the responses collected so far.
 final class APICall {
     let call: APIRequest
     /// Nil for routes that need no token.
@@ -11,24 +11,24 @@ final class APICall {
     /// The bytes charged to the caller's account for the body.
     var bytes: Int
     var deadline: Int64
-    /// Takes the place of `items` for many devices or update tokens.
+    /// Used instead of `items` for a bulk upload of devices or update tokens.
     var upload: BulkUpload?
     var items: [APIRequest.Item] = []
     /// See `BatchBody.isWrapped`.
     var isWrapped: Bool = false
     var responses: [HTTPResponse?] = []
-    /// Answers that are missing.
+    /// How many responses are still missing.
     var left = 0
-    /// The number of its first item.
+    /// The sequence number of the first item. The others follow consecutively.
     var first: Int64 = 0
-    /// Who has sent `items`, and when.
+    /// The caller that sent `items`, and when they were passed to the core.
     var caller: HTTPCaller?
     var askedAt: Int64 = 0
     /// Set if the caller waits for outcomes.
     var preference: WaitPreference?
     private(set) var outcomeQueries: [(item: Int, query: OutcomeQuery)] = []
 
-    /// Longest time for all answers, in milliseconds: channels have to be made at APNs.
+    /// The timeout for all responses, in milliseconds. It allows for channels to be created at APNs.
     static let timeoutMilliseconds: Int64 = 20_000
 
     init(_ call: APIRequest, _ owner: AccessTokens.Owner?, bytes: Int) {
@@ -41,7 +41,7 @@ final class APICall {
     /// The item with this number; nil for a part of an upload.
     func request(_ number: Int64) -> ProducerMessage? { upload == nil ? try? items[Int(number - first)].get() : nil }
 
-    /// Records the core's answer to the item with this number.
+    /// Records the core's response to the item with this number.
     func record(_ message: GatewayMessage, _ number: Int64) {
         let item: Int = Int(number - first)
         responses[item] = call.response(message)
@@ -51,7 +51,7 @@ final class APICall {
         for query in OutcomeQuery.all(for: publish, ack) { outcomeQueries.append((item, query)) }
     }
 
-    /// The combined answer. Items without a response are reported as timed out.
+    /// The combined response. Items without a response are reported as timed out.
     var response: HTTPResponse {
         if let upload { return upload.response }
         let responses = responses.map { $0 ?? HTTPResponse(refusing: .noAnswer) }

@@ -4,7 +4,15 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// The HTTP API: authenticates and routes requests, passes them to the core, and returns its answers.
+/// The HTTP API: authenticates and routes requests, passes them to the core, and returns its responses.
+///
+/// Invariants:
+/// - `accounts` has an entry exactly for the callers with an API request in progress, and `bytes` is the sum of their
+///   body bytes. `end` takes a request out of both.
+/// - A token is checked when the header arrives and again when the body is complete. `look` ends the streams whose
+///   token is no longer valid.
+/// - API requests, `OutcomeSite`, `ChangesSite` and `ConsoleSite` use disjoint ranges of sequence numbers, so the
+///   number alone routes a response from the core.
 ///
 /// Threads: the web loop's.
 final class APISite: HTTPHandler {
@@ -22,14 +30,15 @@ final class APISite: HTTPHandler {
 
     /// Most bytes of all bodies together.
     private static let bytesMax = 256 << 20
-    /// A caller with more requests in progress gets none held, which leaves it room for shards that are available.
+    /// A caller with more requests in progress gets refusals at once instead of having them held for a retry
+    /// (`HeldRequests`). That leaves it room for requests to shards that are available.
     private static let heldRequestsMax: Int = 128
     /// Most callers whose receipts are kept.
     private static let memoriesMax = 1000
     /// Most bytes that wait in one caller's streams of receipts, which share one feed. Thousands of receipts may
     /// come before the server can send the first, and that must not cut a prompt reader.
     private static let receiptBytesMax = 16 << 20
-    /// Between two signs of life on a stream, in milliseconds.
+    /// The interval between keep-alives on a stream, in milliseconds.
     private static let pulseMilliseconds: Int64 = 15_000
 
     private let node: ListenerNode
@@ -38,9 +47,9 @@ final class APISite: HTTPHandler {
     let schemas: SchemaSite
     let outcomes: OutcomeSite
     var arrivals = ArrivalClock()
-    /// Nil: everybody is let in, as an admin.
+    /// Nil without authentication, in which case every caller is an admin.
     private var tokens: TokenDirectory?
-    /// When an unknown token may have the directory read again, in milliseconds since boot.
+    /// The earliest time at which an unknown token may trigger another reload, in milliseconds since boot.
     private var lookAgainAt = Int64.min
     private static let lookAgainMilliseconds: Int64 = 100
     /// When to check next for tokens that expire soon, and the result of the last check.
@@ -58,7 +67,7 @@ final class APISite: HTTPHandler {
     private var lastNumber: Int64 = 0
     private var watchers: [String: [Watcher]] = [:]
     private var memories: [String: ReceiptMemory] = [:]
-    /// Tells receipts of this run from those of others.
+    /// A random ID that distinguishes this process's receipt IDs from those of other nodes and earlier runs.
     private let run = String(UInt32.random(in: .min ... .max), radix: 36)
     private var pulseAt: Int64 = 0
 
@@ -182,7 +191,7 @@ final class APISite: HTTPHandler {
         return nil
     }
 
-    /// Counts and returns the refusal of a caller who has used up its budget of work.
+    /// Returns the refusal for a caller that has used up its `WorkBudget`, and counts it.
     private func overspent(_ name: String) -> HTTPResponse? {
         guard let refusal = budget.refusal(for: name, now: arrivals.turnBegan) else { return nil }
         node.workRefused(name)
@@ -271,8 +280,8 @@ final class APISite: HTTPHandler {
         return nil
     }
 
-    /// Checks a token again when its request is complete: it may have expired, been withdrawn or been given another
-    /// role while the body was arriving. Reports and returns the fault, if there is one.
+    /// Checks a token again when its request is complete: it may have expired, been revoked or been given another role
+    /// while the body was arriving. Reports and returns the fault, if there is one.
     private func recheck(_ token: String?, of former: AccessTokens.Owner, _ exchange: HTTPExchange) -> Fault? {
         guard let tokens else { return nil }
         let fault: Fault
@@ -361,9 +370,9 @@ final class APISite: HTTPHandler {
         }
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
-    /// A message for a caller has come from the core.
+    /// Handles a message from the core for the caller `name`. With `isFinal`, a refused request is not held again.
     func take(_ message: GatewayMessage, for name: String, isFinal: Bool = false) {
         guard let number = message.sequence else {
             if case .receipt = message { keep(message, for: name) }

@@ -3,12 +3,12 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// Streams the newest state of a name to callers. The name's owner is polled once a second per token, however many
+/// Streams the newest state of a key to callers. The key's owner is polled once a second per token, however many
 /// streams use that token. So the core keeps no stream state, and streams survive a change of owner.
 ///
 /// Threads: the web loop's.
 final class ChangesSite {
-    /// A followed name and the caller. Each poll is authorized for that caller, so callers do not share answers.
+    /// A watched key and the caller. Each poll is authorized for that caller, so callers do not share responses.
     private struct Subject: Hashable {
         let target: Target
         let owner: AccessTokens.Owner
@@ -18,7 +18,7 @@ final class ChangesSite {
         let exchange: HTTPExchange
         /// The ID of the state that the client already has.
         let after: String
-        /// Nil until the first poll shows that the caller may follow the name.
+        /// Nil until the first poll shows that the caller may watch the key.
         var stream: HTTPStream?
     }
 
@@ -27,13 +27,13 @@ final class ChangesSite {
         var newest: StateChange?
         /// When the outstanding poll was sent; nil if there is none.
         var askedAt: Int64?
-        /// When the owner last said what the name's state is, or when the name began to be followed.
+        /// When the key's owner last reported its state, or else when watching began.
         var heardAt = Clock.bootMilliseconds()
     }
 
     /// The sequence numbers of polls. The console uses higher ones, and API requests use lower ones.
     private static let numbers: Range<Int64> = 1 << 51..<1 << 52
-    /// How long an answer may take, in milliseconds. Then the owner is asked again.
+    /// How long a poll may take before it is repeated, in milliseconds.
     private static let timeoutMilliseconds: Int64 = 10_000
     /// How long streams stay open without word from the owner, in milliseconds. Then they end, so that their clients
     /// try another node instead of showing an old state.
@@ -41,7 +41,7 @@ final class ChangesSite {
 
     private let node: ListenerNode
     private var all: [Subject: Watched] = [:]
-    /// What each request follows.
+    /// What each request watches.
     private var subjects: [ObjectIdentifier: Subject] = [:]
     private var questions: [Int64: Subject] = [:]
     private var lastNumber = numbers.lowerBound
@@ -51,7 +51,7 @@ final class ChangesSite {
     /// Whether a sequence number belongs to this site.
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 
-    /// Adds a watcher of a name. `after` is the ID of the last state that the client received.
+    /// Adds a watcher of a key. `after` is the ID of the last state that the client received.
     func follow(_ exchange: HTTPExchange, _ target: Target, as owner: AccessTokens.Owner, after: String) {
         let subject = Subject(target: target, owner: owner)
         all[subject, default: Watched()].watchers.append(Watcher(exchange: exchange, after: after))
@@ -76,7 +76,7 @@ final class ChangesSite {
         all[subject]?.askedAt = now
     }
 
-    /// The owner has answered.
+    /// Handles the response to a poll.
     func take(_ message: GatewayMessage, _ number: Int64) {
         guard let subject = questions.removeValue(forKey: number), all[subject] != nil else { return }
         all[subject]?.askedAt = nil
@@ -113,11 +113,11 @@ final class ChangesSite {
         for watcher in all[subject]?.watchers ?? [] { watcher.stream?.end() }
     }
 
-    /// Polls every followed name. `isStill` says whether a watcher is still authorized. With `isPulse`, streams send a
+    /// Polls every watched key. `isStill` says whether a watcher is still authorized. With `isPulse`, streams send a
     /// keep-alive so that both sides notice a lost connection.
     func look(now: Int64, isPulse: Bool, _ isStill: (AccessTokens.Owner, HTTPExchange) -> Bool) {
         if isPulse { questions = questions.filter { all[$0.value] != nil } }
-        // Where a caller's limits let only some polls through, the names take turns.
+        // The stalest key goes first, so that keys take turns when a caller's limits let only some polls through.
         for (subject, followed) in all.sorted(by: { $0.value.heardAt < $1.value.heardAt }) {
             for watcher in followed.watchers {
                 guard let stream = watcher.stream else { continue }

@@ -37,9 +37,9 @@ final class ConsoleSite {
     private static let visitsMax = 64
     /// Most pages in progress per caller, so that one caller cannot lock others out.
     private static let ownVisitsMax = 16
-    /// How long nodes may take to answer, in milliseconds. Slower nodes are shown as silent.
+    /// How long nodes may take to respond, in milliseconds. Slower nodes are shown as silent.
     private static let timeoutMilliseconds: Int64 = 3_000
-    /// How long a node's answer is cached, so that its load does not grow with the number of visitors.
+    /// How long a node's response is cached, so that its load does not grow with the number of visitors.
     private static let freshMilliseconds: Int64 = 900
     /// The console's sequence numbers start here; those of API requests never get this high.
     private static let firstNumber: Int64 = 1 << 52
@@ -66,7 +66,7 @@ final class ConsoleSite {
         simulator = node.simulator.map { SimulatorSite($0, wakeup: wakeup) }
     }
 
-    /// Whether an answer is to a question of the console.
+    /// Whether a sequence number belongs to this site.
     static func asked(_ number: Int64) -> Bool { number >= firstNumber }
 
     // MARK: Requests
@@ -104,7 +104,7 @@ final class ConsoleSite {
         return take(exchange, visit)
     }
 
-    /// The whole request has come.
+    /// Handles a complete request. Returns nil if the response follows later.
     func take(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPResponse? {
         let own = visits.values.count { ($0.note as? Visit)?.owner.name == visit.owner.name }
         guard visits.count < Self.visitsMax, own < Self.ownVisitsMax,
@@ -122,7 +122,7 @@ final class ConsoleSite {
         return nil
     }
 
-    /// The simulator has answered. After a form that took effect, the browser is sent back to the page.
+    /// Handles the simulator's response. After a successful form submission, the browser is redirected to the page.
     private func take(_ phones: SimulatedPhones, _ exchange: HTTPExchange, _ visit: Visit) {
         guard visits[ObjectIdentifier(exchange)] != nil else { return }
         visit.phones = phones
@@ -134,7 +134,7 @@ final class ConsoleSite {
         }
     }
 
-    /// Returns the response if it needs no answer from a node.
+    /// Begins with the serving node's status. Returns the response if there is no node to wait for.
     private func askStatus(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPResponse? {
         let question = Question(.status)
         if let own = recent(question, for: visit) {
@@ -145,7 +145,7 @@ final class ConsoleSite {
         return visit.waiting.isEmpty ? visit.refusal(Fault(.overloaded)) : nil
     }
 
-    /// A fresh cached answer for the visitor's role, if there is one.
+    /// A fresh cached response for the visitor's role, if there is one.
     private func recent(_ question: Question, for visit: Visit) -> JSONValue? {
         guard let known = shared[Asked(question: question, role: visit.owner.role)],
             Clock.bootMilliseconds() - known.at < Self.freshMilliseconds
@@ -180,9 +180,9 @@ final class ConsoleSite {
         }
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
-    /// The core, or another node through it, has answered.
+    /// Handles a response from the core, or from another node through it.
     func take(_ message: GatewayMessage, _ number: Int64) {
         guard let exchange = numbers.removeValue(forKey: number), let visit = exchange.note as? Visit,
             let question = visit.waiting.removeValue(forKey: number)
@@ -247,7 +247,7 @@ final class ConsoleSite {
 
     // MARK: Time
 
-    /// Renders overdue pages without the silent nodes, and drops stale histories and cached answers.
+    /// Renders overdue pages without the silent nodes, and drops stale histories and cached responses.
     func look(now: Int64) {
         for exchange in Array(visits.values) {
             guard let visit = exchange.note as? Visit, visit.deadline < now, !visit.waiting.isEmpty else { continue }
@@ -264,7 +264,7 @@ extension Fault {
     /// Converts a node's refusal, leaving out the code's meaning and advice, which the page already shows.
     fileprivate init(_ nack: Nack) {
         guard let code = nack.known else {
-            // The node is newer, so only its own words say what it means.
+            // The code is from a newer version, so the node's own text is shown.
             self.init(nack.nearest, "\(nack.code) \(nack.slug): \(nack.text)")
             return
         }

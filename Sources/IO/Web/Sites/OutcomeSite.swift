@@ -43,7 +43,7 @@ final class OutcomeSite {
     /// The sequence numbers of polls, between those of API requests and those of `ChangesSite`.
     private static let numbers: Range<Int64> = 1 << 50..<1 << 51
     private static let pauseMilliseconds: ClosedRange<Int64> = 10...500
-    /// Leaves most of a session's unanswered requests to the caller's other work.
+    /// Leaves most of a session's limit on outstanding requests for the caller's other work.
     private static let pollsPerCallerMax: Int = 64
 
     private let node: ListenerNode
@@ -58,7 +58,8 @@ final class OutcomeSite {
 
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 
-    /// Sends the response of a request that has all its responses: now, or after the wait that it prefers.
+    /// Responds to a request whose items all have a response: at once, or with `Prefer: wait` when their outcomes are
+    /// final or the wait ends.
     func respond(_ exchange: HTTPExchange, _ work: APICall, now: Int64) {
         guard let preference = work.preference, let caller = work.caller, !work.outcomeQueries.isEmpty, !isStopped
         else { return exchange.respond(work.response) }

@@ -2,11 +2,11 @@ internal import CarillonAPI
 internal import LiveActivity
 internal import Loops
 
-/// Serves health probes and metrics. Requests go through the core, so an answer proves that its loop is running.
+/// Serves health probes and metrics. Requests go through the core, so a response proves that its loop is running.
 ///
 /// Threads: the web loop's.
 final class ProbeSite: HTTPHandler {
-    /// How long the core may take for an answer, in milliseconds.
+    /// How long the core may take to respond, in milliseconds.
     private static let timeoutMilliseconds: Int64 = 4_000
     /// How long a status document is cached. Building one takes the core milliseconds.
     private static let freshMilliseconds: Int64 = 1_000
@@ -20,7 +20,7 @@ final class ProbeSite: HTTPHandler {
     private let node: ListenerNode
     private var questions: [Int64: [Question]] = [:]
     private var lastNumber: Int64 = 0
-    /// The question about the status that is under way.
+    /// The number of the outstanding status request, which concurrent probes share.
     private var statusNumber: Int64?
     private var status: (document: JSONValue, at: Int64)?
 
@@ -69,7 +69,7 @@ final class ProbeSite: HTTPHandler {
                 200, Array(node.metrics(document).utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
     }
 
-    /// The core has answered.
+    /// Responds to the liveness or readiness probe that waited for this pulse from the core.
     func take(_ number: Int64, isReady: Bool, isLive: Bool) {
         for question in questions.removeValue(forKey: number) ?? [] {
             let isWell = question.probe == .live ? isLive : isReady && !isStopping
@@ -79,7 +79,7 @@ final class ProbeSite: HTTPHandler {
         }
     }
 
-    /// The core has written its status.
+    /// Caches the core's status document, and responds to the probes that waited for it.
     func take(_ number: Int64, _ bytes: [UInt8]) {
         if statusNumber == number { statusNumber = nil }
         // If the document cannot be read the probes stay, and `look` fails them.

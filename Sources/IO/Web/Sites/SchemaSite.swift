@@ -27,7 +27,7 @@ final class SchemaSite {
         return nil
     }
 
-    /// Answers when the schema is made.
+    /// Sends the response if the schema is ready.
     func finish() {
         guard let current = work else { return }
         var responses: [HTTPResponse] = []

@@ -10,7 +10,7 @@ package struct SimulatorAccess: Sendable {
     /// The simulator's control socket.
     package struct Control: Sendable {
         let path: String
-        /// Blocks until the response to a command.
+        /// Sends a command and blocks until the simulator responds.
         let send: @Sendable (JSONValue) -> Result<JSONValue, Fault>
 
         package init(path: String, send: @escaping @Sendable (JSONValue) -> Result<JSONValue, Fault>) {
@@ -56,7 +56,8 @@ final class SimulatorSite {
         results = Mailbox(capacity: Self.threadsMax, wakeup: wakeup)
     }
 
-    /// What other pages know; nil if this visitor may not use the phones, or no simulator runs beside the node.
+    /// The simulator's apps without a listing of phones, for the other pages. It is nil if this visitor may not use the
+    /// phones, or no simulator runs beside the node.
     func overview(for owner: AccessTokens.Owner) -> SimulatedPhones? {
         guard access.admits(owner), CLinux.access(access.control.path, F_OK) == 0 else { return nil }
         return SimulatedPhones(apps: access.apps, formKey: formKey)

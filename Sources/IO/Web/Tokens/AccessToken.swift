@@ -16,9 +16,11 @@ public struct AccessToken: Sendable {
     /// The file of the token that this one is to replace; nil when it is the name's only one.
     public let formerPath: String?
 
-    /// Creates a token for `name` and writes its file into the role's directory. A name may have two valid tokens at
-    /// once. It throws while there is a second one, even without the first: the newer token must be `NAME.next.token`,
-    /// or the `mv` that ends a change would withdraw it. Renaming the file here would not rename it on other nodes.
+    /// Creates a token for `name` and writes its file into the role's directory.
+    ///
+    /// A name may have two valid tokens at once, and the newer one must be `NAME.next.token`, or the `mv` that ends a
+    /// rotation would revoke it. So this throws if that file exists, even without `NAME.token`. Renaming the file here
+    /// would not rename it on other nodes.
     public static func make(
         name: String, directory: String, expiresAtMilliseconds: Int64
     ) throws(Fault) -> AccessToken {
@@ -36,7 +38,7 @@ public struct AccessToken: Sendable {
 
     /// What is known of a token that was made earlier.
     public struct Known: Sendable, Hashable {
-        /// Whose it is.
+        /// The name of the token's owner.
         public let name: String
         /// Whether this is the name's second token, `NAME.next.token`.
         public let isNext: Bool

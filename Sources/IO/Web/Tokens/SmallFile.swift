@@ -16,8 +16,8 @@ enum SmallFile {
         try content.normalized(read(path, bytesMax: 1 << 18, .tlsSettings), code: .tlsSettings, at: path)
     }
 
-    /// Whether the file is there, is small enough and may be read. If reading it has failed nevertheless, the machine
-    /// is to blame, for example for lack of descriptors.
+    /// Whether the file exists, is small enough and may be read by this process. If so, a failed read had a cause
+    /// outside the file, such as a lack of descriptors.
     static func isReadable(_ path: String, bytesMax: Int) -> Bool {
         var status = stat()
         return stat(path, &status) == 0 && status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG)

@@ -16,7 +16,7 @@ struct TokenDirectory {
         let role: String
         let inode: UInt64
         let size: Int64
-        /// When its content, and when its mode or owner, were changed last.
+        /// The file's mtime and ctime, each as seconds and nanoseconds.
         let changed: [Int]
     }
 
@@ -70,8 +70,7 @@ struct TokenDirectory {
     }
 
     /// Reads a token file. If it cannot be opened for the moment, for example for lack of descriptors, the token is not
-    /// treated as withdrawn: its previous content is used unless the file has changed, and the next reload tries
-    /// again.
+    /// treated as revoked: its previous content is used unless the file has changed, and the next reload tries again.
     private mutating func read(_ file: File) throws(Fault) -> TokenFile {
         let bytes: [UInt8]
         do throws(Fault) {
@@ -96,7 +95,7 @@ struct TokenDirectory {
         throw Fault(.tokenMalformed, cause, at: path)
     }
 
-    /// Whose token it is.
+    /// Returns the token's owner, or why the token is not accepted.
     func owner(of token: String) -> Result<AccessTokens.Owner, Fault> {
         // A token read from a file may carry a byte order mark or a line ending. Tokens are printable ASCII.
         let token = String(decoding: token.utf8.filter { $0 > 0x20 && $0 < 0x7F }, as: UTF8.self)
@@ -114,7 +113,7 @@ struct TokenDirectory {
             var status = stat()
             let path = KeyDirectory.locate("\(directory)/\(file)")
             guard stat(path, &status) == 0 else {
-                // A file that was just removed, or a link that leads nowhere, must not keep other tokens in force.
+                // A file that was just removed, or a dangling link, must not fail the reload and delay revocations.
                 guard crl_errno() == EIO || crl_errno() == ENOMEM else { continue }
                 throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: path)
             }
