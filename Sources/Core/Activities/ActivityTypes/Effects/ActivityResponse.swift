@@ -2,18 +2,18 @@ package import CarillonDelivery
 package import LiveActivity
 package import Wire
 
-/// The tokens that follow an activity, and the devices on which it was started.
+/// The tokens that subscribe to an activity, and the devices on which it was started.
 package struct ActivityResponse: Hashable, Sendable {
-    /// Most tokens and most starts in one answer.
+    /// The most tokens, and the most starts, in one response.
     package static let entriesMax = 100
 
     /// App and name with the newest instance.
     package var key: Key
     /// The newest event; nil before the first.
     package var event: EventKind?
-    /// How many tokens follow the newest instance.
+    /// How many tokens subscribe to the newest instance.
     package var tokenCount: Int
-    /// The quarantined tokens, the tokens of the devices in `starts`, and the tokens that follow the newest instance.
+    /// The quarantined tokens, the tokens of the devices in `starts`, and the subscribers of the newest instance.
     package var tokens: [ActivityToken]
     /// The devices on which it was to be started, oldest first.
     package var starts: [ActivityStart]
@@ -48,7 +48,7 @@ package struct ActivityToken: Hashable, Sendable {
     package var name: DeviceName
     /// When the token was registered, in milliseconds since 1970.
     package var registeredAtMilliseconds: Int64
-    /// Whether the token is still owed the state that is sent on registration.
+    /// Whether the token has yet to get the state that is sent on registration.
     package var isBehind: Bool
     /// Why it is in quarantine; nil when it is in use.
     package var fault: TokenFault?

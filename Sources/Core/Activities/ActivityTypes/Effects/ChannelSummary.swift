@@ -10,7 +10,7 @@ package struct ChannelSummary: Hashable, Sendable {
     package var policy: StoragePolicy
     /// The channel's lifecycle state.
     package var state: ChannelState
-    /// How often APNs had lost the channel of this name, so that another was made.
+    /// How many times APNs has lost this name's channel, so that a new one was created.
     package var replacements: UInt32
     /// Whether APNs has refused to send to the channel, and its management host has yet to say if it is lost.
     package var isSuspected = false
@@ -37,7 +37,8 @@ package struct ChannelComparison: Hashable, Sendable {
 
     /// All differences, in the order of their IDs' bytes.
     package var differences: [Difference]
-    /// How many creates were not answered since the coordinator began: so many of the unknown channels may be ours.
+    /// The creates with an unknown outcome since this coordinator took office. Up to that many of the unknown channels
+    /// may be ours.
     package var unansweredCreates: Int
 
     /// Makes a comparison.
@@ -49,15 +50,15 @@ package struct ChannelComparison: Hashable, Sendable {
 
 /// The lifecycle state of a channel. Raw values are stored: never renumber.
 package enum ChannelState: UInt8, Sendable, CaseIterable {
-    /// Wanted; stored before APNs is asked, so that a restart knows that a channel may exist.
+    /// The channel is being created. This is stored before APNs is asked, so that a restart knows that it may exist.
     case intended = 1
     /// In use.
     case live = 2
     /// To be deleted; stored before APNs is asked.
     case deleting = 3
-    /// APNs refused to make it.
+    /// APNs refused to create it.
     case failed = 4
-    /// APNs has lost it, and another is being made; stored with the ID of the lost one.
+    /// APNs has lost it, and another is being created. The entry keeps the ID of the lost one meanwhile.
     case replacing = 5
 
     /// The state's name in the protocol and on the command line.

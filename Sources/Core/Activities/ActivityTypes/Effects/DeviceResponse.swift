@@ -23,7 +23,7 @@ package struct DeviceRefusal: Hashable, Sendable {
     }
 }
 
-/// A page may be short or empty without being the last.
+/// A page of devices. It may be short or empty without being the last.
 package struct DevicePage: Hashable, Sendable {
     package var devices: [DeviceSummary] = []
     /// How many devices match the query, including those of users whom the caller may not see.

@@ -17,19 +17,19 @@ package enum Notice: Hashable, Sendable {
     /// An unassigned channel at APNs was adopted for a pending create, because all of the app's channels are this
     /// cluster's.
     case channelAdopted(app: UInt16)
-    /// The answer to a create was lost, so APNs may now have a channel that no name uses.
+    /// The response to a create was lost, so APNs may now have a channel that no name uses.
     case channelMayBeLeft(app: UInt16)
     /// A channel is gone at APNs though nobody here deleted it; another is made for its name.
     case channelLost(app: UInt16)
     /// The channel of this name has a new ID, which apps must follow: the former one was gone at APNs.
     case channelReplaced(Key)
-    /// A channel that this name had before is there again, and gets every event beside the one it has now.
+    /// A former channel of this name exists again. It now gets every event, as does the current one.
     case channelFound(Key)
-    /// The name has a channel again that it had before.
+    /// A former channel of this name has become its current channel again.
     case channelRestored(Key)
     /// APNs has channels that this cluster does not know; they are left alone.
     case channelsUnknown(app: UInt16, count: Int)
-    /// APNs refused or could not be asked about a channel.
+    /// A channel operation was refused by APNs, or could not reach it.
     case channelProblem(app: UInt16, reason: String)
     /// A token was removed because its provider said that it is dead.
     case tokenGone(app: UInt16, status: UInt16, reason: String, provider: PushProvider = .apns)
@@ -43,7 +43,7 @@ package enum Notice: Hashable, Sendable {
     case tokensRevived(app: UInt16)
     /// An activity was started on a device, and its app has not registered the update token in time.
     case startOverdue(app: UInt16, waitedMilliseconds: Int64)
-    /// A start was not sent because the device had as many in the last hour as it may have.
+    /// A start was not sent because the device has reached its hourly limit.
     case startLimited(app: UInt16)
     /// A provider refused an event on at least one destination for good.
     case refused(app: UInt16, status: UInt16, reason: String, provider: PushProvider = .apns)

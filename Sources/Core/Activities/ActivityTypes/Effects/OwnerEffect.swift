@@ -8,17 +8,17 @@ package enum OwnerEffect: Hashable, Sendable {
     /// Store and replicate the rows of one turn, those of a shard together. Batch numbers rise by one. Effects that
     /// depend on the rows are emitted after `committed`.
     case write([ShardWrite], batch: UInt64)
-    /// Answer a request. A reply that confirms a write is emitted only after its commit.
+    /// Respond to a request. A reply that confirms a write is emitted only after its commit.
     case reply(origin: UInt64, Reply)
-    /// Tell the event's producer what became of it; best effort.
+    /// Send the event's outcome to its producer; best effort.
     indirect case receipt(Receipt)
     /// Give the item to the lanes of these destinations. Its record is committed.
     indirect case offer(PushItem, [Destination])
     /// Remove all items with these tickets from the lanes. Later reports on them are ignored.
     case withdraw(tickets: [UInt64])
-    /// APNs says that the channel of this name does not exist: for the coordinator's catalogue.
+    /// Tell the coordinator's catalogue that APNs reports this key's channel as missing.
     case channelLost(Key)
-    /// The channel of this name ended so long ago that its app wants it deleted: for the coordinator's catalogue.
+    /// Tell the coordinator's catalogue that this channel ended `delete_channels_after_ms` ago and can be deleted.
     case channelOver(Key)
     /// Ask the coordinator to create this channel. The message may be lost: repeat it until `channelChanged` comes.
     indirect case channelWanted(Key, StoragePolicy, ChannelProducer)
@@ -30,8 +30,8 @@ package enum OwnerEffect: Hashable, Sendable {
     case deviceTokenUsed(Destination)
     /// Give an encoded `PartitionMessage` or `StoppedCards` to the owner of a shard; best effort.
     case partitionMessage([UInt8], shard: UInt16, isRelayed: Bool)
-    /// Worth a line in the log.
+    /// Log the notice, or pass it to webhooks if it is `feedback`.
     indirect case notice(Notice)
-    /// Where an event is on its way; only with `OwnerSettings.traces`.
+    /// Record a step of an event in its trace; only with `OwnerSettings.traces`.
     case stage(TraceID, TraceStage)
 }

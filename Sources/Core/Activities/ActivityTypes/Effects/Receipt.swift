@@ -6,7 +6,7 @@ package struct Tally: Hashable, Sendable {
     package var offered: UInt32 = 0
     /// APNs said 200.
     package var accepted: UInt32 = 0
-    /// A newer event took its place in the lane.
+    /// A newer event replaced it in the lane.
     package var superseded: UInt32 = 0
     /// Expired in the lane.
     package var expired: UInt32 = 0
@@ -14,7 +14,7 @@ package struct Tally: Hashable, Sendable {
     package var failed: UInt32 = 0
     /// The destination is dead.
     package var gone: UInt32 = 0
-    /// Sent, answer lost.
+    /// Sent, but the response was lost.
     package var unknown: UInt32 = 0
     /// Fallback notifications that APNs accepted.
     package var fallbacks: UInt32 = 0
@@ -22,7 +22,7 @@ package struct Tally: Hashable, Sendable {
     /// Nothing counted.
     package init() {}
 
-    /// Destinations that have not answered.
+    /// Destinations that have no result yet.
     package var outstanding: UInt32 {
         let answered = accepted &+ superseded &+ expired &+ failed &+ gone &+ unknown
         return offered > answered ? offered - answered : 0
@@ -33,13 +33,13 @@ package struct Tally: Hashable, Sendable {
 package struct Receipt: Hashable, Sendable {
     /// Name of the producer.
     package var producer: [UInt8]
-    /// The publish request, when it came to this run of the node; else nil.
+    /// The origin of the publish request, or nil if the event was loaded from storage instead of published here.
     package var origin: UInt64?
-    /// The name it was published for, with its instance.
+    /// The key that it was published to, with its instance.
     package var key: Key
     /// The caller's event ID.
     package var eventID: [UInt8]
-    /// The outcome; its reason is in it. `accepted` says that the name has left this node with the event unsettled.
+    /// The outcome, with its reason. `accepted` means that the key has moved to another node with the event unsettled.
     package var outcome: EventOutcome
     /// The outcomes of the individual destinations, from which `outcome` is derived.
     package var tally: Tally

@@ -2,22 +2,22 @@ package import CarillonCoreTypes
 package import Codes
 package import Wire
 
-/// The answer to one request. The large and rare ones are indirect, because thousands of answers wait for the disk at
-/// a time.
+/// The response to one request. The large and rare cases are indirect, because thousands of replies may wait for a
+/// commit at a time.
 package enum Reply: Hashable, Sendable {
-    /// The event is stored, or was before.
+    /// The event is stored, by this request or an earlier one.
     case acknowledged(Acknowledgement)
     /// The event is stored for a channel and for an activity.
     indirect case acknowledgedBoth(channel: Acknowledgement, activity: Acknowledgement)
-    /// The request is refused; the retry time in milliseconds says when the same may succeed.
+    /// The request is refused. `retryMilliseconds` says when a retry may succeed, and is nil if waiting will not help.
     indirect case refused(Fault, retryMilliseconds: Int64?)
-    /// The most recent message of a name.
+    /// The newest event of a key.
     indirect case state(StateResponse)
     /// What became of an event.
     indirect case status(StatusResponse)
-    /// The token is registered; `isNew` is false when it was before.
+    /// The token is registered. `isNew` is false if it already was.
     case registered(isNew: Bool, instance: UInt32, tokens: Int)
-    /// The token is not registered any more; `wasKnown` is false when it was not before.
+    /// The token is no longer registered. `wasKnown` is false if it was not registered to begin with.
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
     /// The result of a request about devices.
     indirect case devices(DeviceResponse)
@@ -27,9 +27,9 @@ package enum Reply: Hashable, Sendable {
     /// An activity's tokens and starts.
     indirect case activity(ActivityResponse)
     indirect case activities(ActivityListPart)
-    /// The channel exists; `isNew` is false when it did before.
+    /// The channel exists. `isNew` is false if it already did.
     indirect case channel(ChannelSummary, isNew: Bool)
-    /// The channel exists no more; `wasKnown` is false when it did not before.
+    /// The channel no longer exists. `wasKnown` is false if there was none to delete.
     case channelDeleted(wasKnown: Bool)
     /// The channels of an app, sorted by name.
     case channels([ChannelSummary])
@@ -43,7 +43,7 @@ package enum Reply: Hashable, Sendable {
     case memberRemoved(name: String)
 }
 
-/// The answer to an accepted event.
+/// The response to an accepted event.
 package struct Acknowledgement: Hashable, Sendable {
     /// The caller's event ID.
     package var eventID: [UInt8]
@@ -53,7 +53,7 @@ package struct Acknowledgement: Hashable, Sendable {
     package var keyHash: UInt64 = 0
     /// The instance it belongs to.
     package var instance: UInt32
-    /// How many replicas are durable.
+    /// How many replicas of the shard store an acknowledged event.
     package var replicaCount: Int
     /// Whether the event ID was seen before, so that nothing was done.
     package var isRepeated: Bool
@@ -77,7 +77,7 @@ package struct Acknowledgement: Hashable, Sendable {
     }
 }
 
-/// The most recent message of a name.
+/// The newest event of a key.
 package struct StateResponse: Hashable, Sendable {
     /// App, kind, name and instance.
     package var key: Key
@@ -97,7 +97,7 @@ package struct StateResponse: Hashable, Sendable {
 package struct StatusResponse: Hashable, Sendable {
     /// The caller's event ID.
     package var eventID: [UInt8]
-    /// The name it was published for, with its instance.
+    /// The key that it was published to, with its instance.
     package var key: Key
     /// The sequence of its newest version.
     package var sequence: UInt64

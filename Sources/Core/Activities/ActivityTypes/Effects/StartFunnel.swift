@@ -6,7 +6,7 @@ package struct StartFunnel: Hashable, Sendable {
     /// Handed to APNs.
     package var sent: Int = 0
     package var accepted: Int = 0
-    /// Accepted starts that follow a channel. These devices report no token.
+    /// Accepted starts whose card subscribes to a channel. These devices report no token.
     package var onChannel: Int = 0
     package var onAndroid: Int = 0
     package var tokenReported: Int = 0

@@ -1,7 +1,7 @@
 package import CarillonDelivery
 
-/// A step of an event that the core sees. The gateway tells the Ingest and Route steps, and the acknowledgement ends
-/// Replicate.
+/// A step of an event that the owner sees. The gateway reports the Ingest and Route steps, and the acknowledgement ends
+/// Replicate (Docs/Internals/Architecture.md).
 package enum TraceStage: Hashable, Sendable {
     /// The event became the latest record of the key that has this ticket.
     case accepted(EventRecord, ticket: UInt64)

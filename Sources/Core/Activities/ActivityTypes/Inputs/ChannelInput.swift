@@ -1,7 +1,7 @@
 package import LiveActivity
 package import Wire
 
-/// What happens to the catalogue of channels, at the coordinator. `origin` names the caller's connection and request.
+/// An input to the coordinator's `ChannelCatalogue`. `origin` identifies the caller's connection and request.
 package enum ChannelInput: Sendable {
     /// Creates a channel for this name; `key` is of kind channel.
     case create(
@@ -21,9 +21,9 @@ package enum ChannelInput: Sendable {
     case discard(origin: UInt64, app: UInt16, channelID: [UInt8])
     /// An operator gives a name one of its former channels back, by Apple's ID.
     case restore(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8])
-    /// What APNs said to a `manage` effect.
+    /// APNs' response to the `manage` effect with this intent number.
     case answered(intent: UInt64, response: ChannelAnswer)
-    /// APNs said to an owner that the channel of this name does not exist.
+    /// An owner reports that APNs refused a push because this key's channel does not exist.
     case lost(Key)
     /// The name's owner says that it ended `delete_channels_after_ms` ago.
     case over(Key)
@@ -51,7 +51,7 @@ package struct ChannelProducer: Hashable, Sendable {
 }
 
 extension ChannelInput {
-    /// The origin of the request that waits for an answer, if any.
+    /// The origin of the request that waits for a response, if any.
     package var origin: UInt64? {
         switch self {
         case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _, _, _),

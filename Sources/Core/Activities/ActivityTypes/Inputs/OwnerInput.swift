@@ -6,21 +6,21 @@ package import Wire
 package enum OwnerInput: Sendable {
     /// An event that has been authenticated, allowed, decoded and inspected.
     indirect case publish(PublishInput)
-    /// One event for a channel and an activity: both take it or neither does, and one answer names both.
+    /// One event for a channel and an activity. Both accept it or neither does, and one reply covers both.
     indirect case publishToBoth(channel: PublishInput, activity: PublishInput)
-    /// The most recent message of the key's name; `instance` nil asks for the newest.
+    /// Asks for the newest event of a key. A nil `instance` means the newest instance.
     case get(origin: UInt64, key: Key, instance: UInt32?)
-    /// What became of an event. Without a key all names of this owner are searched, which takes milliseconds on a
-    /// large node. Without an instance the latest event with that ID is meant.
+    /// Asks for an event's outcome. Without a key, all keys of this owner are searched, which takes milliseconds on a
+    /// large node. Without an instance, the latest event with that ID is meant.
     case status(origin: UInt64, eventID: [UInt8], key: Key?, instance: UInt32? = nil)
-    /// A token follows an activity from now on.
+    /// Subscribes an update token to an activity.
     indirect case register(RegisterInput)
     /// Registers up to `DeviceInput.updatesMax` tokens of one activity. The reply is `DeviceResponse.updated`.
     indirect case registerAll(origin: UInt64, key: Key, [RegisterInput])
-    /// A token follows no activity any more; `end` is what the app says of the activity on that device.
-    /// With an empty address, the user and device select the tokens.
+    /// Unsubscribes an update token. `end` is what the app reports about the activity on that device. With an empty
+    /// address, the user and device select the tokens.
     indirect case unregister(RegisterInput, end: ActivityEnd?)
-    /// A push-to-start or ordinary token belongs to a device from now on. For the owner of the registry.
+    /// Assigns a push-to-start or ordinary token to a device. For the owner of the registry.
     indirect case registerDevice(DeviceTokenInput)
     /// Removes a push-to-start or ordinary token. For the owner of the registry.
     indirect case unregisterDevice(DeviceTokenInput)
@@ -44,7 +44,7 @@ package enum OwnerInput: Sendable {
     indirect case forPart(OwnerInput)
     /// An encoded `PartitionMessage`, or `StoppedCards` for the owner of the registry.
     case partitionMessage([UInt8])
-    /// Deletes the record, tokens and starts of the key's name.
+    /// Deletes the record, tokens and starts of a key.
     case forget(origin: UInt64, key: Key)
     /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every
     /// change.

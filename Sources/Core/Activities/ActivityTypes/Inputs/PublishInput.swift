@@ -9,7 +9,7 @@ package struct PublishInput: Hashable, Sendable {
     package var producer: [UInt8]
     /// Index of the app.
     package var app: UInt16
-    /// App, kind and name; its instance is not looked at.
+    /// The app, kind and name. The key's instance is ignored.
     package var key: Key
     /// The instance that the producer named; nil means the newest.
     package var instance: UInt32?
@@ -19,7 +19,7 @@ package struct PublishInput: Hashable, Sendable {
     package var eventID: [UInt8]
     /// start, update or end.
     package var event: EventKind
-    /// Keeps a waiting place of its own until sent or expired.
+    /// Whether the event is protected from conflation until it is sent or expires.
     package var important: Bool
     /// `apns-priority`, 5 or 10. See `DefaultPriority`.
     package var priority: UInt8
@@ -37,7 +37,7 @@ package struct PublishInput: Hashable, Sendable {
     package var channelsMax: Int = .max
     /// The payload as the producer wrote it.
     package var payload: [UInt8]
-    /// The positions of the stamp and the alert in the payload.
+    /// The positions of the timestamp and the alert in the payload.
     package var layout: PayloadLayout
     /// Whether `receipt` effects are wanted for it.
     package var wantsReceipts: Bool
@@ -59,9 +59,9 @@ package struct PublishInput: Hashable, Sendable {
     package var timeline: [TimelineEntry]?
     /// For a partition: when its activity accepted the event, in milliseconds since 1970.
     package var acceptedAtMilliseconds: Int64?
-    /// Most keys that the producer may have begun here.
+    /// The most keys that the producer may have created on this node.
     package var keysMax = Int.max
-    /// Most starts on devices that may be remembered here for the keys that the producer has begun.
+    /// The most start records that this node may keep for the keys that the producer has created.
     package var startsMax = Int.max
 
     /// Makes an event; what is left out is absent or has the protocol's default.

@@ -14,14 +14,14 @@ package struct RegisterInput: Hashable, Sendable {
     package var generation: UInt16?
     /// The update token.
     package var destination: Destination
-    /// The caller's name for the user, at most 128 bytes; empty when not told.
+    /// The caller's name for the user, at most 128 bytes; empty if none was given.
     package var user: [UInt8]
-    /// The caller's name for the device, at most 128 bytes; empty when not told. A new token of the same user and
+    /// The caller's name for the device, at most 128 bytes; empty if none was given. A new token of the same user and
     /// device replaces the old one.
     package var device: [UInt8]
-    /// Name of the producer that registers the token. A registration may create the activity's name.
+    /// Name of the producer that registers the token. A registration may create the activity's key.
     package var producer: [UInt8] = []
-    /// Most keys that the producer may have begun here.
+    /// The most keys that the producer may have created on this node.
     package var keysMax = Int.max
     /// Most update tokens that the producer may have registered here.
     package var tokensMax = Int.max

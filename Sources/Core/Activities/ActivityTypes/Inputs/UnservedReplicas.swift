@@ -1,6 +1,6 @@
 package import Wire
 
-/// This node's copies of shards that nobody can serve.
+/// This node's replicas of shards that no node can serve. An export reads them directly.
 package protocol UnservedReplicas {
     /// Whether this node has every committed change of the shard, without asking others.
     func isComplete(_ shard: UInt16) -> Bool

@@ -13,7 +13,7 @@ package struct ActivityChange: Hashable, Sendable {
         case revocation
     }
 
-    /// The epoch of the activity's shard, and a count.
+    /// The change's position in the activity's log: the epoch of its shard, and a sequence number.
     package var position: Version = Version(epoch: 0, sequence: 0)
     package private(set) var kind: Kind = .event
     /// The event's stored form; empty for a change that is no event.

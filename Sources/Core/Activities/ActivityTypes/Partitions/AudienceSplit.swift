@@ -1,11 +1,18 @@
 package import Wire
 
-/// Which part of a large activity serves which device. It never changes, so all nodes that know it agree.
+/// The mapping of a large activity's devices to its parts.
 ///
 /// A device is placed by its *home*, a hash of its name. A *part* is the shard of a partition, or nil for the activity
 /// itself.
+///
+/// Invariants:
+/// - A split never changes, so all nodes that know it agree.
+/// - Each home belongs to exactly one part: to the activity if it is in `residents`, and otherwise to the shard at the
+///   index `home % shards.count`.
+/// - A stored split has at least one shard, and none twice. Decoding checks this.
 package struct AudienceSplit: Hashable, Sendable {
-    /// When the activity was split, in milliseconds since 1970. A name that is forgotten may be split again.
+    /// When the activity was split, in milliseconds since 1970. It tells apart the splits of a key that was forgotten
+    /// and used again.
     package private(set) var id: Int64 = 0
     package private(set) var shards: [UInt16] = []
     /// The homes of the devices and tokens that the activity had at the split, and keeps. They are sorted.
@@ -20,7 +27,7 @@ package struct AudienceSplit: Hashable, Sendable {
 
     package func part(of home: UInt32) -> UInt16? { isResident(home) ? nil : shard(of: home) }
 
-    /// For most devices of other partitions, this costs one division.
+    /// Whether `home` belongs to `part`. For most devices of other partitions, this costs only one division.
     package func includes(_ home: UInt32, in part: UInt16?) -> Bool {
         guard let part else { return isResident(home) }
         return shard(of: home) == part && !isResident(home)

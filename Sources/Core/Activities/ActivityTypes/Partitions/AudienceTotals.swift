@@ -14,7 +14,7 @@ package struct AudienceTotals: Hashable, Sendable {
         }
     }
 
-    /// Indices are in mesh messages.
+    /// The order must not change, because mesh messages carry indexes into this list.
     private static let delays: [Delay] = [
         .response, .budget(.key), .budget(.channel), .budget(.app), .budget(.notBefore), .rights, .devices, .turn,
         .lease, .disk, .replicas, .move, .lanes, .apns, .channel,

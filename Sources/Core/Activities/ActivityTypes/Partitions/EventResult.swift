@@ -1,6 +1,6 @@
 import Wire
 
-/// Names an event in all parts of an activity, which give it different versions.
+/// Identifies an event across the parts of an activity, each of which gives it a different version.
 package struct EventReference: Hashable, Sendable {
     /// `EventID.mark` of its ID.
     package private(set) var mark: UInt64
@@ -47,7 +47,7 @@ package struct EventResult: Hashable, Sendable {
         isDemoted = active.contains(where: \.isDemoted)
         if active.allSatisfy(\.outcome.isFinal) {
             outcome = active.max { $0.weight < $1.weight }?.outcome ?? .accepted
-            // An idle part sends the event to its first subscriber, until it has the newer event too.
+            // An idle part would still send the event to a new subscriber, until it gets the newer event too.
             let mayYetArrive: Bool = parts.contains { $0.standing == .idle }
             if mayYetArrive, outcome == .superseded || outcome == .expired { outcome = .accepted }
         } else if active.contains(where: { $0.outcome == .deferred }) {
@@ -55,7 +55,7 @@ package struct EventResult: Hashable, Sendable {
         }
     }
 
-    /// A part that had destinations says more than one that had none.
+    /// The outcome with the highest weight stands for the sum. A part that had destinations outranks one that had none.
     private var weight: Int {
         let base: Int = tally.offered > 0 ? 10 : 0
         switch outcome {

@@ -6,7 +6,7 @@ package struct PartitionMessage: Hashable, Sendable {
     package struct Feed: Hashable, Sendable {
         /// Only for a partition that may not exist yet.
         package var split: AudienceSplit?
-        /// The partition gets no changes up to this one any more.
+        /// The position that `changes` follow. A partition that is behind it skips ahead, and gets no earlier change.
         package var base: Version = .zero
         /// The next changes that the partition may lack, in order.
         package var changes: [ActivityChange] = []
@@ -23,9 +23,9 @@ package struct PartitionMessage: Hashable, Sendable {
         package init() {}
     }
 
-    /// From a partition, once all that it says is committed.
+    /// From a partition, sent once everything that it reports is committed.
     package struct Report: Hashable, Sendable {
-        /// The last change that it has; nil if the partition does not exist.
+        /// The position of the last change that it has applied; nil if the partition does not exist.
         package var position: Version?
         /// 0 until it has had an event.
         package var instance: UInt32 = 0
@@ -41,7 +41,7 @@ package struct PartitionMessage: Hashable, Sendable {
     package private(set) var key: Key
     /// `AudienceSplit.id`.
     package private(set) var splitID: Int64
-    /// Whether it goes through a third node, because the direct way may be cut.
+    /// Whether it is sent through a third node, because the direct link may be down.
     package private(set) var isRelayed: Bool
     package private(set) var feed: Feed?
     package private(set) var report: Report?

@@ -21,7 +21,7 @@ extension Coder {
         require(byte >> 4 == 0 || environment != nil)
     }
 
-    /// Bytes behind their count, of which there are mostly none. Writing nil for those spares the work with an array.
+    /// Length-prefixed bytes that are usually empty. Passing nil for empty ones avoids the cost of an array.
     @inline(__always) package mutating func bytes(orNil value: inout [UInt8]?, limit: Int) {
         if isReading || value != nil { value = coded(value ?? [], limit: limit) } else { write(0 as UInt16) }
     }

@@ -4,15 +4,15 @@ package enum EventOutcome: Hashable, Sendable {
     case accepted
     /// Could not be sent yet and waits; never stored.
     case deferred
-    /// APNs answered 200 for at least one destination. Whether a device received the event cannot be known.
+    /// APNs responded with 200 for at least one destination. Whether a device received the event cannot be known.
     case apnsAccepted
-    /// A newer event of the key took its place, or the app began the activity before its start was sent.
+    /// A newer event of the key replaced it, or the app began the activity before its start was sent.
     case superseded
     /// The event's `expires_at` passed before it was sent.
     case expired
     /// APNs accepted the event for no destination. The reason is one of Apple's, or the node's own if it sent nothing.
     case failed(reason: String)
-    /// The event was sent and the answer was lost, or the node cannot tell after a restart.
+    /// The event was sent and the response was lost, or the node cannot tell after a restart.
     case unknown
 
     /// The outcome's name in receipts and in `status`.
@@ -35,7 +35,7 @@ package enum EventOutcome: Hashable, Sendable {
 
     package var isFailure: Bool { if case .failed = self { true } else { false } }
 
-    /// Whether it says that APNs has not taken the event.
+    /// Whether the outcome says that APNs has not accepted the event.
     package var deniesArrival: Bool { self == .superseded || self == .expired || isFailure }
 
     /// Whether the event is settled.
@@ -65,7 +65,8 @@ package enum EventOutcome: Hashable, Sendable {
         }
     }
 
-    /// Whether APNs called the tokens foreign. Unlike their death, that points to a wrong environment or bundle ID.
+    /// Whether the provider rejected the tokens as belonging to another environment or app. Unlike dead tokens, that
+    /// points to a wrong setting.
     package var blamesSettings: Bool {
         guard case .failed(let reason) = self else { return false }
         return TokenFault(status: 400, reason: reason) != nil

@@ -11,14 +11,15 @@ extension EventRecord {
         case lost
     }
 
-    /// The expiry of a lost record. It tells it from other retired ones, in rows and in exports.
+    /// The expiry of a lost record, which distinguishes it from other retired records in rows and in exports.
     package static let lostExpiry: Int64 = 0
 
     package var isLost: Bool { expiresAtMilliseconds == Self.lostExpiry && notBeforeMilliseconds ?? 0 > 0 }
 
     package var plan: PlanView { PlanView(event, id: eventID, dueAt: dueAtMilliseconds) }
 
-    /// The cluster may have lost what happened before `cutoff`. Times are in milliseconds since 1970.
+    /// Decides the record's fate, given that the cluster may have lost what happened before `cutoff`. Times are in
+    /// milliseconds since 1970.
     package func fate(before cutoff: Int64, isSettled: Bool, mayHaveLeft: Bool = false, now: Int64) -> RecoveryFate {
         let (acceptedAt, dueAt): (Int64, Int64) = (acceptedAtMilliseconds, dueAtMilliseconds)
         guard dueAt < cutoff else { return .kept }

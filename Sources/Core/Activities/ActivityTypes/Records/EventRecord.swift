@@ -14,32 +14,37 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     package var name: String { self == .live ? "live" : "ended" }
 }
 
-/// The most recent message of a name: what is stored, copied and brought to the devices.
+/// An event of a key, in the form that is stored, replicated and sent to devices.
 ///
-/// A record keeps only its stored form (`EventRecordFields`) and reads its fields from that. Once it is written, those
-/// bytes are its row in the shard's table, and so lie in memory once. Times are clamped when read, because producers
-/// may send any number, and disks and replicas hold what they sent.
+/// A record keeps only its encoded form (`EventRecordFields`) and reads its fields from that. Once it is written, it
+/// shares those bytes with its row in the shard's table, so they are in memory only once. Times are clamped when read,
+/// because producers may send any number, and disks and replicas hold what they sent.
+///
+/// Invariants:
+/// - The bytes are always well-formed, because they were either encoded here or validated by `decode`. The accessors
+///   rely on that.
+/// - `decode` accepts a row only if `instance > 0` and `originalSequence <= version.sequence <= Version.sequenceMax`.
 package struct EventRecord: Hashable, Sendable {
-    /// The stored form begins at `start`, behind the row's key, and is known to be well-formed.
+    /// The encoded record begins at `start`, after the row's key.
     private var bytes: [UInt8]
     private var start: UInt16
-    /// How many bytes follow the recent events: none, or the audience behind its count and perhaps the lifecycle.
+    /// How many bytes follow the recent events: none, or the length-prefixed audience and perhaps the lifecycle.
     private let tailCount: UInt16
 
     /// The record's version. A fresh timestamp makes a new version of the same event.
     package var version: Version {
         Version(epoch: number(at: position(.epoch)), sequence: number(at: position(.sequence)))
     }
-    /// Sequence of the first version of this event: stays when a fresh timestamp is given, so that an alert's intent is
-    /// found again.
+    /// The sequence of this event's first version. It stays the same when the event gets a fresh timestamp, so it
+    /// identifies the event, for example in an alert's intent row.
     package var originalSequence: UInt64 { number(at: position(.originalSequence)) }
-    /// Which instance of the name it belongs to, from 1.
+    /// Which instance of the key it belongs to, from 1.
     package var instance: UInt32 { number(at: position(.instance)) }
     /// `aps.timestamp` in seconds since 1970.
     package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: position(.timestamp))) }
     /// start, update or end.
     package var event: EventKind { EventKind(rawValue: bytes[position(.event)]) ?? .update }
-    /// Keeps a waiting place of its own until sent or expired.
+    /// Whether the event is protected from conflation until it is sent or expires.
     package var important: Bool { bytes[position(.important)] == 1 }
     package var flags: EventRecordFields.Flags { EventRecordFields.Flags(rawValue: bytes[position(.flags)]) }
     /// `apns-priority`: 5 or 10.
@@ -52,9 +57,9 @@ package struct EventRecord: Hashable, Sendable {
     package var expiresAtMilliseconds: Int64? { optional(at: expiryPosition).map(Moment.bounded(milliseconds:)) }
     /// When the event was accepted, in milliseconds since 1970.
     package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPosition)) }
-    /// The time from which its dates count, in milliseconds since 1970.
+    /// When the event becomes due, in milliseconds since 1970: its `not_before`, but no earlier than its acceptance.
     package var dueAtMilliseconds: Int64 { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .min) }
-    /// The time from then until the automatic end; nil if there is none.
+    /// The seconds from `dueAtMilliseconds` until the automatic end; nil if there is none.
     package var idleSeconds: Int64? {
         guard let end = lifecycle?.idleEndSeconds, end > 0 else { return nil }
         return max(1, end - (dueAtMilliseconds + 999) / 1_000)
@@ -88,7 +93,7 @@ package struct EventRecord: Hashable, Sendable {
         return layout
     }
 
-    /// Ended by its `end`, else live.
+    /// `ended` if the event is an `end`, and otherwise `live`.
     package var state: InstanceState { event == .end ? .ended : .live }
 
     /// Copies of all fields. Setting them encodes the record again.
@@ -105,12 +110,12 @@ package struct EventRecord: Hashable, Sendable {
         set { self = EventRecord(newValue) }
     }
 
-    /// Records compare by their fields, whatever row they lie in.
+    /// Records compare by their fields, whichever row stores them.
     package static func == (left: Self, right: Self) -> Bool { left.fields == right.fields }
     /// Hashes the version alone.
     package func hash(into hasher: inout Hasher) { hasher.combine(version) }
 
-    // MARK: Where the fields lie
+    // MARK: Field offsets
 
     private func position(_ offset: EventRecordFields.Offset) -> Int { Int(start) + offset.rawValue }
     private var notBeforePosition: Int { end(ofOptional: position(.revision)) }
@@ -132,7 +137,7 @@ package struct EventRecord: Hashable, Sendable {
     }
 }
 
-/// How a record comes from its fields or its row, and goes into a row.
+/// Converts a record from its fields or its row, and into a row.
 extension EventRecord {
     package init(_ fields: consuming EventRecordFields) {
         var recent = 0..<0
@@ -150,7 +155,7 @@ extension EventRecord {
         return (record, record.recent)
     }
 
-    /// Makes the record's row. From then on the record and the recent events lie in it.
+    /// Builds the record's row. From then on, the record and `recent` share that row's storage.
     package mutating func moveIntoRow(_ kind: StoredKind, key: ArraySlice<UInt8>, recent: inout RecentEvents)
         -> RowContent
     {

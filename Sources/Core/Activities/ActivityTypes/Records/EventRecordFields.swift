@@ -10,7 +10,7 @@ package struct EventRecordFields: Hashable {
     static let layoutVersion: UInt8 = 5
     /// The same with the audience of a start at the end.
     static let startLayoutVersion: UInt8 = 6
-    /// The same with a `StoredLifecycle` behind the audience, which may then be empty. 0.2 cannot read it.
+    /// The same with a `StoredLifecycle` after the audience, which may then be empty. 0.2 cannot read it.
     package static let lifecycleLayoutVersion: UInt8 = 7
     /// Longest payload that is read back, in bytes.
     package static let payloadBytesMax = 32_768
@@ -83,8 +83,8 @@ package struct EventRecordFields: Hashable {
         self.lifecycle = lifecycle
     }
 
-    /// Writes the fields without recent events, or checks a row's value. A reader copies no bytes but the audience's.
-    /// Returns where the recent events lie.
+    /// Writes the fields without recent events, or validates a row's value. Reading copies no bytes but the audience's.
+    /// Returns the byte range of the recent events.
     mutating func code(_ coder: inout Coder) -> Range<Int> {
         var form = audience.isEmpty ? Self.layoutVersion : Self.startLayoutVersion
         if lifecycle != nil { form = Self.lifecycleLayoutVersion }

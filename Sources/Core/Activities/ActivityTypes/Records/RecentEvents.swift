@@ -1,23 +1,26 @@
 package import LiveActivity
 package import Wire
 
-/// The last 16 events of a name with their versions and outcomes. Timeline entries are listed among them, but counted
-/// apart, so that they displace no ID that a producer may repeat.
+/// The last 16 events of a key, with their versions and outcomes, for deduplication and status queries.
 ///
 /// Only a 64-bit hash of each event ID is kept: the list is replicated with every record, and sixteen full IDs would be
 /// half of a record's size. Two of 16 IDs collide about once in 10^17 events; the later event would then be treated as
-/// a repeat of the earlier one.
+/// a repeat of the earlier one. The list is kept in its encoded form, and shares its record's row until it changes.
 ///
-/// The list is kept in its stored form, within its record's row until it changes.
+/// Invariants:
+/// - Events are in the order in which they were appended, oldest first.
+/// - The list has at most `countMax` published events and `TimelineEntry.countMax` timeline entries. The two are
+///   counted separately, so an entry never displaces an ID that a producer may repeat.
+/// - Only a failed event has a reason.
 package struct RecentEvents: Equatable, Sendable {
-    /// How many events are remembered for each name.
+    /// How many events are remembered for each key.
     package static let countMax = 16
-    /// The same with the timeline entries.
+    /// The most items in the list, including timeline entries.
     package static let storedMax = countMax + TimelineEntry.countMax
     /// Longest reason kept, in bytes.
     package static let reasonBytesMax = 64
 
-    /// An event in numbers alone.
+    /// A decoded event with only fixed-size fields, so that reading it allocates nothing.
     package struct Item {
         package var mark: UInt64
         package var sequence: UInt64
@@ -61,7 +64,8 @@ package struct RecentEvents: Equatable, Sendable {
         }
     }
 
-    /// The list is a part of these bytes. Its place is counted from their end, which is near whatever the row's size.
+    /// The list is a range of these bytes. Its offset is counted from their end, so that it fits 16 bits whatever the
+    /// row's size.
     private var bytes: [UInt8] = [0]
     private var fromEnd: UInt16 = 1
     private var length: UInt16 = 1
@@ -102,7 +106,7 @@ package struct RecentEvents: Equatable, Sendable {
     }
 
     /// A short hash of a payload without its timestamp, which a producer may renew when it sends an event again. One
-    /// payload in 32,768 is taken for another one.
+    /// payload in 32,768 is mistaken for another one.
     package static func content(of payload: [UInt8], _ layout: PayloadLayout) -> UInt16 {
         let timestamp = min(Int(layout.stampOffset), payload.count)
         let rest = min(timestamp + Int(layout.stampLength), payload.count)
@@ -160,8 +164,8 @@ package struct RecentEvents: Equatable, Sendable {
     /// Whether the event of this version is known and not settled.
     package func isPending(_ sequence: UInt64) -> Bool { outcome(ofSequence: sequence)?.isFinal == false }
 
-    /// The settled events that an earlier state of the list does not show alike, or whose sequence is above `sequence`.
-    /// Reasons are not compared, so a failed event counts as missing.
+    /// The settled events that differ from those at the same index in `earlier`, or whose sequence is above `sequence`.
+    /// Reasons are not compared, so a failed event is always included.
     package func outcomes(missingFrom earlier: Self, orAbove sequence: UInt64) -> [Item] {
         func missing(_ items: some Sequence<Item>, _ known: some Sequence<Item>) -> [Item] {
             var known = known.makeIterator()
@@ -211,7 +215,7 @@ package struct RecentEvents: Equatable, Sendable {
     @discardableResult package mutating func settle(_ sequence: UInt64, _ outcome: EventOutcome) -> Bool {
         let patched: Self? = withEven { list in
             guard !outcome.isFailure, let index = list.lastIndex(where: { $0.sequence == sequence }) else { return nil }
-            // An outcome that a restart loads may be in the record's row already, which the list then goes on sharing.
+            // An outcome loaded at a restart may be in the record's row already. The list then keeps sharing that row.
             return list[index].code == outcome.code ? self : Self(list.setting(code: outcome.code, at: index))
         }
         if let patched {

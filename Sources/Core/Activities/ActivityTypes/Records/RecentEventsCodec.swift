@@ -1,6 +1,6 @@
 import Wire
 
-/// The stored form of a name's recent events, a part of its record's row.
+/// The stored form of a key's recent events, a part of its record's row.
 ///
 /// The number of events (1 byte); if there are any, their highest sequence (8) and highest instance (4); then for each
 /// event the hashes of its ID (8) and payload (2), flags and outcome (1), its distance from the highest sequence (7
@@ -9,7 +9,7 @@ import Wire
 extension RecentEvents {
     private static let hasReason: UInt8 = 0x80
     private static let hasInstance: UInt8 = 0x40
-    /// A timeline entry always has its instance too, so that a list with one is not even.
+    /// A timeline entry always stores its instance too, so that a list with one never takes the `Even` fast path.
     private static let isEntry: UInt8 = 0x20
 
     private struct Head {
@@ -79,16 +79,17 @@ extension RecentEvents {
     }
 }
 
-/// The usual list has no reasons, one instance and short distances, so all its events have the same size. Every event
-/// reads and changes its name's list several times, and with such a list that needs no decoding and encoding.
+/// The fast path for an *even* list, in which all events have the same size: no reasons, one instance and one-byte
+/// distances. That is the usual case. Every event reads and changes its key's list several times, and an even list
+/// needs no decoding and encoding for that.
 extension RecentEvents {
     private static var headBytes: Int { 13 }
     private static var evenItemBytes: Int { 12 }
     private static var flagsOffset: Int { 10 }
     private static var distanceOffset: Int { 11 }
 
-    /// Lends the list if it is even and not empty; otherwise returns nil. No event of a well-formed list is shorter
-    /// than an even one, so the length tells.
+    /// Calls `body` with the list if it is even and not empty; otherwise returns nil. No event is shorter than one of
+    /// an even list, so the list's length shows whether it is even.
     @inline(__always) func withEven<Result>(_ body: (Even) -> Result?) -> Result? {
         withStored { $0.count == Self.headBytes + Int($0[0]) * Self.evenItemBytes ? body(Even(bytes: $0)) : nil }
     }

@@ -10,7 +10,7 @@ extension StoredTimeline {
         package let payload: TimelinePayload
     }
 
-    /// "10 minutes left" misleads if it sounds much later. A failover takes seconds, so it costs no alert.
+    /// An alert later than this is dropped, since "10 minutes left" would mislead. A failover takes only seconds.
     private static let alertLateMilliseconds: Int64 = 120_000
 
     /// When the entry that ends the instance is due, if one is pending.
@@ -89,6 +89,6 @@ extension StoredTimeline {
 }
 
 extension PublishInput {
-    /// Tells a retry from an event with the same ID and payload but another timeline. It is 0 without one.
+    /// The timeline's hash, or 0 without one. It tells a retry from an event that differs only in its timeline.
     package var timelineHash: UInt16 { timeline.map { RecentEvents.content(of: $0) } ?? 0 }
 }

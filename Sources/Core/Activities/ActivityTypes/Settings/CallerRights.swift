@@ -25,7 +25,7 @@ package struct WithheldEvents: Hashable, Sendable {
     /// The time until the first of them fails, in milliseconds.
     package var millisecondsLeft: Int64
 
-    /// Makes the figures of one producer.
+    /// Creates the counts of one producer.
     package init(producer: String, keyCount: Int, millisecondsLeft: Int64) {
         self.producer = producer
         self.keyCount = keyCount

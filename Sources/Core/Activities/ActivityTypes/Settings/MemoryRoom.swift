@@ -1,6 +1,7 @@
 package import Codes
 
-/// How much more data the fullest node of the cluster can take. Replicas cannot refuse a row, so owners decide by it.
+/// How much more data the fullest node of the cluster can take. Replicas cannot refuse a row, so owners check this
+/// before they accept new data.
 package struct MemoryRoom: Hashable, Sendable {
     /// What a start record of a topic costs on its owner and on each replica, at most.
     private static let topicStartBytes: Int = 160

@@ -5,11 +5,12 @@ package import Wire
 package struct OwnerSettings: Hashable, Sendable {
     /// Names of the apps; the position is the app's index everywhere else.
     package var apps: [String]
-    /// Most channel and activity names; a new one beyond is refused as overloaded.
+    /// The most channels and activities; one more is refused as overloaded.
     package var keysMax = 1_000_000
     /// Most tokens of one activity; one more is refused as overloaded.
     package var tokensPerActivityMax = 10_000
-    /// Most tokens of a shard whose alerts a hand-over passes on. Each costs a recall and a row, all in a few turns.
+    /// The most tokens of a shard whose unsent alerts a handoff passes on to the next owner. Each costs a recall from
+    /// its lane and a row, all within a few turns.
     package var passedOnTokensMax = 4_096
     /// Most update tokens of the node; one more is refused as overloaded.
     package var tokensMax = 1_000_000
@@ -27,18 +28,21 @@ package struct OwnerSettings: Hashable, Sendable {
     package var topicStartsMax: Int = 20_000_000
     /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
     package var startsPerActivityMax = 2_000_000
-    /// Most starts remembered for one producer's names when a start is released whose own limit a take-over has lost.
+    /// The limit on a producer's start records for a start that was loaded from storage, as after a failover. The limit
+    /// that came with its request is not stored.
     package var startsPerProducerMax = 2_000_000
-    /// Most dismissals recorded on one producer's names for devices with neither a token nor a start; further ones are
+    /// Most dismissals recorded on one producer's keys for devices with neither a token nor a start; further ones are
     /// dropped.
     package var unknownDeviceDismissalsMax = 1_000
-    /// Most answers waiting for the disk; further events are refused as overloaded.
+    /// Most replies waiting for a commit; further events are refused as overloaded.
     package var pendingRepliesMax = 65_536
-    /// Most waiting answers of one shard, so that a shard without quorum leaves room for the others.
+    /// Most waiting replies of one shard, so that a shard without quorum leaves room for the others.
     package var pendingRepliesPerShardMax = 8_192
-    /// Most effects of stuck shards that the node's limits leave out. Further ones count, so that memory stays bounded.
+    /// The most effects of stuck shards that are exempt from the node's limits. Further ones count, so that memory
+    /// stays bounded.
     package var stuckEffectsMax = 262_144
-    /// Most releases waiting for the disk; further ones wait in Admit.
+    /// Room for offers that wait for a commit. Keys wait in `Admission` while the effects that are held back reach this
+    /// plus `pendingRepliesMax`.
     package var pendingOffersMax = 65_536
     /// Most releases in one turn, some milliseconds' work, so that pings are answered between two; the others go in the
     /// next turn, which follows at once.
@@ -46,13 +50,13 @@ package struct OwnerSettings: Hashable, Sendable {
     /// A turn's releases also end once they have this many subscribers, because the partitions of a large audience
     /// become due together.
     package var subscribersPerTurn: Int = 4_096
-    /// Most receipts in one turn for the unsettled events of shards that leave; the others are lost.
+    /// Most receipts in one turn for the unsettled events of shards that move to another node; the others are lost.
     package var lastReceiptsPerTurn = 4_096
     /// Most channels of one app: 100 below what APNs allows, so that an operator can still act.
     package var channelsPerAppMax = 9_900
     /// Most channels of one app that are being made or deleted at a time.
     package var channelsUnderWayMax = 8
-    /// Apps whose channels at APNs all belong to this cluster. When the answer to a create is lost, an unassigned
+    /// Apps whose channels at APNs all belong to this cluster. When the response to a create is lost, an unassigned
     /// channel is adopted instead of creating another. For other apps the cluster uses only channels that it created.
     package var exclusiveApps: Set<UInt16> = []
     /// Most callers waiting for one channel operation; further ones are refused as overloaded.
@@ -60,7 +64,7 @@ package struct OwnerSettings: Hashable, Sendable {
     /// How long an activity is kept after its last event or registration, in milliseconds: the 8 h that a phone shows
     /// one, and its 4 h on the lock screen. A channel is kept until it is deleted.
     package var activityKeepMilliseconds: Int64 = 12 * 3_600_000
-    /// How long a push-to-start or ordinary token is kept that was neither registered again nor taken by APNs, in
+    /// How long a push-to-start or ordinary token is kept without being registered again or accepted by APNs, in
     /// milliseconds.
     package var deviceTokenKeepMilliseconds: Int64 = 180 * 24 * 3_600_000
     /// How long after its `end` a channel is deleted, in milliseconds, by app. An app without an entry keeps its
@@ -70,17 +74,17 @@ package struct OwnerSettings: Hashable, Sendable {
     package var lifecycles: [UInt16: LifecycleOptions] = [:]
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     package var storedSeconds: Int64 = 8 * 3600
-    /// How long outcomes may wait for other rows to be written with, in milliseconds.
+    /// How long outcomes may wait to share a batch with other rows, in milliseconds.
     package var settlementMilliseconds: Int64 = 20
     /// Pause before a failed batch is written again, in milliseconds.
     package var storeRetryMilliseconds: Int64 = 1_000
-    /// The retry time told to a caller whose key's shard is on its way to another node, in milliseconds.
+    /// The retry time for a caller whose key's shard is moving to another node, in milliseconds.
     package var moveRetryMilliseconds: Int64 = 200
     /// The retry time told to a caller who found a queue full, in milliseconds.
     package var overloadRetryMilliseconds: Int64 = 1_000
     /// Shortest and longest pause before an unavailable channel operation is tried again, in milliseconds.
     package var channelRetryMilliseconds: ClosedRange<Int64> = 1_000...60_000
-    /// At a take-over, records sent within this many milliseconds are sent again.
+    /// After a failover, records sent within this many milliseconds are sent again.
     package var reassertMilliseconds: Int64 = 60_000
     /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
     /// refused under other settings are tried again.
@@ -98,7 +102,7 @@ package struct OwnerSettings: Hashable, Sendable {
     package var traces = false
     /// Whether `feedback` notices are wanted.
     package var emitsFeedback: Bool = false
-    /// A fault that the simulation has switched on; nil everywhere else.
+    /// A deliberate bug that the simulation has switched on; nil everywhere else.
     package var mutant: Mutant?
 
     /// Makes settings with the defaults above.

@@ -10,7 +10,7 @@ package struct ChannelProblems: Hashable, Sendable {
     package var firstMissing: Key?
     /// How long `firstMissing` has waited, in milliseconds.
     package var milliseconds: Int64 = 0
-    /// Names that have got another channel lately: devices that follow the former one get nothing.
+    /// Names whose channel was replaced recently. Devices that subscribe to the former one get nothing.
     package var replaced = 0
     /// The last of these.
     package var lastReplaced: Key?

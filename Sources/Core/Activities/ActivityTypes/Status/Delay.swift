@@ -1,14 +1,14 @@
 package import CarillonDelivery
 
-/// Why a name's newest state has not yet reached its devices.
+/// Why a key's newest state has not yet reached its devices.
 package enum Delay: Hashable, Sendable {
-    /// The name waits for a budget, or for the time that its producer set.
+    /// The key waits for a budget, or for the time that its producer set.
     case budget(Deferral)
     /// The event is withheld, because its producer has lost the right to publish it.
     case rights
-    /// A start waits for the registry, or for the trial of tokens that APNs had refused.
+    /// A start waits for the device registry, or for a retry of tokens that APNs had refused.
     case devices
-    /// The name is about to be released.
+    /// The key is about to be released.
     case turn
     /// This node has no lease, and so may not send.
     case lease
@@ -16,15 +16,15 @@ package enum Delay: Hashable, Sendable {
     case disk
     /// Too few replicas have stored the record yet.
     case replicas
-    /// The name's shard is moving to another node.
+    /// The key's shard is moving to another node.
     case move
     /// The lanes have no room for more.
     case lanes
-    /// APNs cannot be reached, or wants to be asked again later.
+    /// APNs cannot be reached, or has asked for a later retry.
     case apns
-    /// The name waits for a channel, because APNs does not know the one that it had.
+    /// The key waits for a channel, because APNs does not know the one that it had.
     case channel
-    /// APNs has not answered yet.
+    /// APNs has not responded yet.
     case response
 
     /// The name of the delay in output documents.

@@ -12,9 +12,9 @@ package struct OwnerCounters: Hashable, Sendable {
     package var overloaded: UInt64 = 0
     /// Events replaced by a newer one before they left the core.
     package var conflated: UInt64 = 0
-    /// Records released by Admit.
+    /// Records that `Admission` has released.
     package var released: UInt64 = 0
-    /// Releases that had to wait for the disk.
+    /// Releases whose offers had to wait for a commit.
     package var pinned: UInt64 = 0
     /// Destinations offered to lanes.
     package var offered: UInt64 = 0
@@ -22,9 +22,9 @@ package struct OwnerCounters: Hashable, Sendable {
     package var timestampRenewed: UInt64 = 0
     /// Reports from lanes.
     package var reports: UInt64 = 0
-    /// Reports that fitted no event in flight.
+    /// Reports that matched no event in flight.
     package var reportsUnmatched: UInt64 = 0
-    /// Events no longer tracked because their name had too many in flight.
+    /// Events no longer tracked because their key had too many in flight.
     package var followingDropped: UInt64 = 0
     /// Receipts that were left out because too many unsettled events moved in one turn.
     package var receiptsLost: UInt64 = 0
@@ -34,20 +34,20 @@ package struct OwnerCounters: Hashable, Sendable {
     package var tokensUnregistered: UInt64 = 0
     /// Tokens removed after 410 `ExpiredToken`; part of `tokensGone`.
     package var tokensExpired: UInt64 = 0
-    /// Tokens put into quarantine because they belong to the other environment or are no tokens.
+    /// Tokens put into quarantine because they belong to the other environment or are invalid.
     package var tokensWrongEnvironment: UInt64 = 0
     /// Tokens put into quarantine because they belong to another app.
     package var tokensWrongTopic: UInt64 = 0
-    /// Tokens that APNs had refused and took again.
+    /// Tokens that APNs had refused and later accepted.
     package var tokensRevived: UInt64 = 0
     /// Tokens replaced by a new one of the same device.
     package var tokensReplaced: UInt64 = 0
     /// Push-to-starts handed to lanes.
     package var startsSent: UInt64 = 0
-    /// The parts of `startsSent` that renew a card, and that make up for a start that a phone never got.
+    /// The parts of `startsSent` that renew a card, and that repeat a start that a phone never got.
     package var renewals: UInt64 = 0
     package var startsRepeated: UInt64 = 0
-    /// Starts that were not sent because the device had as many as it may have.
+    /// Starts that were not sent because the device had reached its hourly limit.
     package var startsLimited: UInt64 = 0
     /// Starts for whose activity no update token came in time.
     package var startsOverdue: UInt64 = 0
@@ -59,7 +59,7 @@ package struct OwnerCounters: Hashable, Sendable {
     package var startsDropped: UInt64 = 0
     /// Batches that could not be written.
     package var storeFailures: UInt64 = 0
-    /// Ended names forgotten after their time.
+    /// Keys that were forgotten after their retention time.
     package var forgotten: UInt64 = 0
 
     /// All zero.

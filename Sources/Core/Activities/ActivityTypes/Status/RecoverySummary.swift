@@ -1,16 +1,16 @@
-/// What a node found when it started or took shards over.
+/// What a node found in the shards that it loaded, at startup or as their new owner.
 package struct RecoverySummary: Hashable, Sendable {
     /// Shards that were adopted.
     package var shards = 0
-    /// Names with a record.
+    /// Keys with a record.
     package var records = 0
     /// Records whose newest event was not settled and is sent again.
     package var unsettled = 0
-    /// Settled records that are sent again quietly, because another owner sent them within the last minute.
+    /// Settled records that are sent again without their alert, because another owner sent them within the last minute.
     package var reasserted = 0
-    /// Unsettled records that lose their alert, also beside the newest, because it may have rung.
+    /// Unsettled records, newest or protected, that lose their alert because it may have been delivered already.
     package var quieted = 0
-    /// Important events that waited beside a newer one.
+    /// Important events that were waiting in the protected slot.
     package var importants = 0
     /// Push-to-start events that may have been sent and are not sent again.
     package var startsUnknown = 0

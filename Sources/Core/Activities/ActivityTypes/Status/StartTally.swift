@@ -7,7 +7,7 @@ package struct StartTally: Hashable, Sendable {
     package struct Kind: Hashable, Sendable {
         /// Index of the app.
         package let app: UInt16
-        /// As in `aps.attributes-type`; empty for types beyond the bound, and for starts from before a take-over.
+        /// As in `aps.attributes-type`; empty for types beyond `kindsMax`, and for starts that an earlier owner sent.
         package let attributesType: [UInt8]
     }
 

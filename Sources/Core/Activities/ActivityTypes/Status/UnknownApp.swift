@@ -11,6 +11,6 @@ package struct UnknownApp: Hashable, Sendable {
     /// Keys whose newest event has no outcome, has not expired, and became due within the last hour.
     package var unsent = 0
 
-    /// Makes the figures of an app of which nothing is kept.
+    /// Creates the counts of an app, all zero.
     package init(name: String) { self.name = name }
 }

@@ -35,7 +35,7 @@ package enum CardReason: String, CaseIterable, Sendable {
     case endedByApp = "ended-by-app"
     /// A producer has ended the card of this device or user.
     case endedByProducer = "ended-by-producer"
-    /// A newer card has taken its place.
+    /// A newer card has replaced it.
     case replaced
     /// The device has left the topic. A card that it still has is not renewed.
     case unfollowed

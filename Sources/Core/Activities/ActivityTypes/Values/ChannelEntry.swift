@@ -27,24 +27,25 @@ package struct ChannelEntry: Hashable, Sendable {
     package var state: ChannelState
     /// Apple's ID; nil until APNs has given one.
     package var channelID: [UInt8]?
-    /// Grows when APNs may not have taken what was sent last: owners then send the newest message again.
+    /// Incremented when APNs may have rejected the last push, which makes owners send the newest event again.
     package var revision: UInt32 = 0
     /// How often APNs had lost the channel and another was made for the name.
     package var replacements: UInt32 = 0
     /// The certificate name of the producer that created the channel; empty without a certificate.
     package var producer: [UInt8] = []
-    /// Until when the channel is not deleted for having ended, because `create` has handed its ID out. In
-    /// milliseconds since 1970; 0 if the last `create` was not recorded, as while the app deletes no channels.
+    /// The time until which the channel is not deleted for having ended, because `create` has returned its ID. It is in
+    /// milliseconds since 1970, and 0 if the last `create` was not recorded, as while the app deletes no channels.
     package var keptUntil: Int64 = 0
     /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     package var alsoServed: [[UInt8]] = []
-    /// An unanswered create may have succeeded. In an exclusive app, that channel is looked for before another is made.
+    /// Whether a create without a response may have succeeded. An exclusive app then looks for that channel before it
+    /// creates another.
     package var mayExist = false
-    /// The lost or former channel that is being deleted, once the name's own is gone. It is not stored, so the next
-    /// coordinator begins with the name's own again.
+    /// The lost or former channel that is being deleted, after the name's current one. It is not stored, so the next
+    /// coordinator begins with the current one again.
     package var formerToDelete: [UInt8]?
     package var waiters: [Waiter] = []
-    /// How often in a row APNs refused to send to the channel although it exists.
+    /// How many checks in a row were made because APNs reported the channel missing. It sets their backoff.
     package var suspicions = 0
     /// How many replacements were made in quick succession. Not stored, so only this coordinator knows it.
     package var vainReplacements = 0
@@ -94,7 +95,7 @@ package struct ChannelEntry: Hashable, Sendable {
     /// Whether events for the name are accepted. During a replacement the newest event waits for the new channel.
     package var takesEvents: Bool { state == .live || state == .replacing }
 
-    /// The channel whose turn it is while the name is being deleted.
+    /// The ID to delete next while the name is being deleted.
     package var channelToDelete: [UInt8] { formerToDelete ?? channelID ?? [] }
 
     /// The entry as callers see it.

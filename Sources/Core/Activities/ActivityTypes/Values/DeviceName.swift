@@ -6,7 +6,7 @@ package struct DeviceName: Hashable, Sendable {
 
     /// Index of the app.
     package var app: UInt16
-    /// The caller's name for the user; empty when not told.
+    /// The caller's name for the user; empty if none was given.
     package var user: [UInt8]
     /// The caller's name for the device.
     package var device: [UInt8]
@@ -20,7 +20,7 @@ package struct DeviceName: Hashable, Sendable {
 
     package func hash(into hasher: inout Hasher) { Self.hash(app, user[...], device[...], into: &hasher) }
 
-    /// Hashes runs of bytes, where an array would hash each byte on its own.
+    /// Hashes the bytes in bulk, whereas an array would hash each byte separately.
     package static func hash(
         _ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>, into hasher: inout Hasher
     ) {
@@ -29,10 +29,10 @@ package struct DeviceName: Hashable, Sendable {
         device.withUnsafeBytes { hasher.combine(bytes: $0) }
     }
 
-    /// A device without a name cannot be told from others.
+    /// Whether the device has a name, without which it cannot be told from others.
     package var isNamed: Bool { !device.isEmpty }
     package var isShort: Bool { user.count <= Self.bytesMax && device.count <= Self.bytesMax }
 
-    /// Whether this name, as it came with an update token, fits a device. An app may leave out the user there.
+    /// Whether this name, which came with an update token, may refer to `other`. An app may omit the user there.
     package func mayMean(_ other: DeviceName) -> Bool { device == other.device && (user.isEmpty || user == other.user) }
 }

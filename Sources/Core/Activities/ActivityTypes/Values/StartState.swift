@@ -4,15 +4,16 @@ package enum StartState: UInt8, Hashable, Sendable {
     case sending = 1
     /// APNs accepted the start; the app has not yet registered the activity's update token.
     case pending = 2
-    /// The answer was lost or the node was restarted meanwhile: it may have started. A report settles it.
+    /// The response was lost or the node restarted, so the activity may have started. A report from the phone settles
+    /// it.
     case unknown = 3
-    /// The update token has come.
+    /// The app has registered the update token.
     case joined = 4
-    /// APNs took it, and the activity follows a channel.
+    /// APNs accepted the start, and the card subscribes to a channel.
     case channel = 5
     /// APNs refused it, or it expired; the reason says why.
     case refused = 6
-    /// The device had as many starts as it may have in an hour.
+    /// The device had reached its hourly limit on starts.
     case limited = 7
     /// No push-to-start token of the device for this attributes type.
     case tokenless = 8

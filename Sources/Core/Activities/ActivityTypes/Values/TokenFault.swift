@@ -4,7 +4,7 @@ import CarillonDelivery
 /// (Docs/APNs.md 3.4), or has reported many tokens dead at once. The token is kept and shown, but not sent to until it
 /// is registered again or `TokenTrials` retries it.
 package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
-    /// 400 `BadDeviceToken`: no token, or one of the other environment.
+    /// 400 `BadDeviceToken`: the token is invalid, or belongs to the other environment.
     case wrongEnvironment = 1
     /// 400 `DeviceTokenNotForTopic`: a token of another app. FCM's tokens of another project count too.
     case wrongTopic = 2
@@ -13,7 +13,7 @@ package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
     /// The token is of the app's other environment, which is unreachable or refuses the key.
     case environmentUnavailable = 4
 
-    /// The fault that an answer means; nil when the token is dead instead.
+    /// The fault that a provider's response indicates; nil if it indicates none, as for a dead token.
     package init?(status: UInt16, reason: String) {
         if FCMClassifier.foreignTokenReasons.contains(reason) {
             self = .wrongTopic
