@@ -6,11 +6,11 @@ import Wire
 /// Handles differences between APNs and the catalogue: channels that APNs has lost, and channels that belong to no
 /// name.
 extension ChannelCatalogue {
-    /// How long after a channel's last check its counts of doubts and failed replacements are reset, in milliseconds.
+    /// How long after a channel's last check its `suspicions` and `vainReplacements` are reset, in milliseconds.
     private static let trustMilliseconds: Int64 = 600_000
 
-    /// How long both APNs hosts must report a channel missing before it is replaced, in milliseconds. Devices follow a
-    /// new channel only when their apps tell them to, so it pays to wait out a brief fault at APNs.
+    /// How long both APNs hosts must report a channel missing before it is replaced, in milliseconds. Devices subscribe
+    /// to a new channel only when their apps tell them to, so it pays to wait out a brief fault at APNs.
     static let missedMilliseconds: Int64 = 10_000
 
     /// The back-off before replacing a channel whose last replacement went missing too, in milliseconds.
@@ -18,8 +18,8 @@ extension ChannelCatalogue {
 
     // MARK: Channels that are gone
 
-    /// Schedules a check of a live channel that APNs reported unknown during a send. One wrong answer must not cut off
-    /// the devices that follow the channel, so the management host is asked before it is replaced.
+    /// Schedules a check of a live channel that APNs reported unknown during a send. One wrong response must not cut
+    /// off the channel's subscribers, so the management host is asked before it is replaced.
     func suspect(_ key: Key, now: Int64) {
         guard var entry = entries[key], entry.state == .live, lines[entry.app]?.suspected[key] == nil else { return }
         if entry.lookedAt < now - Self.trustMilliseconds { (entry.suspicions, entry.vainReplacements) = (0, 0) }
@@ -28,7 +28,7 @@ extension ChannelCatalogue {
         lines[entry.app, default: Line()].suspected[key] = due
     }
 
-    /// The name's entry as `list` and `show` give it, with the doubt that only this coordinator knows of.
+    /// The name's entry as `list` and `show` return it, including the checks that only this coordinator knows of.
     func summary(of key: Key) -> ChannelSummary? {
         guard var entry = entries[key] else { return nil }
         if entry.state == .live, withholdsIDs(app: entry.app) { entry.state = .replacing }
@@ -37,7 +37,7 @@ extension ChannelCatalogue {
         return summary
     }
 
-    /// The next channel to look at.
+    /// The next suspected channel whose check is due.
     func nextSuspected(_ line: Line, now: Int64) -> Key? {
         line.suspected.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
@@ -171,7 +171,8 @@ extension ChannelCatalogue {
         refuse(origin, .badField, detail, at: "channel_id")
     }
 
-    /// Apple does not state the size of its IDs, so only APNs can tell some malformed ones.
+    /// Whether APNs rejected a channel ID as malformed. Apple does not state the size of its IDs, so only APNs can
+    /// detect some malformed ones.
     static func blamesID(_ reason: String) -> Bool {
         let words: [Substring] = reason.split(whereSeparator: { !$0.isLetter })
         return words.contains(where: { $0 == "BadChannelId" })

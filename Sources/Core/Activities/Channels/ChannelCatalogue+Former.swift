@@ -7,7 +7,7 @@ import Wire
 /// is then replaced, but devices keep following the former one, so the catalogue keeps checking for it. If it
 /// reappears, it replaces a current channel that is missing; if both exist, events go to both.
 extension ChannelCatalogue {
-    /// When the former channels of a name are looked for.
+    /// The schedule for checking whether a name's former channels exist.
     struct Search: Hashable {
         /// In milliseconds since boot.
         var dueAt: Int64
@@ -52,7 +52,7 @@ extension ChannelCatalogue {
                 searchSoon(key, app: entry.app, now: now)
                 writeBoth(key)
             }
-        // The answer is inconclusive, so the remaining candidates are postponed too.
+        // The response is inconclusive, so the remaining candidates are postponed too.
         default: return searchLater(key, app: entry.app, now: now)
         }
         let rest = Array(candidates.dropFirst())
@@ -60,7 +60,7 @@ extension ChannelCatalogue {
         ask(.searching(key, candidates: rest), .read(channelID: next), entry.app)
     }
 
-    /// Begins the back-off anew after a change, which may rest on a wrong answer.
+    /// Resets the backoff after a change, which may be based on a wrong response.
     private func searchSoon(_ key: Key, app: UInt16, now: Int64) {
         lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
     }
@@ -79,7 +79,8 @@ extension ChannelCatalogue {
         for key in waiting { lines[app]?.searches[key]?.dueAt = .min }
     }
 
-    /// APNs has a former channel of the name.
+    /// Handles a former channel that exists at APNs. It becomes the current one if that is missing, and otherwise gets
+    /// events alongside it.
     private func found(_ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
         guard entry.state == .replacing || entry.missedAt != nil else {
             guard formers[key]?.note(id, isServed: true) == true else { return }
@@ -139,7 +140,7 @@ extension ChannelCatalogue {
         effects.append(.changed(key))
     }
 
-    /// The next former channel to delete with its name. One that a name has as its own is left alone.
+    /// The next former channel to delete with its name. One that is some name's current channel is left alone.
     func nextFormerToDelete(of key: Key) -> [UInt8]? {
         formers[key]?.channels.map(\.id).first { id in
             unloaded[id] == nil && !entries.values.contains { $0.channelID == id }

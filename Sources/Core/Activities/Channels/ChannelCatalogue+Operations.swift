@@ -4,11 +4,12 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Starts channel operations at APNs and handles their answers.
+/// Starts channel operations at APNs and handles their responses.
 extension ChannelCatalogue {
     /// The longest pause before an operation is tried again, unless creates keep getting lost, in milliseconds.
     private static let busyMillisecondsMax: Int64 = 5_000
-    /// How many pauses after lost creates stay that short. A channel that comes late does more harm than a few leaked.
+    /// How many pauses after lost creates stay within `busyMillisecondsMax`. A late channel does more harm than a few
+    /// leaked ones.
     private static let shortPausesMax = 5
     /// The pause before retrying a replacement that APNs refused, in milliseconds. An operator may have deleted
     /// channels or enabled broadcasting by then.
@@ -69,8 +70,8 @@ extension ChannelCatalogue {
     }
 
     /// Starts queued creates and deletes up to the concurrency limit; one producer gets at most half of the slots. The
-    /// limit is 1 after a failure, since each lost answer may leak a channel, and for exclusive apps, where the channel
-    /// of a lost answer has to be identified.
+    /// limit is 1 after a failure, since each lost response may leak a channel, and for exclusive apps, where the
+    /// leaked channel has to be identified.
     private func startNext(_ app: UInt16, _ now: Int64) {
         while let line = lines[app], line.step == nil, now >= line.notBefore {
             let capacity = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
@@ -95,7 +96,7 @@ extension ChannelCatalogue {
         effects.append(.manage(intent: intent, app: entry.app, operation))
     }
 
-    /// APNs' answer; ignored unless it belongs to an operation under way.
+    /// Handles APNs' response. It is ignored unless it belongs to an operation in flight.
     func answered(intent: UInt64, _ response: ChannelAnswer, now: Int64) {
         if let app = lines.first(where: { $0.value.underWay[intent] != nil })?.key {
             guard let key = lines[app]?.underWay.removeValue(forKey: intent), let entry = entries[key] else { return }
@@ -126,7 +127,7 @@ extension ChannelCatalogue {
         if case .refused(let reason) = response, blamesID(reason) { .missing } else { response }
     }
 
-    // MARK: Making
+    // MARK: Creating
 
     private func created(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
         switch response {
@@ -216,7 +217,7 @@ extension ChannelCatalogue {
         known.formUnion(unloaded.keys)
         let unknown = ids.filter { (1...ChannelEntry.channelIDBytesMax).contains($0.count) && !known.contains($0) }
         guard let candidate = unknown.first else { return createAnother(key, entry) }
-        // One lost answer explains one channel. Of several, any may be followed for another name, as after a restore.
+        // A lost response explains one channel. If there are several, any may serve another name, as after a restore.
         guard unknown.count == 1 || settings.mutant == .foreignChannelAdopted else {
             effects.append(.notice(.channelsUnknown(app: entry.app, count: unknown.count)))
             noteUnansweredCreates(app: entry.app)
@@ -249,7 +250,7 @@ extension ChannelCatalogue {
             deleteRest(of: key)
         case .refused(let reason)
         where entry.formerToDelete != nil || formers[key]?.contains(entry.channelToDelete) == true:
-            // APNs may never delete it, as when it is of another environment, and the name must become free.
+            // APNs may never delete this former channel, as when it is of another environment. Free the name anyway.
             finish(app: entry.app)
             effects.append(
                 .notice(.channelProblem(app: entry.app, reason: "cannot delete a former channel: \(reason)")))
@@ -263,8 +264,8 @@ extension ChannelCatalogue {
         }
     }
 
-    /// Goes on with the former channels of a name whose own is gone. The name is forgotten last, so that a failure or
-    /// a change of coordinator leaves none of them at APNs.
+    /// Deletes the next former channel of a name whose current one is gone. The name is forgotten last, so that a
+    /// failure or a change of coordinator leaves none of its channels at APNs.
     private func deleteRest(of key: Key) {
         guard let entry = entries[key] else { return }
         if let done = entry.formerToDelete { formers[key]?.remove(done) }

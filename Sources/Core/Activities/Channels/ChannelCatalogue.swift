@@ -6,14 +6,21 @@ package import Wire
 
 /// The coordinator's catalogue of the channels of all apps, and their pending operations.
 ///
-/// Creating is idempotent for the caller although Apple's API is not: the intent is stored before the POST, and the
-/// result before the caller is answered. A lost answer may leave a channel without a name at APNs. An unknown channel
-/// could also belong to another system, so a new one is created and the operator is notified. Only an exclusive app
-/// (all of its channels are ours) adopts an unknown channel, if it is the only one and has the right policy. An app's
-/// creates and deletes run concurrently, up to a limit. Every other operation runs alone, because it compares APNs'
-/// state with the catalogue.
+/// Creating is idempotent for the caller although Apple's API is not. A lost response may leave a channel without a
+/// name at APNs. An unknown channel could also belong to another system, so a new one is created and the operator is
+/// notified. Only an exclusive app (all of its channels are ours) adopts an unknown channel, if it is the only one and
+/// has the right policy.
+///
+/// Invariants:
+/// - A name's state is written before APNs is asked to create or delete its channel, and the result is written before
+///   the caller gets it. The next coordinator can thus resume every pending name from the stored rows.
+/// - An app's creates and deletes run concurrently, up to a limit, but a name has at most one in flight.
+/// - Every other operation (`Step`) runs alone within its app, because it compares APNs' state with the catalogue.
+/// - Every request to APNs has a new intent number, so a late response cannot match another operation.
+/// - `names` has exactly the keys of `entries`, and `made` counts them by producer.
 package final class ChannelCatalogue {
-    /// What the catalogue wants done. Everything but a write waits until all writes so far are durable.
+    /// An action for the caller to perform. Every effect other than a write must wait until the earlier writes are
+    /// durable.
     package enum Effect: Hashable, Sendable {
         case write(Key, [UInt8]?)
         /// The name's row and that of its former channels. They share a log entry, because a channel that moves between
@@ -23,7 +30,7 @@ package final class ChannelCatalogue {
         case writeScope(app: String, [UInt8])
         case manage(intent: UInt64, app: UInt16, ChannelOperation)
         case response(origin: UInt64, Reply)
-        /// The channel's ID was given or taken away.
+        /// The name's entry has changed or was removed, and owners must be told.
         case changed(Key)
         case notice(Notice)
     }
@@ -67,7 +74,7 @@ package final class ChannelCatalogue {
         var step: Step?
         var intent: UInt64 = 0
         var failures = 0
-        /// How many of the pauses since the last definite answer followed a create that may have leaked a channel.
+        /// How many of the pauses since the last definite response followed a create that may have leaked a channel.
         var lostCreates = 0
         /// In milliseconds since boot.
         var notBefore = Int64.min
@@ -85,8 +92,8 @@ package final class ChannelCatalogue {
     var entries: [Key: ChannelEntry] = [:]
     /// Channels that names had before.
     var formers: [Key: FormerChannels] = [:]
-    /// The names that were left out, as when their app is not configured here, by their present and former channels.
-    /// Another app may have the same bundle ID, and must neither delete nor take these channels.
+    /// The names that were not loaded, as when their app is not configured here, by the IDs of their current and former
+    /// channels. Another app may have the same bundle ID, and must neither delete nor adopt these channels.
     package var unloaded: [[UInt8]: Key] = [:]
     var lines: [UInt16: Line] = [:]
     /// The stored row of each app's `ChannelScope`.
@@ -102,20 +109,21 @@ package final class ChannelCatalogue {
     /// What the caller has not taken yet.
     var effects: [Effect] = []
 
-    /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Counting on from it keeps
-    /// late answers from matching new operations.
+    /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Continuing from it keeps
+    /// late responses from matching new operations.
     package init(settings: OwnerSettings, lastIntent: UInt64 = 0) {
         self.settings = settings
         self.lastIntent = lastIntent
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Removes and returns the pending effects, in order.
     package func takeEffects() -> [Effect] {
         defer { effects = [] }
         return effects
     }
 
-    /// Apps were added or changed. Where a wrong bundle ID was put right, APNs may know a name's former channels again.
+    /// Applies reloaded settings. If a wrong bundle ID was corrected, APNs may know a name's former channels again, so
+    /// they are checked.
     package func use(_ new: OwnerSettings) {
         let changed = settings.appsWithOtherChecksum(in: new)
         let moved = names.keys.filter { settings.channelScopes[$0] != new.channelScopes[$0] }
@@ -134,7 +142,7 @@ package final class ChannelCatalogue {
 
     /// When a postponed operation is due, in milliseconds since boot.
     package var nextDeadline: Int64? {
-        // Apps with an operation in flight need no timer: its answer advances them.
+        // Apps with an operation in flight need no timer: its response advances them.
         lines.compactMap { app, line -> Int64? in
             guard line.step == nil, line.underWay.isEmpty else { return nil }
             let queued = line.queue.isEmpty ? nil : line.notBefore
@@ -159,7 +167,7 @@ package final class ChannelCatalogue {
         guard let app = entries[key]?.app else { return }
         formers[key] = former
         entries[key]?.alsoServed = former.served
-        // Settings may have been put right since the row was written.
+        // Check at once, because the settings may have been corrected since the row was written.
         lines[app, default: Line()].searches[key] = Search(dueAt: .min)
     }
 
@@ -310,8 +318,8 @@ package final class ChannelCatalogue {
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
             lines[entry.app]?.refused[key] = nil
-            // APNs may have the lost channel after all. It is stored as a former one, so that a refusal does not keep
-            // the name, whichever coordinator gets it. A full list would evict a channel that is yet to be deleted.
+            // APNs may have the lost channel after all. Storing it as a former one lets any coordinator free the name
+            // even if APNs refuses to delete it. Adding to a full list would evict a channel that is yet to be deleted.
             if formers[key]?.isFull == true {
                 entry.formerToDelete = entry.channelID
             } else if let lost = entry.channelID {
@@ -343,24 +351,25 @@ package final class ChannelCatalogue {
         }
     }
 
-    /// Deletes a channel that its owner calls over, if this node's settings agree: the owner's file may be outdated.
+    /// Deletes a channel whose owner reports that it ended long ago. This node's settings must agree, because the
+    /// owner's may be outdated.
     private func deleteEnded(_ key: Key) {
         guard let entry = entries[key], settings.endedChannelMilliseconds[entry.app] != nil else { return }
-        // The last `create` was not recorded and may have been a moment ago, so the time begins now.
+        // The last `create` was not recorded and may have been a moment ago, so the retention starts now.
         guard entry.keptUntil != 0 else { return keep(key) }
-        // Nobody waits for an answer.
+        // No caller waits for a response.
         if entry.keptUntil <= wallMilliseconds { delete(origin: 0, key: key) }
     }
 
-    /// Puts off the deletion of an ended channel whose ID is handed out: devices may follow it for the name's next
-    /// instance, of which the owner knows nothing yet. A margin spares most calls the write.
+    /// Defers the deletion of an ended channel whose ID is being returned to a caller. Devices may subscribe to it for
+    /// the name's next instance, which the owner does not know of yet. A margin of 1/16 saves most calls a write.
     private func keep(_ key: Key) {
         guard var entry = entries[key] else { return }
         if let time = settings.endedChannelMilliseconds[entry.app] {
             guard entry.keptUntil < wallMilliseconds + time else { return }
             entry.keptUntil = wallMilliseconds + time + time / 16
         } else {
-            // A time from an earlier setting would hide this call if the setting came back.
+            // Clear a time from an earlier setting. If that setting came back, the time would ignore this call.
             guard entry.keptUntil != 0 else { return }
             entry.keptUntil = 0
         }

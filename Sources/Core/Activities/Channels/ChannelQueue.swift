@@ -25,7 +25,7 @@ struct ChannelQueue: Hashable {
         }
     }
 
-    /// Takes the next name of the first producer that may have one.
+    /// Takes the next name of the first producer that `mayHave` accepts, and moves that producer to the back.
     mutating func next(where mayHave: ([UInt8]) -> Bool) -> Key? {
         guard let turn = turns.firstIndex(where: mayHave) else { return nil }
         let producer = turns.remove(at: turn)

@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 import Wire
 
-/// The channels that a name had before the one it has now, the oldest first: devices may follow them.
+/// The channels that a name had before its current one, oldest first. Devices may still subscribe to them.
 ///
 /// They are stored in a separate row, under a key that no name can have.
 package struct FormerChannels: Hashable, Sendable {

@@ -7,7 +7,7 @@ package struct Holdings: Sendable {
     /// Anonymous producers (with an empty name) are not counted.
     package subscript(producer: [UInt8]) -> Int { producer.isEmpty ? 0 : counts[producer] ?? 0 }
 
-    /// The producer's name in memory that all its holdings can share.
+    /// Returns the stored instance of the producer's name, so that all users of the name share one allocation.
     package func shared(_ producer: [UInt8]) -> [UInt8] {
         counts.index(forKey: producer).map { counts.keys[$0] } ?? producer
     }
@@ -16,7 +16,7 @@ package struct Holdings: Sendable {
         if !producer.isEmpty { counts[producer, default: 0] += 1 }
     }
 
-    /// `change` may be below zero.
+    /// Adds `change`, which may be negative, to the producer's count.
     package mutating func add(_ producer: [UInt8], _ change: Int) {
         guard change != 0, !producer.isEmpty else { return }
         let count = counts[producer, default: 0] + change

@@ -3,7 +3,8 @@ package import CarillonCoreTypes
 package import CarillonPrimitives
 package import Wire
 
-/// What every part of an owner works with: the settings, the time, the node's condition, and where rows and effects go.
+/// The state that all parts of an owner share: the settings, the time, the node's condition, and the destinations of
+/// rows and effects.
 package final class OwnerContext {
     package let shards: OwnedShards
     package let buffer: WriteBuffer
@@ -12,8 +13,8 @@ package final class OwnerContext {
 
     /// The settings at startup, with the apps as last reloaded.
     package private(set) var settings: OwnerSettings
-    /// Whether names may be released to lanes: false while the node has no lease. The lanes themselves hold back
-    /// records that were released earlier.
+    /// Whether keys may be released to lanes: false while the node has no lease. The lanes themselves hold back records
+    /// that were released earlier.
     package var maySend = true
     /// Whether this node has received the device registry. Starts wait until it has.
     package var knowsDevices = true
@@ -32,7 +33,7 @@ package final class OwnerContext {
     package var shardsByOwner: () -> [[UInt16]] = { [] }
     /// The time of the input that is being handled.
     package var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
-    /// `settings.mutant`, which is read on the way of every event.
+    /// A copy of `settings.mutant`, for cheap access on the path of every event.
     package let mutant: Mutant?
     package internal(set) var appIndex: [String: UInt16]
     /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.

@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 package import Codes
 import Wire
 
-/// Collects an owner's effects in order, with its counters, and words its refusals.
+/// Collects an owner's effects in order, keeps its counters, and builds its refusals.
 package final class OwnerOutbox {
     /// Counts since the start.
     package var counters = OwnerCounters()
@@ -19,7 +19,7 @@ package final class OwnerOutbox {
         keysMax = settings.keysMax
     }
 
-    /// Appends what is to be done, in order, and forgets it.
+    /// Moves the pending effects to the end of `taken`, in order.
     package func takeEffects(into taken: inout [OwnerEffect]) {
         guard !taken.isEmpty else { return swap(&taken, &effects) }
         taken += effects

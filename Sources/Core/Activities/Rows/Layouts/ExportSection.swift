@@ -4,7 +4,7 @@ package import Wire
 package struct ExportSection {
     package let id: UInt64
     package let count: Int
-    /// Lists that fill a gap with their last entry are read from the end, so that no entry is missed.
+    /// Lists that remove an entry by moving their last one into its slot are read from the end, so that none is missed.
     package var isReadBackward: Bool = true
     package let record: (Int) -> TransferRecord?
 

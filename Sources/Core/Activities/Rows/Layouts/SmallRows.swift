@@ -1,8 +1,8 @@
 package import CarillonActivityTypes
 import Wire
 
-/// The stored forms of an alert's intent and of outcomes: small rows beside the record, so that neither rewrites a
-/// payload.
+/// The stored forms of an alert's intent and of outcomes. They are small rows separate from the record, so that
+/// changing them does not rewrite a payload.
 package enum SmallRows {
     /// Version of both layouts.
     static let layoutVersion: UInt8 = 1
@@ -26,8 +26,8 @@ package enum SmallRows {
         coder.field(&originalSequence)
     }
 
-    /// The final outcomes among the recent events, by sequence. Those that the row of `record` has are left out, unless
-    /// they are all that is stored of a higher sequence than the record's.
+    /// Encodes the final outcomes among the recent events, by sequence. Those that the row of `record` already has are
+    /// left out, unless their sequence is above the record's, of which nothing else is stored.
     package static func encodeSettlement(_ recent: RecentEvents, beyond record: EventRecord? = nil) -> [UInt8] {
         let items = recent.outcomes(
             missingFrom: record?.recent ?? RecentEvents(), orAbove: record?.version.sequence ?? 0)

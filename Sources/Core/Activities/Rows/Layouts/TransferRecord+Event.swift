@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 import Wire
 
-/// An event as an export has it.
+/// Converts a record to its exported form.
 extension TransferRecord.Event {
     package init(_ record: EventRecord, _ outcome: EventOutcome) {
         self.init()

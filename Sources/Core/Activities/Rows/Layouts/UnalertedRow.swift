@@ -1,20 +1,21 @@
 package import CarillonActivityTypes
 import Wire
 
-/// Says that a token has certainly not had an alert, although the name's intent says that it may have.
+/// Records that an alert has certainly not reached a token, although the key's intent row says that it may have.
 ///
-/// The row has the kind `behind`. A version that does not know this form reads it as the plain mark: it sends the
-/// state quietly and then deletes the row. It never rings for an event with an intent, so the row stays true.
+/// The row has the kind `behind`. A release that does not know this layout reads it as the plain "behind" mark: it
+/// sends the state without the alert and then deletes the row. Such a release never sends the alert of an event with an
+/// intent, so the row stays true.
 package struct UnalertedRow: Hashable, Sendable {
     /// First byte of the stored form. The plain mark has 1, and a `RejectionRecord` 2.
     static let layoutVersion: UInt8 = 3
 
     private var originalSequence: UInt64 = 0
-    /// A forgotten name numbers its events anew, so `originalSequence` alone could be that of another event.
+    /// A forgotten key numbers its events anew, so `originalSequence` alone could be that of another event.
     private var acceptedAtMilliseconds: Int64 = 0
     /// Whether APNs had accepted a push for the token before.
     package private(set) var wasServed = false
-    /// The epoch of the writer if the alert is beside the newest record, and otherwise 0.
+    /// The writer's epoch if the alert is in the protected slot, and 0 if it is the newest record.
     private var epoch: UInt64 = 0
 
     package init(_ record: EventRecord, wasServed: Bool, protectedIn epoch: UInt64 = 0) {

@@ -1,21 +1,28 @@
 import CarillonActivityTypes
 import Wire
 
-/// Effects that wait until rows of their shard are committed: a queue for each shard, so that one without quorum holds
-/// up no other. All queues share one pool; nothing is allocated for an effect once the pool has grown.
+/// Holds effects until the rows of their shard are committed.
+///
+/// Each shard has its own queue, so one without quorum holds up no other. The queues are linked lists in one pool, so
+/// holding an effect allocates nothing once the pool has grown.
+///
+/// Invariants:
+/// - Batch numbers never decrease along a queue, so a commit releases a prefix of it, in the order of `hold`.
+/// - `waiting` has exactly the shards whose queue is not empty, and `Queue.position` is each one's index in it.
+/// - `count` is the total length of all queues, and `stuckCount` that of the stuck shards' queues.
 struct Gate: Sendable {
     /// The shard that an effect has to wait for after the first one.
     struct Second: Sendable {
         var shard: UInt16
         var batch: UInt64
-        /// Which adoption of the shard is meant.
+        /// The shard's `OwnedShardState.adoption` when the effect was held.
         var adoption: UInt64
     }
 
     private struct Item: Sendable {
         var batch: UInt64
         var next: Int32
-        /// Nil in an unused place.
+        /// Nil in a free slot of the pool.
         var effect: OwnerEffect?
         var second: Second?
     }
@@ -26,14 +33,14 @@ struct Gate: Sendable {
         var count = 0
         /// The shard's index in `waiting`; -1 while the queue is empty.
         var position = -1
-        /// How many looks in a row have found effects waiting, with no commit in between.
+        /// How many checks in a row have found effects waiting, with no commit in between.
         var looks = 0
 
         var isStuck: Bool { looks == Gate.looksMax }
     }
 
-    /// A shard is stuck after five to six seconds, when the gateway has given up the first of its callers. The gate
-    /// counts looks instead of time, so that a pause of the process counts as one second at most.
+    /// A shard is stuck after five to six seconds, by which time the gateway has timed out its first request. The gate
+    /// counts checks instead of time, so that a pause of the process counts as one second at most.
     private static let looksMax = 6
     private static let lookMilliseconds: Int64 = 1_000
 
@@ -46,7 +53,7 @@ struct Gate: Sendable {
     private(set) var count = 0
     /// Those of them that wait for stuck shards.
     private(set) var stuckCount = 0
-    /// When the next look is due, in milliseconds since boot.
+    /// When the next check is due, in milliseconds since boot.
     private var lookAt = Int64.min
 
     /// Effects that wait for one shard.
@@ -61,7 +68,7 @@ struct Gate: Sendable {
     /// Whether effects wait for the shard and it has committed nothing for a long time.
     func isStuck(_ shard: UInt16) -> Bool { queues[Int(shard)].isStuck }
 
-    /// Looks for stuck shards when that is due. It needs no deadline, because a node's other parts cause enough turns.
+    /// Checks for stuck shards about once a second. It needs no timer, because a node's other parts cause enough turns.
     mutating func watch(now: Int64) {
         guard now >= lookAt else { return }
         lookAt = now + Self.lookMilliseconds
@@ -82,8 +89,7 @@ struct Gate: Sendable {
         if queues[number].isStuck { stuckCount += change }
     }
 
-    /// Holds an effect back. Batches never go down along a queue, so an effect may wait for a later batch than it
-    /// needs.
+    /// Holds an effect until `batch` is committed, or until the batch of the effect before it if that is later.
     mutating func hold(_ effect: consuming OwnerEffect, _ shard: UInt16, until batch: UInt64, second: Second? = nil) {
         let number = Int(shard)
         let last = queues[number].last

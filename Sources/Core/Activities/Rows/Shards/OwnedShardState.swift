@@ -1,18 +1,19 @@
 import Wire
 
-/// What the core of an owner knows of one shard.
+/// An owner's state of one shard.
 package struct OwnedShardState {
-    /// Whether it is served here.
+    /// Whether this node owns the shard. It may still be loading.
     var isOwned = false
-    /// True while it has only tokens that were read ahead of its adoption.
+    /// True while only the shard's tokens are loaded, which are read ahead of its other rows.
     var isReadAhead = false
     /// The channels that were deleted during that time, whose records are among the rows still to come.
     var deletedChannels: [Key] = []
-    /// True during a hand-over, when no record of the shard is released.
+    /// True during a handoff, when no record of the shard is released.
     package var isPaused = false
-    /// The batch in which records were last put back. The next owner must find it.
+    /// The last batch that recorded pushes as unsent after all. A handoff waits for its commit, or the next owner would
+    /// assume that they may have been sent.
     package var putBack: UInt64 = 0
-    /// The epoch of its versions.
+    /// The ownership epoch, which is part of every new version of the shard's keys.
     package var epoch: UInt64 = 0
     /// How many replicas an acknowledged event has.
     package var replicaCount = 1

@@ -3,6 +3,13 @@ import CarillonPrimitives
 package import Wire
 
 /// The shards that this node owns: their epochs and how far their writes are committed.
+///
+/// Invariants:
+/// - `releases` implies `serves`, which implies `owns`. An owned shard is not served until its rows are loaded, and a
+///   served one releases nothing while it is paused for a handoff.
+/// - Each time a shard becomes owned, its state is reset and its `adoption` number increases. Until the next time,
+///   `committed` never decreases.
+/// - The seed that maps keys to shards does not change while any shard is owned.
 package final class OwnedShards {
     /// How many nodes share the shards, including nodes that are down.
     package var membersCount = 1
@@ -15,13 +22,13 @@ package final class OwnedShards {
         shardSeed = seed
     }
 
-    /// Shards that are served here, the registry among them.
+    /// The number of owned shards, including the registry.
     package var shardCount: Int { states.count { $0.isOwned } }
 
     package subscript(shard: UInt16) -> OwnedShardState { states[Int(shard)] }
 
-    /// Sets the seed that hashes keys to shards, for a node that started without the cluster's charter. Ignored once a
-    /// shard is owned.
+    /// Sets the seed that hashes keys to shards, for a node that started before it knew the cluster's seed. It is
+    /// ignored while any shard is owned.
     package func setShardSeed(_ seed: (UInt64, UInt64)) {
         guard !states.contains(where: \.isOwned) else { return }
         shardSeed = seed
@@ -30,10 +37,10 @@ package final class OwnedShards {
     /// The shard of a key.
     package func shard(of key: Key) -> UInt16 { Wire.shard(of: key, seed: shardSeed) }
 
-    /// Whether the shard is served here.
+    /// Whether this node owns the shard. It may still be loading; see `serves`.
     package func owns(_ shard: UInt16) -> Bool { Int(shard) < states.count && states[Int(shard)].isOwned }
 
-    /// Whether nothing of the shard waits for copies.
+    /// Whether all of the shard's writes are committed.
     package func isCommitted(_ shard: UInt16) -> Bool { states[Int(shard)].written <= states[Int(shard)].committed }
 
     /// Whether a producer's `count` has reached its limit `most`. The limit assumes an even share of the shards, so it
@@ -61,14 +68,14 @@ package final class OwnedShards {
         return true
     }
 
-    /// Goes on with a served shard in its next epoch, in which an acknowledged event has so many replicas.
+    /// Moves an owned shard to its next epoch, with a new replica count.
     package func renew(_ shard: UInt16, epoch: UInt64, replicaCount: Int) {
         guard owns(shard) else { return }
         (states[Int(shard)].epoch, states[Int(shard)].replicaCount) = (epoch, replicaCount)
     }
 
-    /// Whether this run has acknowledged an event. One that is not committed is refused when its shard goes; its
-    /// producer sends it again, and may get receipts for that.
+    /// Whether this process has acknowledged an event. An uncommitted event is refused when its shard moves away; its
+    /// producer then sends it again, and may get receipts for that attempt.
     package func isAcknowledged(_ origin: UInt64?, _ firstBatch: UInt64, in shard: UInt16) -> Bool {
         origin != nil && firstBatch <= states[Int(shard)].committed
     }

@@ -3,8 +3,8 @@ import CarillonCoreTypes
 package import CarillonPrimitives
 package import Wire
 
-/// The rows that this node cannot use, kept for when their app is added. They are counted by app as they come, so that
-/// a look at the node's health decodes none.
+/// The rows that this node cannot use, kept until their app is added. They are counted by app on arrival, so that a
+/// health check need not decode them.
 package final class UnreadRows {
     /// What one shard has of one app.
     private struct Share {
@@ -20,9 +20,9 @@ package final class UnreadRows {
 
     private var adoptions: [UInt16: Adoption] = [:]
     private var shares: [UInt16: [String: Share]] = [:]
-    /// How many rows of each shard were left out because their form is newer.
+    /// How many rows of each shard were left out because a newer release wrote them.
     private var newerCounts: [UInt16: Int] = [:]
-    /// The rows of the registry by their tombstones, and how many tokens each app has.
+    /// The registry's rows, keyed by their tombstones (kind and key without a value), and each app's token count.
     private var devices: [RowContent: RowContent] = [:]
     private var deviceCounts: [String: Int] = [:]
     /// The keys of the channels' rows, by app.

@@ -5,6 +5,13 @@ import Codes
 package import Wire
 
 /// Collects writes into batches, and holds effects back until their batch is committed.
+///
+/// Invariants:
+/// - The writes between two calls of `closeBatch` form one `write` effect, and batch numbers only increase.
+/// - An effect passed to `afterWrites` or `after` is emitted only once the rows that it depends on are committed, so no
+///   ack or push gets ahead of its data. The exceptions are the effects of a relinquished shard (`drop`,
+///   `takeHeldEffects`) and the simulation's mutants.
+/// - A commit releases the effects of its shard in the order in which they were held.
 package final class WriteBuffer {
     /// The number of the batch that the current turn writes.
     package private(set) var batchNumber: UInt64 = 1
@@ -24,25 +31,25 @@ package final class WriteBuffer {
         self.shards = shards
     }
 
-    /// Effects that wait for disk and copies.
+    /// The number of effects that wait for a commit.
     package var heldBackCount: Int { gate.count }
 
-    /// The held effects that count against the limits of the whole node and the producers' credit. What waits for stuck
-    /// shards is left out, because refusing or slowing others would not make it less.
+    /// The held effects that count against the limits of the whole node and the producers' credit. Those of stuck
+    /// shards are left out, up to `stuckEffectsMax`, because refusing or slowing other requests would not release them.
     package var backlog: Int { gate.count - min(gate.stuckCount, stuckEffectsMax) }
 
     package var hasWrites: Bool { !writes.isEmpty }
 
     package var hasStuckShards: Bool { gate.stuckCount > 0 }
 
-    /// The code is the one with which the gateway gives a request up, because the same holds: an earlier attempt may
+    /// Refuses a request for a stuck shard. It uses the gateway's timeout code, because here too an earlier attempt may
     /// have been accepted.
     package func refuseStuck(_ origin: UInt64) {
         guard !storeIsFailing else { return outbox.refuseNotStored(origin) }
         outbox.refuse(origin, .noAnswer, "too few replicas of the shard are confirming writes; run `carillon status`")
     }
 
-    /// Answers once everything written of the shard so far is committed.
+    /// Responds once all of the shard's writes so far are committed.
     package func respondAfterWrites(_ shard: UInt16, _ origin: UInt64, _ reply: Reply) {
         afterWrites(shard, .reply(origin: origin, reply))
     }
@@ -72,7 +79,7 @@ package final class WriteBuffer {
         }
     }
 
-    /// The same for everything written of two shards.
+    /// Emits an effect once all writes so far of both shards are committed.
     package func afterWrites(_ first: UInt16, and second: UInt16, _ effect: OwnerEffect) {
         if shards.isCommitted(second) || first == second { return afterWrites(first, effect) }
         if shards.isCommitted(first) { return afterWrites(second, effect) }
@@ -134,8 +141,8 @@ package final class WriteBuffer {
         }
     }
 
-    /// Drops an effect that waited for a relinquished shard. A waiting caller is told to retry, and this node's lanes
-    /// still hear what is withdrawn; other effects are left to the next owner.
+    /// Drops an effect that waited for a relinquished shard. A waiting caller is told to retry, and a `withdraw` still
+    /// goes to this node's lanes. Other effects are left to the next owner.
     package func drop(_ effect: OwnerEffect) {
         if case .reply(let origin, _) = effect { outbox.refuseMoved(origin) }
         if case .withdraw = effect { outbox.emit(effect) }
