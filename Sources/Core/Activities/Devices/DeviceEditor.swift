@@ -31,13 +31,13 @@ final class DeviceEditor {
 
     private var table: DeviceTable { registry.table }
 
-    /// The tokens that their users have lost since the last call.
+    /// The tokens that were taken from their users since the last call, by removal or because the phone changed hands.
     func takeLostTokens() -> [Destination] {
         defer { lost = [] }
         return lost
     }
 
-    /// Returns whether the device is new, and whether its tokens have changed.
+    /// Applies an update, and returns whether the device is new and whether its tokens have changed.
     func apply(_ update: DeviceUpdate, by caller: Caller) throws(Fault) -> (isNew: Bool, changesTokens: Bool) {
         try update.validate(appCount: context.settings.apps.count)
         if update.fcmToken != nil { try checkAndroid(update.name.app) }
@@ -64,7 +64,7 @@ final class DeviceEditor {
 
         if let evicted { registry.removeProfile(of: evicted) }
         for holder in holders { release(holder, to: update) }
-        // Tokens that only come along keep their times and faults.
+        // Tokens that move with a merged record, without being named in the update, keep their times and faults.
         let changesTokens = replace(
             own.tokens, with: wanted.filter { token in !carried.contains { $0.destination == token.destination } },
             for: update, by: caller)
@@ -92,6 +92,8 @@ final class DeviceEditor {
         return Fault(.badField, detail, at: "device")
     }
 
+    /// Signs out the matching devices.
+    ///
     /// The sign-out is recorded even if no such device is registered, because update tokens need no registered device.
     func signOut(_ pattern: DeviceName, ends: Bool) throws(Fault) -> DeviceResponse {
         let known = try devices(matching: pattern)
@@ -182,7 +184,7 @@ final class DeviceEditor {
 
     // MARK: Phones that change their names
 
-    /// Older nodes know only single tokens.
+    /// Whether a device's whole record moves with its token to a new name. Older nodes can move only single tokens.
     private var movesRecords: Bool { context.featureLevel.supports(.deviceProfiles) }
 
     /// The other devices that have one of the update's tokens. Only a token identifies a phone: many users may give
@@ -225,7 +227,8 @@ final class DeviceEditor {
         }
     }
 
-    /// A name that is forgotten is signed out now, because no later sign-out would find its update tokens.
+    /// Drops the oldest former names beyond the limit. They are signed out now, because no later sign-out would find
+    /// their update tokens.
     private func trimFormerNames(of profile: inout DeviceProfile, app: UInt16) {
         guard context.featureLevel.supports(.cardControl) else { return profile.formerNames = [] }
         let forgotten: [StartTargets.Recipient] = profile.formerNames.dropLast(DeviceProfile.formerNamesMax)
@@ -234,7 +237,7 @@ final class DeviceEditor {
         signOut(formerNames: StartTargets(recipients: forgotten).names(app: app), ends: true)
     }
 
-    /// A name that has tokens again is another phone's by now.
+    /// Signs out former names, except those that have tokens again and so belong to another phone by now.
     private func signOut(formerNames: [DeviceName], ends: Bool) {
         for name in formerNames where table.tokens(of: name).isEmpty { registry.noteSignOut(of: name, ends: ends) }
     }
@@ -246,7 +249,8 @@ final class DeviceEditor {
 
     // MARK: Limits
 
-    /// Makes room for a user's new device. Reinstalls leave profiles without tokens behind, and the oldest goes.
+    /// The device to remove if a user with a new device is at the limit. Reinstalls leave profiles without tokens
+    /// behind, and the oldest of those is chosen.
     private func deviceToEvict(for name: DeviceName, leaving: [DeviceRecord]) throws(Fault) -> DeviceName? {
         let (slots, most): ([Int], Int) = (table.slots(ofUser: name.user, app: name.app), DeviceTable.devicesPerUserMax)
         guard slots.count >= most, !movesRecords || !leaving.contains(where: { $0.name.user == name.user }) else {
@@ -293,8 +297,8 @@ final class DeviceEditor {
         from old: DeviceRecord, to new: DeviceProfile, tokens: Int, isMove: Bool, by caller: Caller
     ) throws(Fault) {
         guard let fault = context.memoryRoom.refusal else { return }
-        // A token that moves must be followed, or a former user would go on getting pushes. A phone's later requests
-        // would wait behind a refused topic, so it may have a few.
+        // Even with full memory, a token must be able to move, or its former user would go on getting pushes. A phone
+        // may add a few topics, because its later requests would wait behind a refused one.
         let mayAddTopics: Bool =
             (caller.producer.isOfPhones || isMove)
             && max(new.topics.count, new.mutedTopics.count, new.endedTopics.count) <= Self.fewTopics

@@ -19,7 +19,7 @@ struct DeviceRecord {
     /// Its part of `DeviceTable.load`.
     var load: Int { isNew ? 0 : max(1, tokens.count) }
 
-    /// Drops the version of Android if the update makes the device an iPhone, where it would count as that of iOS.
+    /// Clears the Android version if the update makes the device an iPhone, where it would be read as an iOS version.
     mutating func leaveAndroid(for update: DeviceUpdate) {
         guard tokens.first?.destination.provider == .fcm, update.tokens.first?.destination.provider == .apns else {
             return
@@ -27,7 +27,7 @@ struct DeviceRecord {
         profile?.traits.osVersion = nil
     }
 
-    /// Adds what the phone had under a former name. Newer values win, and older ones yield to the limits.
+    /// Merges in the phone's record under a former name. Newer values win, and older ones are dropped at the limits.
     mutating func merge(_ former: DeviceRecord) {
         let all: [DeviceToken] = (tokens + former.tokens).sorted {
             $0.registeredAtMilliseconds > $1.registeredAtMilliseconds

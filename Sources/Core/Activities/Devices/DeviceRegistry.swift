@@ -6,7 +6,16 @@ package import CarillonRows
 package import Codes
 package import Wire
 
-/// This node's copy of the devices' tokens, profiles and sign-outs, with their rows and what APNs has said of them.
+/// This node's view of the devices' tokens, profiles and sign-outs, and of APNs' refusals of those tokens.
+///
+/// Every node has the whole registry in memory.
+///
+/// Invariants:
+/// - Only the owner of `Shard.registry` writes rows. Other nodes follow it through `observe`.
+/// - Another node may change a token locally, as after a refusal. It then lists the row in `unconfirmed`, so that the
+///   row is read again when the owner changes.
+/// - A token's `refusal` and `isDisputed` are never stored, so they are known only to the node that set them.
+/// - `tableVersion` grows whenever the table is replaced, which invalidates all slots.
 package final class DeviceRegistry {
     /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
@@ -48,7 +57,7 @@ package final class DeviceRegistry {
     /// How old a token's stored time of last use may get before it is rewritten, so that most starts cause no write.
     private var useMilliseconds: Int64 { context.settings.deviceTokenKeepMilliseconds / 6 }
 
-    /// The work that this turn has put into topics, counted in ordinary devices.
+    /// The work that this turn has spent on topics, in the units of `Effort`.
     package var effortInTurn: Int { turnEffort.spent }
 
     package var hasMoreToFree: Bool { !formerRegistries.isEmpty }
@@ -78,7 +87,7 @@ package final class DeviceRegistry {
         store(row.tombstone)
     }
 
-    /// Writes a row that has changed in memory. On other nodes than the owner, the change stays local.
+    /// Writes a row that has changed in memory. On any node but the owner, the change stays local.
     private func store(_ row: RowContent) {
         guard context.shards.owns(Shard.registry) else { return unconfirmed.insert(row) }
         unconfirmed.noteWrite(row, batch: context.buffer.batchNumber)
@@ -126,7 +135,7 @@ package final class DeviceRegistry {
         store(SignOut().row(of: name, app: app(of: name)).tombstone)
     }
 
-    /// Tells every node to remove what it has so far of the user, or of a guest's device.
+    /// Tells every node to remove all data stored so far for a user, or for a guest's device.
     func noteErasure(of name: DeviceName) {
         let pseudonym = Erasures.pseudonym(of: name, seed: context.shards.shardSeed)
         let erasure = SignOut(stopsUpTo: timeAfterSignOut(of: name))
@@ -139,8 +148,10 @@ package final class DeviceRegistry {
         erasures.time(of: Erasures.pseudonym(of: name, seed: context.shards.shardSeed))
     }
 
-    /// Whether a sign-out or erasure covers what was stored at `time`. A time far ahead of both it and the clock dates
-    /// from before the clock was set back.
+    /// Whether a sign-out or erasure covers what was stored at `time`.
+    ///
+    /// A time far ahead of both the sign-out and the clock is covered too, because it was stored before the clock was
+    /// set back.
     package func precedes(_ time: Int64, signOutAt signOut: Int64?) -> Bool {
         guard let signOut else { return false }
         return time <= signOut
@@ -151,7 +162,7 @@ package final class DeviceRegistry {
         precedes(time, signOutAt: signOuts.covering(device)?.stopsUpTo) || wasErased(device, since: time)
     }
 
-    /// Whether a sign-out has ended the cards that the device had at `time`, whichever node's clock that is by.
+    /// Whether a sign-out has ended the cards that the device had at `time`, allowing for clock skew between nodes.
     package func hasEndedCards(of device: DeviceName, since time: Int64) -> Bool {
         signOuts.covering(device)?.endsUpTo ?? 0 > time + Self.skewMilliseconds
     }
@@ -163,7 +174,7 @@ package final class DeviceRegistry {
     package func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
 
     /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the registry it is notified,
-    /// and the local copy changes at once to avoid useless sends.
+    /// and the local table changes at once to avoid useless sends.
     private func mark(_ destination: Destination, _ fault: TokenFault?) {
         guard table.token(destination) != nil else { return }
         if !context.shards.owns(Shard.registry) { context.outbox.emit(.deviceTokenRefused(destination, fault)) }
@@ -171,8 +182,10 @@ package final class DeviceRegistry {
         changeStored(destination) { $0.fault = fault }
     }
 
-    /// Follows another node's verdict on a token. A removal comes a minute after its fault was reported, so a token
-    /// without a fault has been registered or served since, and stays.
+    /// Applies a refusal that another node has reported; a nil `fault` asks for the token's removal.
+    ///
+    /// A removal comes a minute after its fault was reported. If the token has no fault by then, it has been registered
+    /// again or accepted by APNs, and stays.
     package func hearRefusal(of destination: Destination, _ fault: TokenFault?) {
         guard fault != nil || table.token(destination)?.fault != nil else { return }
         mark(destination, fault)
@@ -234,7 +247,7 @@ package final class DeviceRegistry {
         {
             return true
         }
-        // A trial that got no answer has not confirmed that the token is dead.
+        // A trial that got no response has not confirmed that the token is dead.
         guard token.fault != .dead || refusal.count == 0 else { return false }
         let pause = Self.deviceTrialPauses[max(0, min(refusal.count, Self.deviceTrialPauses.count) - 1)]
         return now.bootMilliseconds - refusal.triedAt >= pause
@@ -245,7 +258,7 @@ package final class DeviceRegistry {
         startTrials[app]?.isOpen(now: now.bootMilliseconds) ?? true
     }
 
-    /// Whether scouts (trial sends to refused tokens) are in flight, whose answers decide if more may be tried.
+    /// Whether probes (trial starts to refused tokens) are in flight, whose responses decide if more may be tried.
     package func awaitsScouts(_ app: UInt16) -> Bool {
         !startTrials.isEmpty && startTrials[app]?.isUndecided(now: now.bootMilliseconds) == true
     }
@@ -273,8 +286,8 @@ package final class DeviceRegistry {
         startTrials[destination.app, default: StartTrials()].markMassRefused(destination)
     }
 
-    /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt. A token whose row
-    /// was loaded again meanwhile stays, because the doubt is not stored.
+    /// Removes a device token a minute after APNs reported it dead, unless that was part of a mass refusal. A token
+    /// whose row was loaded again meanwhile stays, because mass refusals are not stored.
     package func removeIfStillDead(deviceToken destination: Destination) {
         guard let token = table.token(destination), token.fault == .dead, let refusal = token.refusal,
             !refusal.isMassRefused, now.bootMilliseconds - refusal.triedAt >= TokenTrials.lookMilliseconds
@@ -313,7 +326,7 @@ package final class DeviceRegistry {
         mark(destination, fault)
     }
 
-    /// Empties this node's copy. No row is deleted.
+    /// Empties this node's registry in memory. No row is deleted.
     func removeAll() {
         if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
         table = DeviceTable(tableVersion: tableVersion + 1)
@@ -334,7 +347,7 @@ package final class DeviceRegistry {
 
     // MARK: Loading and following the registry
 
-    /// A device's token, and what it starts.
+    /// A device's token, and the attributes type that it starts.
     private typealias Registration = (device: DeviceName, type: [UInt8], token: Destination)
 
     private func registration(ofRow key: [UInt8]) -> Registration? {
@@ -430,7 +443,7 @@ package final class DeviceRegistry {
         if !adoption.isIncremental || context.mutant == .registryForgotten { removeAll() }
     }
 
-    /// Call it after loading rows.
+    /// Discards the change lists if the whole table was replaced. Call it after loading rows.
     package func finishLoading() {
         if isReplaced { _ = (table.takeChanged(), table.takeDepartures(), table.takeReporters()) }
         isReplaced = false

@@ -35,9 +35,9 @@ package final class DeviceRequests {
 
     private var waiting: FIFO<Request> = FIFO()
     private var waitingDevices: Int = 0
-    /// How far the first waiting batch has come.
+    /// The progress of the first waiting batch.
     private var progress: (next: Int, created: Int, refused: [DeviceRefusal]) = (0, 0, [])
-    /// The ownership under which `progress` was made. Its rows may have been lost with it.
+    /// The registry's epoch when `progress` was made. If the epoch has changed, those rows may have been lost.
     private var progressEpoch: UInt64 = 0
     private var servedInTurn: Int = 0
 
@@ -56,7 +56,8 @@ package final class DeviceRequests {
         servedInTurn + registry.effortInTurn < Self.devicesPerTurn && registry.bytesInTurn < Self.bytesPerTurn
     }
 
-    /// Returns the tokens that their users have lost, to which nothing more may be sent.
+    /// Queues a request and serves what fits into this turn. Returns the tokens that their users have lost, to which
+    /// nothing more may be sent.
     package func submit(_ request: Request) -> [Destination] {
         guard waitingDevices < Self.waitingDevicesMax else {
             let detail = "\(waitingDevices) device updates are waiting; send fewer batches at a time"
@@ -69,7 +70,7 @@ package final class DeviceRequests {
         return editor.takeLostTokens()
     }
 
-    /// Returns the same as `submit`.
+    /// Serves further waiting requests, and returns the lost tokens as `submit` does.
     package func endTurn() -> [Destination] {
         serveWaiting()
         servedInTurn = 0
@@ -149,7 +150,7 @@ package final class DeviceRequests {
         return .updated(accepted: accepted, created: progress.created, refused: progress.refused)
     }
 
-    /// Returns what was left out of the update.
+    /// Applies one update, and returns a fault that describes the part of it that was ignored, if any.
     private func apply(_ update: DeviceUpdate, by caller: DeviceEditor.Caller) throws(Fault) -> Fault? {
         var update: DeviceUpdate = update
         let ignored: Fault? = update.keepPlatform(in: registry.table)

@@ -5,7 +5,8 @@ import CarillonRows
 import Codes
 import Wire
 
-/// Keeps an iPhone an iPhone. iOS apps that use Firebase have an FCM token too, and backends forward it.
+/// Keeps an FCM token from turning an iPhone into an Android device. iOS apps that use Firebase have an FCM token too,
+/// and backends forward it.
 extension DeviceUpdate {
     /// Removes an FCM token that would replace APNs tokens although the update does not name Android, and returns why.
     mutating func keepPlatform(in table: DeviceTable) -> Fault? {

@@ -5,9 +5,9 @@ import CarillonRows
 package import Codes
 import Wire
 
-/// The rules of an update that need no other device.
+/// The rules for an update that do not depend on other devices.
 extension DeviceUpdate {
-    /// The entries of all its lists of topics and prefixes.
+    /// The total number of entries in its lists of topics and prefixes.
     var listedTopicCount: Int {
         (topics?.count ?? 0) + addedTopics.count + removedTopics.count + (topicPrefixes?.count ?? 0)
             + endedTopics.count + mutedTopics.count + unmutedTopics.count

@@ -56,7 +56,7 @@ package struct SignOuts {
     /// The next sign-out that this node has yet to apply to its update tokens.
     mutating func takeNew() -> DeviceName? { news.removeFirst() }
 
-    /// Checks the next entries. A search of all begins every ten minutes.
+    /// Checks the next `count` entries, and returns the expired ones. A pass over all entries begins every ten minutes.
     mutating func findExpired(after milliseconds: Int64, atMost count: Int, now: Moment) -> [DeviceName] {
         if unchecked == 0, searchAt <= now.bootMilliseconds {
             (unchecked, searchAt) = (all.count, now.bootMilliseconds + 600_000)

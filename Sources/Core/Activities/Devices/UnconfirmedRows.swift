@@ -1,12 +1,12 @@
 import CarillonPrimitives
 import Wire
 
-/// Names the rows in which the registry in memory may differ from this node's replica. Only these are read again when
+/// Tracks the rows in which the registry in memory may differ from this node's replica. Only these are read again when
 /// the registry's owner changes.
 struct UnconfirmedRows {
-    /// The owner's writes, which are dropped if it loses the shard too early.
+    /// The owner's writes, which are dropped if it loses the shard before they are committed.
     private var uncommitted: FIFO<(batch: UInt64, row: RowContent)> = FIFO()
-    /// Tombstones, which serve as the rows' names.
+    /// The tombstones of the rows, which identify them without their values.
     private var names: LargeMap<RowContent, Void> = LargeMap()
 
     mutating func noteWrite(_ row: RowContent, batch: UInt64) { uncommitted.append((batch, row)) }

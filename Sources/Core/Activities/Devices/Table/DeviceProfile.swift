@@ -18,10 +18,10 @@ package struct DeviceProfile: Hashable, Sendable {
     static let layoutVersion: UInt8 = StoredKind.deviceProfile.newestLayout
     /// Set in the byte of the switches if a report of cards follows.
     private static let cardsBit: UInt8 = 0x10
-    /// Older ended topics are forgotten. Their cards have ended by then.
+    /// How many ended topics of earlier updates are kept. The cards of older ones have ended by then.
     private static let endedTopicsMax: Int = 32
     package static let formerNamesMax: Int = 4
-    /// Of all muted topics together, so that the device fits into one line of an export.
+    /// The size limit of all muted topics together, so that the device fits into one line of an export.
     package static let mutedBytesMax: Int = 32_768
 
     package var traits: DeviceTraits = DeviceTraits()
@@ -47,7 +47,7 @@ package struct DeviceProfile: Hashable, Sendable {
         (self.updatedAtMilliseconds, self.laterFields) = (updatedAtMilliseconds, laterFields)
     }
 
-    /// The entries of all its lists of topics.
+    /// The total number of entries in its lists of topics.
     var listedTopicCount: Int { topics.count + mutedTopics.count + endedTopics.count }
 
     /// `now` is in milliseconds since 1970.
@@ -102,11 +102,11 @@ package struct DeviceProfile: Hashable, Sendable {
         return Coder.decode(part: row.bytes[row.keyCount...]) { profile.code(&$0) } ? profile : nil
     }
 
-    /// Where the topics of a valid row begin, behind their count.
+    /// The number of topics in a valid row, and the offset at which they begin, just after that count.
     static func topicField(inRow bytes: [UInt8]) -> (start: Int, count: Int) {
         let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
         let language = bytes.field(at: version.upperBound)
-        // The time follows, and then the topics behind a count that has the form of a field's length.
+        // The time follows, and then the topics. Their count is encoded like a field's length.
         let topics = bytes.field(at: language.upperBound + MemoryLayout<Int64>.size)
         return (topics.lowerBound, topics.count)
     }
@@ -129,7 +129,8 @@ package struct DeviceProfile: Hashable, Sendable {
             hasCardFields: topicsEnd + 1 < bytes.count)
     }
 
-    /// A new trait goes just before `laterFields`, where older releases preserve it.
+    /// Encodes or decodes the row's value. A new trait goes just before `laterFields`, where older releases preserve
+    /// it.
     private mutating func code(_ coder: inout Coder) {
         coder.version(Self.layoutVersion)
         Self.code(&traits.osVersion, &coder)
@@ -197,7 +198,7 @@ package struct DeviceProfile: Hashable, Sendable {
     }
 }
 
-/// What decides how a device is started.
+/// The facts about a device that decide how a start is sent to it.
 package struct StartCandidate {
     package var token: DeviceToken?
     package var osMajor: UInt8?

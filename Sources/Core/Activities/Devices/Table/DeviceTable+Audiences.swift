@@ -2,11 +2,12 @@ package import CarillonActivityTypes
 import CarillonDelivery
 package import CarillonPrimitives
 
-/// Walks the followers of a topic, and finds the homes by which a split activity divides its devices.
+/// Iterates over a topic's devices, and finds each device's *home*: the hash that assigns it to a part of a split
+/// activity (`AudienceSplit`).
 extension DeviceTable {
     /// How many slots a walk may test for each device that it is to return.
     private static let testsPerDevice: Int = 32
-    /// The length from which 0.4 took a backend's device ID for that of one phone.
+    /// Release 0.4 assumed that a backend's device ID of at least this length identifies a single phone.
     private static let uniqueIDBytesMin: Int = 16
 
     /// The next devices of a topic. A device that follows it throughout the walk is never missed. With a `filter` of
@@ -47,7 +48,8 @@ extension DeviceTable {
         home(of: name, token: token, followsGuest: true)
     }
 
-    /// The home that 0.4 gives a backend's request. Its gateways may still direct some, and tokens may still lie there.
+    /// The home that release 0.4 computes for a backend's request. Gateways of 0.4 may still route requests by it, and
+    /// tokens may still be stored there.
     package func homeIn04(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
         home(of: name, token: token, followsGuest: name.device.count >= Self.uniqueIDBytesMin)
     }
@@ -82,7 +84,8 @@ extension DeviceName {
 }
 
 extension RegistryKey {
-    /// A phone keeps the home that it first had as a guest. Its other former names are of the same user.
+    /// The device's home, given its former names. A phone keeps the home that it first had as a guest. Its other former
+    /// names belong to the same user.
     func home(after formerNames: [StartTargets.Recipient]) -> UInt32 {
         guard let guest = formerNames.first(where: \.user.isEmpty) else {
             return AudienceSplit.home(user: bytes[user], device: bytes[device])

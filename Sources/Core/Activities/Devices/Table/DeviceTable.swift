@@ -7,8 +7,14 @@ package import Wire
 
 /// Devices with their tokens and profiles, found by name, user, token and topic.
 ///
-/// The table only indexes rows, whose bytes it shares with the shard's table. A device exists, and keeps its slot, for
-/// as long as it has a row. Rows must be valid.
+/// The table only indexes rows, whose bytes it shares with the shard's table. Rows must be valid.
+///
+/// Invariants:
+/// - A device exists, and keeps its slot, exactly as long as it has a profile or a token. The slot may then be reused,
+///   and slots differ between nodes.
+/// - A token belongs to one device, which has at most one token for each kind and attributes type. Callers of `add`
+///   must ensure this.
+/// - The indexes of topics, mutes and cards follow from the profiles, and `put` keeps them up to date.
 package final class DeviceTable {
     private struct Device {
         /// The profile's row; empty if there is none.
@@ -31,7 +37,7 @@ package final class DeviceTable {
         var next: Int32 = -1
     }
 
-    /// Most devices of a user and most tokens of a device.
+    /// The maximum number of devices per user, and of tokens per device.
     package static let devicesPerUserMax: Int = 64
     package static let tokensPerDeviceMax: Int = 32
 
@@ -63,8 +69,8 @@ package final class DeviceTable {
     /// The home of the device in each slot (`AudienceSplit`).
     private(set) var homes: [UInt32] = []
 
-    /// How many topics of devices have been read, indexed or looked up so far. A device may have a thousand, so loops
-    /// over devices charge the growth of this number to their turn; see `Effort`.
+    /// A running count of the topics that were read, indexed or looked up. A device may have a thousand, so loops over
+    /// devices charge the growth of this number to their turn; see `Effort`.
     package var topicsVisited: Int = 0
     /// Each producer's part of `load`, as far as it was registered on this node.
     private(set) var holdings: Holdings = Holdings()
@@ -363,7 +369,7 @@ package final class DeviceTable {
 
     package func slot(of name: DeviceName) -> Int? { slot(name.app, name.user[...], name.device[...]) }
 
-    /// None for an empty user.
+    /// The slots of a user's devices; none if `user` is empty.
     package func slots(ofUser user: [UInt8], app: UInt16) -> [Int] { Array(userSlots(from: firstSlot(app, user[...]))) }
 
     /// The named device, or all devices of the user if `pattern` names none.

@@ -70,7 +70,7 @@ struct DeviceTokenRow {
 
     func destination(app: UInt16) -> Destination { Destination(kind: kind, app: app, address: address, in: bytes) }
 
-    /// `type` is a copy of `attributesType`, which a caller may have at hand.
+    /// Decodes the token. A caller that already has `attributesType` passes it as `type`, which saves an allocation.
     func token(app: UInt16, type: [UInt8]? = nil) -> DeviceToken {
         var token = DeviceToken(
             destination: destination(app: app), attributesType: type ?? Array(attributesType),

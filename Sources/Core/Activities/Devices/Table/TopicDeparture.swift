@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 
-/// Topics that a device has just left or ended. Its profile no longer leads to their activities.
+/// Topics that a device has just left or ended. They are recorded because their activities can no longer be found
+/// through its profile.
 package struct TopicDeparture {
     package let device: DeviceName
     package let topics: [[UInt8]]

@@ -61,7 +61,7 @@ struct TopicIndex {
 package struct SlotSet {
     private static let runMax: Int = 512
 
-    /// None is empty.
+    /// The runs in ascending order. None is empty.
     private var runs: [[Int32]] = []
     package private(set) var count: Int = 0
 
@@ -103,7 +103,7 @@ package struct SlotSet {
         page(from: first, atMost: most, testing: .max) { _ in true }
     }
 
-    /// The same for the slots that are wanted, among the next `tests`.
+    /// Like `page(from:atMost:)`, but returns only the wanted slots, and examines at most `tests` of them.
     func page(from first: Int, atMost most: Int, testing tests: Int, where isWanted: (Int) -> Bool) -> (
         slots: [Int], next: Int?
     ) {
@@ -128,7 +128,8 @@ package struct SlotSet {
     }
 }
 
-/// The first number below `end` from which on `holds` is true, or else `end`.
+/// Binary search: the first number below `end` for which `holds` is true, or else `end`. Once true, `holds` must stay
+/// true for all higher numbers.
 func bisect(_ end: Int, _ holds: (Int) -> Bool) -> Int {
     var (low, high) = (0, end)
     while low < high {

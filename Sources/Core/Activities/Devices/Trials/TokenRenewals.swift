@@ -2,7 +2,7 @@ import CarillonDelivery
 import CarillonPrimitives
 
 /// Paces the renewal of old device tokens that APNs has accepted. Each costs a replicated write, and one topic start
-/// may find a million. A lost renewal is made up by the token's next start.
+/// may find a million. If a renewal is lost, the token's next start causes another.
 struct TokenRenewals {
     private static let perStep: Int = 200
     private static let stepMilliseconds: Int64 = 100

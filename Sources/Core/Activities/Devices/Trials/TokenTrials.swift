@@ -3,21 +3,27 @@ import CarillonPrimitives
 
 /// Schedules retries of one app's tokens that APNs has refused. Times are in milliseconds since boot.
 ///
-/// A token is *hopeful* if the app's settings have changed or APNs had served it before. A few of these are tried soon
-/// as *scouts*; if APNs accepts them, the rest follow in batches that double in size. Other tokens are tried rarely,
-/// and only a few times.
+/// A token waits in one of three kinds of queue:
+/// - `hopeful` holds tokens that may well be valid, because the app's settings have changed or APNs had accepted them
+///   before. A few are tried soon as probes (`scouts`). If APNs accepts them, the rest follow in batches that double in
+///   size.
+/// - `waiting` holds tokens that are probably invalid. They are tried rarely, and only a few times.
+/// - `dying` holds tokens that were just reported dead. They are forgotten after a minute, unless they turn out to be
+///   part of a *mass refusal*: so many deaths at once that a fault at APNs is the likelier cause.
+///
+/// Entries are not removed when a token leaves quarantine, so the caller must check each token that it takes.
 package struct TokenTrials: Sendable {
     private struct Entry {
         var destination: Destination
-        /// When it is tried, or given up.
+        /// When the token is tried, in `waiting`; when it is given up, in `hopeful` and `dying`.
         var dueAt: Int64
     }
 
     /// How many tokens the first batch tries.
     static let scouts = ProbeWindow.initialSize
-    /// Most tokens tried within a second.
+    /// The maximum number of tokens tried within a second.
     static let batchMax = ProbeWindow.sizeMax
-    /// The pause before the next scouts, when the ones before were refused.
+    /// The pause before the next probes, after the previous ones were refused.
     package static let pauses: ClosedRange<Int64> = 10_000...600_000
     /// The wait before a token that is not hopeful is tried, by number of earlier tries.
     static let retryDelays: [Int64] = [5, 20, 80, 320].map { $0 * 60_000 }
@@ -40,28 +46,28 @@ package struct TokenTrials: Sendable {
     private var nextAt = Int64.min
     private var nextWaitingAt = Int64.min
     private var window = ProbeWindow(pauses: pauses)
-    /// Answers since the last batch left.
+    /// How many trials APNs has accepted and refused since the last batch was sent.
     private var taken = 0
     private var refused = 0
-    /// The start of the counting window, if one is open, and the answers counted in it.
+    /// The start of the counting window, if one is open, and the responses counted in it.
     private var deathsSince: Int64?
     private var deaths = 0
     private var served = 0
-    /// Deaths since APNs has served a token, however slowly they come.
+    /// Deaths since APNs last accepted a push, however slowly they come.
     private var deathsInARow = 0
     private var manyDiedAt: Int64?
-    /// Tokens on trial that were refused since APNs has served any token.
+    /// Tokens on trial that were refused since APNs last accepted a push.
     private var refusedInARow = 0
 
     package init() {}
 
     // MARK: Refused tokens
 
-    /// Queues a token that may well be valid. The first scouts are sent after `wait`.
+    /// Queues a token that may well be valid. The first probes are sent after `wait`.
     package mutating func retrySoon(_ destination: Destination, after wait: Int64, now: Int64, until end: Int64 = .max)
     {
         if hopeful.isEmpty {
-            // Where scouts have just been refused, the pause goes on growing.
+            // If probes have just been refused, keep the window, so that the pause goes on growing.
             if now >= nextAt { window = ProbeWindow(pauses: Self.pauses) }
             nextAt = max(nextAt, now + wait)
         }
@@ -91,7 +97,7 @@ package struct TokenTrials: Sendable {
         waiting = waiting.map(thinned)
     }
 
-    /// Records APNs' answer for a token on trial. Returns whether it is the first success.
+    /// Records APNs' response for a token on trial. Returns whether it is the first success after refusals.
     package mutating func tried(isTaken: Bool, now: Int64) -> Bool {
         guard isTaken else {
             refused += 1
@@ -101,7 +107,7 @@ package struct TokenTrials: Sendable {
         taken += 1
         nextAt = min(nextAt, now + 1_000)
         defer { window.resetBackoff() }
-        // Tokens refused at about the same time, including earlier scouts, become hopeful too.
+        // Tokens refused at about the same time, including earlier probes, become hopeful too.
         let isFirst = window.isBackingOff || !waiting[0].isEmpty || !waiting[1].isEmpty
         for level in 0..<2 {
             while let entry = waiting[level].removeFirst() {
@@ -160,10 +166,10 @@ package struct TokenTrials: Sendable {
     /// Whether most tokens that were sent to died lately.
     package func haveManyDied(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.deadMilliseconds } ?? false }
 
-    /// Whether APNs refuses the scouts and serves no other token. This shows a new owner that a mass refusal goes on.
+    /// Whether APNs refuses the probes and accepts no other token. This shows a new owner that a mass refusal goes on.
     package var areAllScoutsRefused: Bool { refusedInARow >= Self.scouts }
 
-    /// Records that APNs reported a served update token dead, or refused a device token.
+    /// Records that APNs reported an update token dead, or refused a device token.
     package mutating func died(_ destination: Destination, now: Int64) {
         if deathsSince == nil { (deathsSince, deaths, served, latest) = (now, 0, 0, []) }
         latest.append(destination)
@@ -172,7 +178,7 @@ package struct TokenTrials: Sendable {
         dying.append(Entry(destination: destination, dueAt: now + Self.lookMilliseconds))
     }
 
-    /// APNs has served a token.
+    /// Records that APNs accepted a push for any token.
     package mutating func noteServed(now: Int64) {
         (deathsInARow, refusedInARow) = (0, 0)
         if let since = deathsSince, now - since < Self.countMilliseconds { served += 1 }
@@ -184,7 +190,7 @@ package struct TokenTrials: Sendable {
     /// Whether there was a mass refusal within the last minute. Further deaths count as part of it.
     private func areStillDying(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.lookMilliseconds } ?? false }
 
-    /// Detects a mass refusal: most answers in the counting window were deaths, or several in a row were. All tokens
+    /// Detects a mass refusal: most responses in the counting window were deaths, or several in a row were. All tokens
     /// that died within the last minute then get another chance. Returns whether the mass refusal is new.
     package mutating func judgeDeaths(now: Int64) -> Bool {
         var areMany = haveOnlyDied || deathsInARow > Self.deathsMin && areStillDying(now: now)
@@ -206,8 +212,11 @@ package struct TokenTrials: Sendable {
         return isNews
     }
 
-    /// Under light traffic a few deaths may be all there is to see of a mass refusal. Update tokens are retried until
-    /// their minute is over; a device token can be tried only with its next start.
+    /// Treats a few deaths with no success as a possible mass refusal, since light traffic would show no more than
+    /// that.
+    ///
+    /// Update tokens are retried until their minute in `dying` is over. A device token can be tried only with its next
+    /// start.
     private mutating func presumeMassRefusal(now: Int64) {
         for destination in latest {
             guard destination.kind == .token else {

@@ -11,7 +11,7 @@ extension StoredEvent {
 
     package func noteSentToOthers() { wentToOthers = true }
 
-    /// Whether the allowance has lowered its priority.
+    /// Whether `PriorityAllowance` has lowered the event's priority from 10 to 5.
     package var isDemoted: Bool { record.flags.contains(.demoted) }
 
     /// The priority that the producer asked for.
@@ -35,7 +35,7 @@ extension StoredEvent {
 
     package func removeDestination() { tally.offered -= min(1, tally.offered) }
 
-    /// Counts a destination that was unregistered before it had the event.
+    /// Counts a destination that was unregistered before it received the event.
     package func countRemoved() { tally.gone += 1 }
 
     package func countFallback() { tally.fallbacks += 1 }
@@ -51,7 +51,7 @@ extension StoredEvent {
 
     // MARK: Schedules
 
-    /// Lets the event's dates count from another time. The payload must have the same layout.
+    /// Replaces the not-before time, and the payload whose dates are relative to it. The payload must keep its layout.
     package func redate(to time: Int64, payload: [UInt8]) {
         var fields: EventRecordFields = record.fields
         (fields.notBeforeMilliseconds, fields.payload) = (time, payload)
@@ -65,8 +65,9 @@ extension StoredEvent {
         dueAtMilliseconds = time
     }
 
-    /// Retires an unsent start, which then dates from its cancellation. A due time of 0 tells it from one that was
-    /// retired by a restore, in rows and in exports.
+    /// Cancels an unsent start by retiring it as of `time`.
+    ///
+    /// Its not-before time becomes 0, which distinguishes it, in rows and exports, from a start retired by a restore.
     package func cancel(at time: Int64) {
         record.fields.acceptedAtMilliseconds = max(time, record.acceptedAtMilliseconds)
         expire()
@@ -78,15 +79,15 @@ extension StoredEvent {
 
     // MARK: Recovery
 
-    /// Retires a scheduled event so that it is reported, and may be published again.
+    /// Retires a scheduled event and marks it as lost, so that it is reported and may be published again.
     package func markLost() { record.fields.expiresAtMilliseconds = EventRecord.lostExpiry }
 
-    /// Leaves a lost event merely retired.
+    /// Removes the mark that `markLost` has set. The event stays retired.
     package func clearLoss() { if isLost { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds } }
 
     package var isLost: Bool { record.isLost }
 
-    /// Frees the ID of a start for one that is published in its place.
+    /// Renames a lost start, so that the start which replaces it can use the same event ID.
     package func giveUpID() { record.fields.eventID = Array("carillon-lost-\(originalSequence)".utf8) }
 
     // MARK: Handoff

@@ -3,11 +3,21 @@ package import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
 
-/// One event on its way to a name's subscribers: its record, and what has become of it so far.
+/// One event of a key: its record, and the progress of its delivery.
 ///
-/// Every name keeps one, so the fields are ordered to leave little padding (`InstanceSizeTests`).
+/// An event is first *accepted*, then *released* to its subscribers when the budgets allow, and finally *settled* with
+/// an outcome. It may be settled without having been sent, for example when a newer event replaces it.
+///
+/// Invariants:
+/// - `originalSequence` never changes. A renewed timestamp gives the event a higher `sequence`.
+/// - Only subscribers that joined before the release *count* for the receipt. `inLanes` is the number of their offers
+///   that have no final report yet.
+/// - A release can be undone while the event is unsettled, by a handoff or when its channel appears, but `mayHaveLeft`
+///   never becomes false again.
+///
+/// Every key keeps an event, so the fields are ordered to leave little padding (`InstanceSizeTests`).
 package final class StoredEvent {
-    /// Fields that only starts, scheduled and troubled events use, allocated on demand.
+    /// Fields that only starts, scheduled events and events with delivery problems use, allocated on demand.
     private final class Rare {
         var startsMax: Int?
         var dueAtMilliseconds = Int64.min
@@ -23,30 +33,30 @@ package final class StoredEvent {
     package internal(set) var record: EventRecord
     /// How many offers that count for the receipt are in lanes.
     package internal(set) var inLanes: UInt32 = 0
-    /// Identifies the record's instance to the lanes.
+    /// The ticket by which the lanes know the event's key and instance (see `Tickets`).
     var ticket: UInt64
     /// The batch that makes the record's present version durable.
     package internal(set) var batch: UInt64 = 0
     /// The batch whose commit acknowledges the event; 0 if the record was loaded from a row.
     package internal(set) var firstBatch: UInt64 = 0
     private var rare: Rare?
-    /// The name's `offerCount` when Admit released the record; nil while it waits for that. Subscribers that joined
-    /// later get it without its alert, and do not count for its receipt.
+    /// The key's `offerCount` when the record was released; nil until then. Subscribers that joined later get the
+    /// record without its alert, and do not count for its receipt.
     var release: UInt64?
     /// Whether the timestamp may have reached a device, so that no other record may reuse it (rule S1).
     private(set) var mayHaveLeft: Bool
-    /// Whether the answer to one of its requests was lost, or a former owner has stored the intent to send it.
+    /// Whether the response to one of its requests was lost, or a former owner stored the intent to send it.
     var mayHaveArrived = false
-    /// Whether a former owner may have sent it without a trace in the rows.
+    /// Whether a former owner may have sent it although no intent row says so.
     var mayHaveLeftUnnoted = false
     private var offered: UInt32 = 0
-    /// When it was accepted, in milliseconds since boot; nil if that was before the name was served here.
+    /// When it was accepted, in milliseconds since boot; nil if that was before this node loaded the key.
     package let acceptedHereAt: Int64?
-    /// Whether the present version is too old for the lanes, although rule S2 may not say so on this thread yet.
+    /// Whether the record needs a fresh timestamp before its next offer, even if rule S2 does not yet call it stale.
     package internal(set) var isTooOld = false
-    /// Whether it is the current state until the newest record is due.
+    /// Whether it is the *standing* record: the current state until the scheduled newest record is due.
     package internal(set) var stands = false
-    /// Whether it has a row of its own beside the newest record's.
+    /// Whether it has a row of its own (`StoredKind.beside`) as the protected record.
     package internal(set) var isStored = false
     private var accepted: UInt32 = 0
 
@@ -54,9 +64,9 @@ package final class StoredEvent {
     package let origin: UInt64?
     package let wantsReceipts: Bool
     package internal(set) var isSettled = false
-    /// Whether it was offered to subscribers that `tally` knows nothing of: to latecomers, or by a former owner.
+    /// Whether it was offered to subscribers outside `tally`, because they joined late or a former owner served them.
     var wentToOthers = false
-    /// How many subscribers have it under way and may get nothing newer meanwhile.
+    /// How many subscribers have it in their lanes and are held, so that a newer offer may have to wait for it.
     var heldSubscribers: UInt32 = 0
 
     /// An event that a producer has just published.
@@ -83,27 +93,28 @@ package final class StoredEvent {
         if isPushToStart { markReleased(as: 0, to: 0) }
     }
 
-    /// Numbers the event within its name. Unlike its version, this survives a fresh timestamp.
+    /// Identifies the event within its key. Unlike `sequence`, it does not change when the timestamp is renewed.
     package var originalSequence: UInt64 { record.originalSequence }
     package var sequence: UInt64 { record.version.sequence }
     package var isStart: Bool { record.event == .start }
-    /// Whether `CardLayer` sends and settles it. To its name it counts as released from the beginning.
+    /// Whether it is a start with an audience, which `CardLayer` sends and settles. Its key treats it as released from
+    /// the beginning.
     package var isPushToStart: Bool { record.hasAudience }
     package var isEnd: Bool { record.event == .end }
     /// Whether it is a start, an end, or marked as important. These may use the reserve of the budgets.
     package var isImportant: Bool { record.important || record.event != .update }
-    /// Whether a plain update may not conflate it away.
+    /// Whether it must survive conflation by a plain update, by moving to `KeyState.protected`.
     package var needsProtectedSlot: Bool { isImportant && !isStart || record.flags.contains(.keepsAlert) }
-    /// Whether only its alert earns it the second slot, which it then gives up to any record that needs it.
+    /// Whether it is protected only because of its alert, and so gives up the slot to any record that needs it.
     package var yieldsProtectedSlot: Bool { record.flags.contains(.keepsAlert) && !stands }
-    /// Whether subscribers that it has not reached lose something if another owner has to finish it.
+    /// Whether a change of owner could make the subscribers that it has not reached miss the event or its alert.
     var isFragile: Bool { !isStart && (record.layout.hasAlert || needsProtectedSlot) }
-    /// Whether it leaves only after an intent is stored, so that a record without one was never sent. That lets a
+    /// Whether it is sent only after an intent row is stored, so that a record without one was never sent. That lets a
     /// later owner tell whether an event has expired unsent.
     package var needsIntent: Bool { isStart || record.layout.hasAlert || record.expiresAtMilliseconds != nil }
     package var isReleased: Bool { release != nil }
     package var isDeferred: Bool { !deferral.isEmpty }
-    /// Whether it has yet to be handed to the lane of a subscriber that counts.
+    /// Whether it is unreleased, or a subscriber that counts for its receipt still waits for an offer.
     var isUnsent: Bool { !isReleased || waitingCount > 0 }
     /// Whether the event is unreleased or has found no subscriber. Without one it stays unsettled until one joins.
     package var isUnoffered: Bool { !isSettled && tally.offered == 0 }
@@ -115,7 +126,7 @@ package final class StoredEvent {
         isSettledExpired || isRetired || record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds
     }
 
-    /// Whether the subscriber was there when the record was released.
+    /// Whether the subscriber counts for the receipt, because it joined before the record was released.
     package func counts(_ subscriber: Subscriber) -> Bool { release.map { subscriber.since < $0 } ?? false }
 
     func markReleased(as number: UInt64, to count: Int) {
@@ -128,7 +139,7 @@ package final class StoredEvent {
         if !isRetired { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds }
     }
 
-    /// Whether `expire` has kept the record from being sent.
+    /// Whether the record is *retired*: its expiry was set back to its acceptance, so that it is never sent again.
     package var isRetired: Bool { record.expiresAtMilliseconds ?? .max <= record.acceptedAtMilliseconds }
 
     // MARK: What few events have
@@ -148,7 +159,7 @@ package final class StoredEvent {
         set { (newValue ? madeRare() : rare)?.foundRunning = newValue }
     }
 
-    /// Whether its lanes were asked to give it back for a hand-over.
+    /// Whether its lanes were asked to give it back for a handoff.
     package internal(set) var isRecalled: Bool {
         get { rare?.isRecalled ?? false }
         set { (newValue ? madeRare() : rare)?.isRecalled = newValue }
@@ -199,19 +210,19 @@ package final class StoredEvent {
         }
     }
 
-    /// How many subscribers count for the receipt and have neither answered nor an offer in a lane.
+    /// How many subscribers count for the receipt and have neither an outcome nor an offer in a lane.
     var waitingCount: UInt32 { isSettled ? 0 : tally.outstanding - min(inLanes, tally.outstanding) }
 
-    /// Whether a request may have arrived without this node knowing: its answer is lost, to come, or not counted.
+    /// Whether a request may have arrived unconfirmed, because its response was lost, is pending or is not tallied.
     var mayHaveArrivedAnywhere: Bool { mayHaveArrived || tally.unknown > 0 || inLanes > 0 || wentToOthers }
 
     /// Whether every subscriber that counts has an outcome, so that the event can be settled.
     package var hasResponse: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
 
-    /// Whether all the subscribers that count have left, or were called dead by APNs, before they had it.
+    /// Whether every subscriber that counts was removed, or reported dead by APNs, before it received the event.
     var areAllGone: Bool { hasResponse && tally.gone == tally.offered }
 
-    /// Whether they have all left, and APNs has called none of them dead.
+    /// Whether every subscriber that counts was removed before it received the event, and APNs refused none of them.
     package var isDeserted: Bool { areAllGone && refusal.isEmpty }
 
     /// One outcome for many subscribers: accepted if APNs took the event for any; else unknown if it may have; else
@@ -248,7 +259,7 @@ package final class StoredEvent {
         }
     }
 
-    /// Gives up the subscribers that still wait for it. Offers that are in lanes go on.
+    /// Counts the subscribers that still wait for an offer as expired or superseded. Offers in lanes continue.
     package func giveUpWaiting(as outcome: EventOutcome) {
         let count = waitingCount
         if outcome == .expired { tally.expired += count } else { tally.superseded += count }

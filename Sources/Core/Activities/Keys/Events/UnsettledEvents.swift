@@ -1,4 +1,4 @@
-/// A name's events that have no outcome yet, oldest first. There is seldom more than one, which needs no allocation.
+/// A key's events that have no outcome yet, oldest first. There is seldom more than one, which needs no allocation.
 package struct UnsettledEvents: RandomAccessCollection {
     private var oldest: StoredEvent?
     private var later: [StoredEvent] = []
@@ -20,7 +20,7 @@ package struct UnsettledEvents: RandomAccessCollection {
         } else {
             later.removeAll { $0 === event }
         }
-        // Most names rest for long, so an empty list gives its memory back.
+        // Most keys stay idle for a long time, so free the storage of an empty list.
         if later.isEmpty { later = [] }
     }
 }

@@ -11,12 +11,12 @@ package final class AudienceShare {
     package var hasPendingEntry: Bool?
     /// The results of settled events, whose counts a key does not keep.
     package private(set) var results: [EventReference: EventResult] = [:]
-    /// Whether the key is among `SplitTable.takeChanged`.
+    /// Whether the key is queued for `SplitTable.takeChanged`.
     var hasChanged: Bool = false
-    /// Whether more has changed since then than its counts of tokens and cards.
+    /// Whether the queued change concerns more than the key's counts of tokens and cards.
     var hasNews: Bool = false
 
-    /// The activity's starts that have settled here, which its feed may not be watching yet.
+    /// The activity's starts that have settled here. Its `PartitionFeed` may not be tracking them yet.
     private var settledStarts: [StoredEvent] = []
 
     init(_ split: AudienceSplit, part: UInt16?) { (self.split, self.part) = (split, part) }

@@ -3,7 +3,7 @@ package import Wire
 
 /// The parts of split activities that this node serves.
 package final class SplitTable {
-    /// By the activity's key. No list is empty.
+    /// The parts of each activity, by the activity's key. No list is empty.
     private var parts: [Key: [KeyState]] = [:]
     private var changed: [KeyState] = []
 

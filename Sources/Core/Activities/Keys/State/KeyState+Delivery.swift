@@ -3,8 +3,10 @@ package import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
 
-/// Decides which records each subscriber lacks. The reason is not kept: a token that has just registered, an offer that
-/// a lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).
+/// Decides which records each subscriber lacks.
+///
+/// The cause is not recorded. A newly registered token, an offer that a lane gave back, a restart and a channel that
+/// was created late are all handled alike (Docs/Decisions/0014).
 extension KeyState {
     /// What a subscriber is to be offered at the key's next turn; nil if it has everything, or has to wait for its
     /// lane.
@@ -19,8 +21,10 @@ extension KeyState {
         return newest
     }
 
-    /// Whether a subscriber is still to get one of the key's two records. A latecomer skips the older one, unless that
-    /// is the last state that its instance has.
+    /// Whether a subscriber still needs one of the key's two records.
+    ///
+    /// A subscriber that joined after the protected record's release skips that record, unless it is the standing state
+    /// or the last state of an earlier instance.
     func isWanted(_ event: StoredEvent, by subscriber: Subscriber, now: Moment) -> Bool {
         guard event.isReleased, subscriber.lacks(event), !event.isExpired(now: now) else { return false }
         if event === newest { return true }
@@ -30,11 +34,12 @@ extension KeyState {
     /// Whether the older record goes to other tokens than the newest, because it is of an earlier instance.
     package func isApart(_ older: StoredEvent) -> Bool { !isChannel && older.record.instance != instance }
 
-    /// Whether the newest record is the end of the older one's instance. An end waits for nothing.
+    /// Whether the newest record ends the older record's instance. An end never waits behind an older record.
     package func isEndedByNewest(_ older: StoredEvent) -> Bool { hasEnded && older.record.instance == instance }
 
-    /// Whether subscribers get nothing newer until their lanes have delivered the older record. A lane has only one
-    /// place to wait in, so the newer record would replace it.
+    /// Whether a subscriber must wait for its lane to deliver the older record before it is offered a newer one.
+    ///
+    /// A lane holds only one waiting item, so the newer record would replace the older.
     func holdsBack(_ older: StoredEvent) -> Bool {
         older.needsProtectedSlot && !isApart(older) && !isEndedByNewest(older)
     }
@@ -46,11 +51,11 @@ extension KeyState {
 
     // MARK: Turns
 
-    /// What a key asks Admit for.
+    /// A key's request to `Admission` for permission to send.
     package struct Turn: Hashable {
         /// In milliseconds since 1970.
         package var notBefore: Int64?
-        /// Whether a record is released to all subscribers, besides what single ones are owed.
+        /// Whether the turn releases a record to its whole audience, instead of only serving `pendingSubscribers`.
         package var releases: Bool
         /// Whether it may use the reserve of the budgets.
         package var isUrgent: Bool
@@ -94,7 +99,7 @@ extension KeyState {
             cost: Int32(clamping: isNewest && !isChannel ? takers + pendingSubscriberCount : takers))
     }
 
-    /// Notes the turn that is asked for. Returns false if that was asked for already.
+    /// Remembers the turn that is requested from `Admission`. Returns false if the same request is already pending.
     package func ask(for turn: Turn) -> Bool {
         guard turn != asked else { return false }
         asked = turn
@@ -114,7 +119,7 @@ extension KeyState {
     }
 
     /// Releases a record to its audience, and returns the subscribers that can take it now. The others are held by the
-    /// older record, and are owed this one when their lanes have reported.
+    /// older record, and become pending for this one once their lanes have reported.
     @discardableResult package func release(_ event: StoredEvent, now: Moment) -> [Subscriber] {
         var lacking = audience(of: event)
         if !lacking.allSatisfy({ $0.lacks(event) }) { lacking.removeAll { !$0.lacks(event) } }
@@ -124,7 +129,8 @@ extension KeyState {
         return protected == nil ? lacking : lacking.filter { next(for: $0, now: now) === event }
     }
 
-    /// Removes and returns the subscribers that are owed this record. Those that are owed nothing are dropped too.
+    /// Removes and returns the pending subscribers whose next record is `event`. Those that lack nothing are removed
+    /// too.
     @discardableResult package func takePendingSubscribers(_ event: StoredEvent?, now: Moment) -> [Subscriber] {
         guard !pendingSubscribers.isEmpty else { return [] }
         dismissedCount = 0
@@ -175,7 +181,7 @@ extension KeyState {
 }
 
 extension LaneReport {
-    /// Whether the lane has ended the offer without an answer from APNs and without a reason to give the event up.
+    /// Whether the lane returned the offer without a final response from APNs, so that it can be offered again.
     package var isGivenBack: Bool {
         switch outcome {
         case .stale, .overloaded, .superseded: true

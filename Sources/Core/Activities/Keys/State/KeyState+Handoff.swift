@@ -3,14 +3,14 @@ package import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
 
-/// What a key can put back or pass on when its shard is handed off.
+/// Decides what a key saves for its next owner during a handoff (see `EventHandoff`).
 extension KeyState {
-    /// The offer that takes back what a subscriber's lane has of this key; nil if it has nothing.
+    /// The effect that recalls this key's offers from a subscriber's lane; nil if the lane has none.
     package func recall(from subscriber: Subscriber) -> OwnerEffect? {
         subscriber.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [subscriber.destination]) }
     }
 
-    /// Whether a recall has stopped the retry after a lost answer. The event must stay unsettled to be sent again.
+    /// Whether a recall has stopped the retry after a lost response. The event must stay unsettled to be sent again.
     package func isReplayRecalled(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> Bool {
         guard report.outcome == .unknown, let subscriber, subscriber.awaits(report.offer),
             let event = subscriber.underWay
@@ -18,11 +18,12 @@ extension KeyState {
         return event.isRecalled && isWanted(event, by: subscriber, now: now)
     }
 
+    /// Whether a fragile event (`StoredEvent.isFragile`) is still being delivered and cannot be put back.
     package var isSendingFragile: Bool {
         unsettled.contains { $0.isFragile && $0.tally.outstanding > 0 && $0 !== recordToPutBack }
     }
 
-    /// The put-off record that has reached no device, unless a later record has been offered since.
+    /// The deferred record whose release can be undone: it has reached no device, and no later record has an intent.
     package var recordToPutBack: StoredEvent? {
         unsettled.first {
             ($0 === newest || $0 === protected) && intended <= $0.originalSequence && $0.tally.outstanding > 0
@@ -31,8 +32,9 @@ extension KeyState {
         }
     }
 
-    /// Whether APNs has put off a record that a hand-over would harm, or an older one that it waits behind. A record
-    /// with several subscribers is left alone, because a recall would hold up those that APNs does serve.
+    /// Whether a fragile record has a single subscriber, for which it, or an older record ahead of it, was deferred.
+    ///
+    /// A record with several subscribers is left alone, because a recall would delay those that APNs does accept.
     private func isPutOffForOnlySubscriber(_ event: StoredEvent) -> Bool {
         guard event.isFragile, event.tally.offered == 1, !event.wentToOthers, !event.isPassedOn,
             event.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.ticket == event.ticket })
@@ -48,11 +50,12 @@ extension KeyState {
         takePendingSubscribers(nil, now: now)
     }
 
-    /// The records that were recalled for the next owner to ring, the older one first.
+    /// The records that were recalled for the next owner to send with their alerts, the older one first.
     package var passedOnAlerts: [StoredEvent] { [protected, newest].compactMap { $0?.isPassedOn == true ? $0 : nil } }
 
-    /// Whether the newest record is an important alert that was passed on. Its tokens' rows would not hold beside a
-    /// later event, so that has to wait for the next owner.
+    /// Whether the newest record is an important alert that was passed on to the next owner.
+    ///
+    /// A later event would invalidate the tokens' `UnalertedRow`s, so it has to wait for the next owner.
     package var isLeavingWithAlert: Bool { newest.map { $0.isPassedOn && $0.isImportant } ?? false }
 
     /// Whether a record was passed on that is newer than this event.
@@ -61,7 +64,10 @@ extension KeyState {
             || protected.map { $0.isPassedOn && $0.originalSequence > originalSequence } == true
     }
 
-    /// Whether a record is an alert for tokens that may have begun to leave, and is the newest or holds that back.
+    /// Whether a record's alert can be passed on to the next owner.
+    ///
+    /// It must be for tokens and have an intent, and be either the newest record or a protected one that holds back the
+    /// newest.
     package func mayPassOn(_ event: StoredEvent) -> Bool {
         !isChannel && event.record.layout.hasAlert && !event.isStart && hasIntent(for: event)
             && (event === newest || event === protected && holdsBack(event) && !event.stands)
@@ -70,8 +76,8 @@ extension KeyState {
     /// The alerts that can be passed on and have no outcome, the older one first.
     package var unfinishedAlerts: [StoredEvent] { unsettled.filter(mayPassOn) }
 
-    /// Releases the loaded protected event to these tokens alone, because any other may show a newer state.
-    /// Tokens that register from now on are latecomers, and skip it.
+    /// Releases the loaded protected event to these tokens alone, because any other may show a newer state. Tokens that
+    /// register from now on skip it.
     package func releaseLoaded(_ older: StoredEvent, onlyTo unalerted: [Subscriber], now: Moment) {
         for subscriber in audience(of: older) { subscriber.settledThrough = older.originalSequence }
         for subscriber in unalerted { subscriber.settledThrough = 0 }

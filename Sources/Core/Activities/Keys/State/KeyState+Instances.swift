@@ -4,10 +4,10 @@ package import Codes
 import LiveActivity
 import Wire
 
-/// Which instance of a name an event or a token belongs to, and whether an event is a repeat.
+/// Which instance of a key an event or a token belongs to, and whether an event is a repeat.
 extension KeyState {
     /// How long after an end its instance's event IDs still count as repeats, even in events for the next instance, in
-    /// milliseconds. A producer that lost its connection resends every unanswered event.
+    /// milliseconds. A producer that lost its connection resends every unacknowledged event.
     static let repetitionMilliseconds: Int64 = 60_000
 
     /// Whether the newest instance has ended.
@@ -16,7 +16,7 @@ extension KeyState {
     /// When the newest record is due, if it is an end that is still to come; in milliseconds since 1970.
     package func scheduledEnd(now: Moment) -> Int64? { hasEnded ? scheduledTime(now: now) : nil }
 
-    /// The same for an update or an end.
+    /// When the newest record is due, if it is an update or end that is still to come; in milliseconds since 1970.
     package func scheduledTime(now: Moment) -> Int64? {
         guard let newest, !newest.isReleased, !newest.isStart, !newest.isDue(now: now) else { return nil }
         return newest.dueAtMilliseconds
@@ -27,13 +27,13 @@ extension KeyState {
 
     // MARK: Events
 
-    /// Whether the event is an immediate end that takes the place of a scheduled one.
+    /// Whether the event is an immediate end that replaces a scheduled one.
     package func isOvertaken(by event: PublishInput, now: Moment) -> Bool {
         event.event == .end && !event.waits(now) && !event.mayBeginInstance && event.instance ?? instance == instance
             && scheduledEnd(now: now) != nil
     }
 
-    /// Whether the event is an update that takes the place of a scheduled one.
+    /// Whether the event is an update that replaces a scheduled one.
     package func losesSchedule(to event: PublishInput, now: Moment) -> Bool {
         event.event == .update && !hasEnded && scheduledTime(now: now) != nil
     }
@@ -55,8 +55,10 @@ extension KeyState {
         case refused(Fault)
     }
 
+    /// Chooses the instance that an event belongs to, or refuses the event.
+    ///
     /// An end is final: only a start, an event with `begins`, or one that names the next instance may follow it. A late
-    /// update never does. Only an immediate end changes a scheduled one.
+    /// update is refused. A scheduled end can be replaced only by an immediate one.
     package func chooseInstance(for event: PublishInput, now: Moment) -> InstanceChoice {
         guard let newest = newest?.record.instance else { return .first(event.instance ?? instance) }
         if event.replaces, newest < .max { return .next(newest + 1) }

@@ -9,7 +9,7 @@ extension KeyState {
     private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
     private static let replacedEndID: [UInt8] = Array("carillon-replaced".utf8)
 
-    /// Without `notBefore`, the key is in use until its newest record is due.
+    /// Records that the key is in use until `notBefore`, which defaults to the time when its newest record is due.
     package func noteUse(now: Moment, notBefore: Int64?) {
         lifetime.noteUse(now: now, notBefore: notBefore ?? newest?.record.notBeforeMilliseconds)
     }

@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 import CarillonDelivery
 import Wire
 
-/// What has become of a key's events, and since when its devices have lacked the newest state.
+/// Tracks the outcomes of a key's events, and how long its devices have lacked the newest state.
 extension KeyState {
     /// Whether an event can be settled. If all its subscribers have left, a token that came later may yet take it.
     package func maySettle(_ event: StoredEvent) -> Bool {
@@ -12,12 +12,14 @@ extension KeyState {
         return !subscribers.hasTokensBehind(event.record.instance)
     }
 
-    /// Turns an outcome that denies an arrival into `unknown` if a request may have arrived. That includes tokens that
-    /// were found dead, because an `end` makes its own token dead. Other refusals stay failures, whose reasons
-    /// operators need. So does a lost channel, because that is what has the event sent again and its outcome corrected.
+    /// Replaces an outcome that says "not delivered" with `unknown` if a request may have arrived after all.
+    ///
+    /// That includes tokens that were reported dead, because a delivered `end` kills its own token. Other refusals
+    /// remain failures, because operators need their reasons. A lost channel remains a failure too, because only a
+    /// failed event is sent again and has its outcome corrected.
     package func allowingForLostResponses(_ outcome: EventOutcome, of event: StoredEvent) -> EventOutcome {
         let mayHaveArrived = event.mayHaveArrived || event.mayHaveLeftUnnoted
-        // An outcome does not wait for the answers of tokens that came late.
+        // An outcome does not wait for the responses for tokens that joined after the release.
         if outcome == .expired || outcome == .superseded, mayHaveArrived || event.wentToOthers { return .unknown }
         guard mayHaveArrived, outcome.isFailure else { return outcome }
         return isChannel || event.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
@@ -50,7 +52,7 @@ extension KeyState {
     package func status(of eventID: [UInt8], instance: UInt32?) -> StatusResponse? {
         guard let known = recent.find(id: eventID, instance: instance) else { return nil }
         let event = (unsettled + [newest, protected].compactMap(\.self)).first { $0.sequence == known.sequence }
-        // The counts of an event that reached its channel only after it had failed are those of the failure.
+        // If the event failed and was later resent to its channel, its tally still describes the failure, so omit it.
         let isRepaired = known.outcome == .apnsAccepted && event?.tally.accepted == 0
         let isDeferred = event?.isDeferred == true && known.outcome == .accepted
         return StatusResponse(
@@ -64,8 +66,8 @@ extension KeyState {
         unsettled.last { $0.tally.offered > 0 }.map { Int($0.tally.outstanding) } ?? tokenCount
     }
 
-    /// Why a lane has last put off an event that is still unsettled. Newer ones wait behind it, and nothing is
-    /// reported of them.
+    /// The reason for the latest deferral of an unsettled event. Newer events wait behind it, without reports of their
+    /// own.
     package var deferral: String? { unsettled.last(where: \.isDeferred)?.deferral }
 
     /// Whether a lane has yet to report on any event.
@@ -81,7 +83,8 @@ extension KeyState {
 
     // MARK: The unsent mark
 
-    /// Records that the devices lack the newest state. Returns false if they have lacked it at least as long already.
+    /// Sets the *unsent mark*, the time since which devices have lacked the newest state. Returns false if the mark is
+    /// already that old or older.
     package func markUnsent(since milliseconds: Int64) -> Bool {
         if let known = unsentSinceMilliseconds, known <= milliseconds { return false }
         unsentSinceMilliseconds = milliseconds
@@ -113,10 +116,10 @@ extension KeyState {
     package func clearUnsent(after event: StoredEvent, _ outcome: EventOutcome) -> UnsentChange {
         // APNs does not know the channel, so the devices lack the state until there is a channel again.
         if isChannel, event.tally.gone > 0, event.tally.accepted == 0 { return .unchanged }
-        // A superseded event delivered nothing either, but nobody waits for a start that the app has forestalled.
+        // A superseded event delivered nothing, so the wait goes on, unless it is a start that found its card running.
         guard outcome != .superseded || event.foundRunning, let since = unsentSinceMilliseconds, let newest
         else { return .unchanged }
-        // An event whose answer was lost may not have arrived. The outcome of the pending newest event decides.
+        // An event whose response was lost may not have arrived. The outcome of the pending newest event decides.
         if outcome == .unknown, !newest.isSettled { return .unchanged }
         unsentSinceMilliseconds = nil
         return newest.isSettled ? .cleared : .newestIsPending(since: newest.acceptedHereAt ?? since)

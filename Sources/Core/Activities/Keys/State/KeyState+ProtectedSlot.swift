@@ -3,7 +3,7 @@ import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
 
-/// Which record keeps the slot beside the newest.
+/// Decides which record occupies the protected slot, `KeyState.protected`.
 extension KeyState {
     /// How long a settled end keeps its slot for tokens that registered late, in milliseconds. This is a safety bound,
     /// so that no key is blocked for ever.
@@ -28,15 +28,17 @@ extension KeyState {
     /// The record that devices are to show now.
     package var current: StoredEvent? { standing ?? newest }
 
-    /// Whether the slot is held by an end that may not yield it.
+    /// Whether the slot holds an end that must not be displaced yet.
     private func holdsEnd(now: Moment) -> Bool {
         guard let protected, protected.isEnd else { return false }
         return protected.isUnsent || protected.inLanes > 0 || isPendingForLateTokens(protected, now: now)
             || now.isWithin(Self.lateTokensMilliseconds, ofStored: protected.record.acceptedAtMilliseconds)
     }
 
-    /// Whether an end has yet to reach tokens that do not count for its receipt. Against the next end it yields once
-    /// their lanes have it, so that one token cannot hold up every further instance.
+    /// Whether an end has yet to reach tokens that registered too late to count for its receipt.
+    ///
+    /// Once the next instance has ended too, it is enough that their lanes have it. Otherwise one token could block
+    /// every further instance.
     private func isPendingForLateTokens(_ end: StoredEvent, now: Moment) -> Bool {
         guard subscribers.hasTokensBehind(end.record.instance) else { return false }
         return end.heldSubscribers > 0 && !hasEnded || pendingSubscribers.contains { next(for: $0, now: now) === end }
@@ -63,15 +65,17 @@ extension KeyState {
     /// What becomes of the newest record when another event arrives.
     package enum Fate {
         case replaced
-        /// The record moves to the slot beside the newest until its subscribers have it.
+        /// The record moves to the protected slot until its subscribers have it.
         case kept
-        /// The record moves to the slot beside the newest until the new event is due.
+        /// The record moves to the protected slot until the new event is due.
         case stands
     }
 
-    /// An important record and an end are kept. The older one keeps the slot until lanes have it, but yields
-    /// to an end, which keeps it until all its tokens have it. An alert is kept too, unless one of those has the slot
-    /// or a newer alert arrives.
+    /// Decides whether the newest record is dropped or moves to the protected slot when `next` arrives.
+    ///
+    /// An important record or an end is kept while subscribers wait for it. If two records compete for the slot, the
+    /// older one keeps it until the lanes have it. An end takes the slot at once, and keeps it until all its tokens
+    /// have it. An alert is kept too, unless one of those records has the slot or a newer alert arrives.
     package func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
         if isOvertaken(by: next, now: now) { return .replaced }
@@ -91,17 +95,17 @@ extension KeyState {
         return stands ? .stands : .kept
     }
 
-    /// Moves the newest record to the empty slot beside it.
+    /// Moves the newest record to the protected slot, which must be empty.
     package func moveAside(stands: Bool) {
         guard let old = newest else { return }
         old.stands = stands
-        // One that lanes have already is of no use after a restart, unless it is the last state of its instance or
-        // can be repeated.
+        // A released record needs no row, since it is of no use after a restart. The exceptions are a standing state,
+        // an end, and an alert that can be repeated.
         old.isStored = !old.isReleased || stands || old.isEnd || isWorthRepeating(old)
         protected = old
     }
 
-    /// Empties the slot. Subscribers that its record held may get the newest now.
+    /// Empties the protected slot, and marks the subscribers that were waiting behind its record as pending.
     package func clearProtected(now: Moment) {
         let held = heldCount > 0 ? protected : nil
         protected = nil
@@ -109,8 +113,9 @@ extension KeyState {
         for subscriber in audience(of: held) { markPending(subscriber, now: now) }
     }
 
-    /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the
-    /// place is taken. Nil if there is no such reason.
+    /// The reason to refuse an event for now, or nil if there is none.
+    ///
+    /// An event is refused if it would displace a record that must be kept while the protected slot is occupied.
     package func protectedSlotConflict(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
         guard let protected, !protected.yieldsProtectedSlot, let newest else { return nil }
         if beginsInstance {
@@ -130,7 +135,7 @@ extension PublishInput {
     /// Whether it is an update that is protected from conflation by its alert alone.
     var keepsAlert: Bool { event == .update && layout.hasAlert && !important && !conflates }
 
-    /// Whether its alert takes the place of an older one. Lanes still send what they have of that.
+    /// Whether its alert replaces an older one. Offers of the older alert that are already in lanes are still sent.
     package func replacesAlert(_ older: StoredEvent, _ now: Moment) -> Bool {
         keepsAlert && !waits(now) && older.yieldsProtectedSlot
     }

@@ -3,14 +3,17 @@ import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
 
-/// Carries an alert for Android over a failover. FCM's quota can stretch it over many seconds, and without it the
-/// remaining phones would see its state only after all plain updates. Phones drop a timestamp that they have had, so
-/// the next owner can send it to all of them.
+/// Repeats an Android alert after a failover.
+///
+/// FCM's quota can spread an alert's delivery over many seconds. If the next owner dropped the alert, the remaining
+/// phones would see its state only after all plain updates. Android phones ignore a timestamp that they have already
+/// seen, so the next owner can safely send the alert to all of them.
 extension KeyState {
-    /// A timestamp that has left is renewed only once it is stale. One that is this young was renewed before it left.
+    /// How far a renewed timestamp may lie after the alert's due time to prove that no earlier one was sent. A
+    /// timestamp that was sent is renewed only once it is stale, which takes longer.
     private static let renewalSecondsMax: Int64 = TimestampRules.secondsOldMax - 2
 
-    /// Whether the alert needs a row when a newer record takes its place.
+    /// Whether the alert needs a row when a newer record replaces it.
     func isWorthRepeating(_ alert: StoredEvent) -> Bool {
         alert.record.layout.hasAlert && alert.acceptedHereAt != nil && !alert.isStart
             && subscribers.count(of: alert.record.instance, at: .fcm) > 0
@@ -29,7 +32,8 @@ extension KeyState {
         }
     }
 
-    /// Releases the alert to these subscribers alone. Under another timestamp it could ring twice, and so is quiet.
+    /// Releases a loaded alert to these subscribers only. If its timestamp was renewed, phones might not recognize it
+    /// as a repeat, so it goes without the alert.
     package func repeatLoaded(_ alert: StoredEvent, to subscribers: [Subscriber], now: Moment) {
         releaseLoaded(alert, onlyTo: subscribers, now: now)
         alert.noteSentToOthers()
@@ -39,7 +43,7 @@ extension KeyState {
         for subscriber in audience(of: alert) { markPending(subscriber, now: now) }
     }
 
-    /// Whether an alert that these subscribers are owed has to keep its timestamp, by which their phones know it.
+    /// Whether an alert must keep its timestamp for these subscribers, because their phones detect repeats by it.
     package func keepsTimestamp(_ event: StoredEvent, for subscribers: [Subscriber]) -> Bool {
         event === protected && event.record.layout.hasAlert && holdsBack(event)
             && subscribers.allSatisfy(\.destination.provider.deduplicates)

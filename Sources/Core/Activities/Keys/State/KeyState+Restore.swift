@@ -4,7 +4,7 @@ package import CarillonPrimitives
 import LiveActivity
 package import Wire
 
-/// What a key's rows say after a restart or take-over. An unsettled record simply waits for its release again.
+/// Restores a key from its rows after a restart or failover. An unsettled record waits for its release again.
 extension KeyState {
     /// Loads the newest record, which was decoded from `row`.
     package func restore(_ record: EventRecord, recent: RecentEvents, from row: RowContent) {
@@ -38,8 +38,10 @@ extension KeyState {
         protected?.isStored = true
     }
 
-    /// Loads an outcome. It may be all that is left of the highest version, that of an end beside the newest record;
-    /// a later version with the same sequence would pass for settled after the next restart.
+    /// Loads an outcome, and advances `lastSequence` to it.
+    ///
+    /// The outcome may be the only trace of the highest version, if that belonged to an end in the protected slot. A
+    /// later version that reused its sequence would appear settled after the next restart.
     package func restore(_ outcome: EventOutcome, ofSequence sequence: UInt64) {
         recent.settle(sequence, outcome)
         if sequence < Version.sequenceMax { lastSequence = max(lastSequence, sequence) }
@@ -78,7 +80,8 @@ extension KeyState {
         newest?.ticket = ticket
     }
 
-    /// The time of the previous instance's end is unknown, and producers resend events that got no response.
+    /// Restarts the period in which event IDs of the previous instance count as repeats. The time of that instance's
+    /// end is unknown, and producers resend events that got no response.
     package func resumeRepetitions(now: Moment) {
         if instance > 1 { formerRepeatsUntil = now.bootMilliseconds + Self.repetitionMilliseconds }
     }
@@ -86,9 +89,11 @@ extension KeyState {
     /// Removes the older of the loaded records, before any subscriber waits for it.
     package func takeLoadedProtected() -> StoredEvent? { protected.take() }
 
-    /// Whether the loaded protected event is still of use. An older state must not follow a newer one, and
-    /// is useless without its alert, so it is kept only if neither record can have been sent. An end is of use without
-    /// its alert: on a channel it goes again unless a newer record may have left, and tokens of its own always get it.
+    /// Whether the loaded protected record should still be sent.
+    ///
+    /// An older state must not follow a newer one, and is useless without its alert, so an update is kept only if
+    /// neither record can have been sent, or if it is the standing state. An end is useful even without its alert. On a
+    /// channel it is sent again unless a newer record may have been sent. The tokens of its own instance always get it.
     package var needsLoadedProtected: Bool {
         guard let protected, let newest else { return false }
         if protected.stands { return true }
@@ -100,7 +105,7 @@ extension KeyState {
             && (protected.isEnd ? intended <= protected.originalSequence : !hasIntent(for: protected))
     }
 
-    /// The loaded protected event, if its alert may have begun to leave and it has no outcome.
+    /// The loaded protected event, if its alert may have been sent and it has no outcome.
     package var loadedProtectedAlert: StoredEvent? {
         guard let protected, protected.record.layout.hasAlert, !protected.isStart, hasIntent(for: protected) else {
             return nil
@@ -108,14 +113,16 @@ extension KeyState {
         return isLoadedSettled(protected) ? nil : protected
     }
 
-    /// Settling deletes the row beside the newest, so there a record that is no longer among the recent events counts
-    /// as unsettled, unless it stands.
+    /// Whether a loaded record is settled.
+    ///
+    /// If it is no longer among the recent events, a protected record counts as unsettled unless it stands, because
+    /// settling would have deleted its row.
     private func isLoadedSettled(_ event: StoredEvent) -> Bool {
         recent.outcome(ofSequence: event.sequence)?.isFinal ?? (event === newest || event.stands)
     }
 
-    /// Takes up the loaded records that have no outcome. Other events without one become `unknown`, since they may
-    /// have been sent. Returns whether there were any of those.
+    /// Resumes the loaded records that have no outcome. Other events without one become `unknown`, since they may have
+    /// been sent. Returns whether there were any of those.
     package func resumeEvents(mutant: Mutant? = nil) -> Bool {
         for case let event? in [protected, newest] where !event.isPushToStart {
             if isLoadedSettled(event) {
@@ -137,8 +144,10 @@ extension KeyState {
         return !lost.isEmpty
     }
 
-    /// Tells the subscribers how far they have come. They have every settled record, except tokens that a row says are
-    /// behind, and except that after `sendsAgain` nobody has anything. Returns how many tokens are behind.
+    /// Initializes each subscriber's progress after a load, and returns how many tokens are behind.
+    ///
+    /// Subscribers are assumed to have every settled record, except for tokens whose rows say that they are behind.
+    /// With `sendsAgain`, all subscribers are assumed to lack the records.
     package func resumeSubscribers(sendsAgain: Bool, now: Moment) -> Int {
         var behind = 0
         for subscriber in subscribers.all {

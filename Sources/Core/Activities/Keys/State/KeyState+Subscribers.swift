@@ -5,8 +5,10 @@ package import Wire
 
 /// How subscribers join and leave a key.
 extension KeyState {
-    /// Marks the events that may have rung as sent to a subscriber, and with `hasSettled` the released ones as
-    /// answered.
+    /// Initializes a subscriber's progress from the key's two records.
+    ///
+    /// A record that may have been sent already is marked as sent, so that the subscriber gets it without its alert.
+    /// With `hasSettled`, the subscriber does not get released records at all.
     package func catchUp(_ subscriber: Subscriber, hasSettled: Bool) {
         for case let event? in [protected, newest] where subscriber.follows(event) {
             if event.isReleased || hasIntent(for: event) { subscriber.sent = event.originalSequence }
@@ -15,14 +17,14 @@ extension KeyState {
         }
     }
 
-    /// Notes that a subscriber may have something to get.
+    /// Adds a subscriber to `pendingSubscribers` if there is a record to offer it.
     package func markPending(_ subscriber: Subscriber, now: Moment) {
         guard !subscriber.isPending, next(for: subscriber, now: now) != nil else { return }
         subscriber.isPending = true
         pendingSubscribers.append(subscriber)
     }
 
-    /// Owes a settled event to a subscriber that has had it.
+    /// Schedules a repeat of a settled event for a subscriber that has already received it.
     package func oweAgain(_ event: StoredEvent, to subscriber: Subscriber, now: Moment) {
         subscriber.rewind(toRepeat: event)
         markPending(subscriber, now: now)
@@ -61,7 +63,7 @@ extension KeyState {
         subscribers.evictInstance(for: next, newest: instance, ending: protected?.record.instance)
     }
 
-    /// Parts a key that this node no longer serves from its subscribers. Returns its tokens by instance.
+    /// Detaches all subscribers from a key that this node no longer serves. Returns its tokens by instance.
     @discardableResult package func leave() -> [[Subscriber]] {
         defer { (hasLeft, subscribers) = (true, Subscribers()) }
         return subscribers.tokensByInstance
@@ -69,8 +71,10 @@ extension KeyState {
 
     // MARK: Channels
 
-    /// Sets where a channel's events go. `isRevised` says that APNs had lost a channel and knows it again, and
-    /// `suspected` lists the channels that it has refused. The outcome hides a refusal if another channel accepted.
+    /// Sets the APNs channels that the events of a channel key go to.
+    ///
+    /// `isRevised` means that APNs had lost a channel and knows it again. `suspected` lists the channels that APNs has
+    /// refused, which the event's outcome does not show if another channel accepted it.
     package func setChannels(
         _ destinations: [Destination], isRevised: Bool, suspected: Set<Destination> = [], now: Moment
     ) {
@@ -81,16 +85,16 @@ extension KeyState {
         let kept = subscribers.channels.filter { channel in
             let startsAfresh =
                 isRevised && (wasRefused || outcome == .unknown || suspected.contains(channel.destination))
-            // An unsettled event goes on waiting for the channels that have not answered.
+            // An unsettled event goes on waiting for the channels that have not responded.
             let isAwaited = current.map { !$0.isSettled && channel.lacks($0) } ?? true
             return destinations.contains(channel.destination) && (!startsAfresh || isAwaited)
         }
         for channel in subscribers.channels where !kept.contains(where: { $0 === channel }) {
-            // The answer to this offer will not correct the outcome any more.
+            // The response to this offer will not correct the outcome any more.
             if wasRefused, channel.underWay === current { current?.mayHaveArrived = true }
             dismiss(channel, now: now)
         }
-        // A refused record has not rung, unless an answer was lost or a former owner has sent it again.
+        // A refused record has not alerted anyone, unless a response was lost or a former owner sent it again.
         let alerts = wasRefused && current?.mayHaveArrived == false && current?.acceptedHereAt != nil
         subscribers.channels = destinations.map { destination in
             if let known = kept.first(where: { $0.destination == destination }) { return known }
@@ -102,7 +106,8 @@ extension KeyState {
         }
     }
 
-    /// Sets where one automatic channel of an activity sends to. With `repeats`, one that has the state joins anew.
+    /// Sets the destinations of one automatic channel of an activity. With `repeats`, a destination that already has
+    /// the current state is added as a new subscriber, and so gets it again.
     package func setChannels(_ wanted: [Subscriber], of key: Key, repeats: Bool, now: Moment) {
         let former: [Subscriber] = subscribers.channels.filter { ($0 as? ChannelSubscriber)?.key == key }
         let kept: [Subscriber] = wanted.map { fresh in

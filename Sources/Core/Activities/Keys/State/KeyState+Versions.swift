@@ -77,18 +77,20 @@ extension KeyState {
         return unused
     }
 
-    /// The timestamp of an end for a token that has left. It gets no later push, so this uses no timestamp up.
+    /// The timestamp of an end for a removed token. The token gets no later push, so the timestamp is not consumed.
     package func dismissalTimestamp(now: Moment) -> Int64 { timestamps.preview(.next, clockSeconds: now.wallSeconds) }
 
     private var startRule: KeyTimestamps.Rule {
         .start(lowestUnsent: protected?.unusedTimestamp ?? newest?.unusedTimestamp)
     }
 
-    /// The timestamp of a start that leaves now. `noteStart` issues it, and must follow before the key changes.
+    /// The timestamp of a start that is sent now. `noteStart` issues it, and must follow before the key changes.
     package func startTimestamp(now: Moment) -> Int64 { timestamps.preview(startRule, clockSeconds: now.wallSeconds) }
 
-    /// A start leaves with the state of the event `carried`. Events that must still show after it will get a higher
-    /// timestamp, and so will `omitted`, whose state did not fit into the start.
+    /// Issues the timestamp of a start that is sent with the state of the event `carried`.
+    ///
+    /// Events that must still appear after the start are marked to get a higher timestamp. So is `omitted`, whose state
+    /// did not fit into the start.
     package func noteStart(carrying carried: UInt64, omitting omitted: StoredEvent?, now: Moment) {
         let timestamp: Int64 = timestamps.issue(startRule, clockSeconds: now.wallSeconds)
         for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
@@ -96,7 +98,7 @@ extension KeyState {
         }
     }
 
-    /// The same for the starts of a former owner, the last of which left at this time.
+    /// Like `noteStart`, for the starts of a former owner, the last of which was sent at `milliseconds`.
     package func resumeStarts(sentUpTo milliseconds: Int64) {
         let timestamp: Int64 = milliseconds / 1000 - 1
         timestamps.resume(after: timestamp)
@@ -105,6 +107,6 @@ extension KeyState {
         }
     }
 
-    /// Whether the intent to send the record was written, so that its alert may have rung.
+    /// Whether the intent to send the record was written, so that its alert may have been delivered.
     package func hasIntent(for event: StoredEvent) -> Bool { intended >= event.originalSequence }
 }

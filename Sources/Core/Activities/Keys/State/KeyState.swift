@@ -5,13 +5,22 @@ import CarillonRows
 import LiveActivity
 package import Wire
 
-/// A channel or activity on its owner: its two records, its subscribers, and its events that have no outcome yet.
+/// The state of a channel or activity on its owner: two records, the subscribers, and the unsettled events.
 ///
-/// All instances of a key share this state: versions and stamps go on growing from one instance to the next, because
+/// All instances of a key share this state. Versions and timestamps keep growing from one instance to the next, because
 /// on a channel they reach the same devices.
 ///
-/// A key holds the rules that need nothing else; KeyState+Delivery.swift has the central one, who lacks what.
-/// Other modules can change it only through its methods.
+/// Invariants:
+/// - A key has no queue. Subscribers are offered only `newest` and `protected`, and `protected` is nil while `newest`
+///   is.
+/// - `lastSequence` never decreases. Each new event and each renewed timestamp takes the next number.
+/// - An event is offered with its alert only after an intent row that covers it is committed. `intended` mirrors that
+///   row, and decreases only when a handoff undoes a release.
+/// - `offeredBatch` never decreases, so no offer overtakes an earlier one that waits for a commit.
+/// - While the key is in use, `pendingSubscribers` holds exactly the subscribers with `isPending`, each once.
+///
+/// The extensions hold the rules that depend on nothing but the key. The central one, which subscriber lacks which
+/// record, is in KeyState+Delivery.swift. Other modules can change a key only through its methods.
 package final class KeyState {
     /// Rarely used fields, allocated on demand to keep a key small.
     private final class Rare {
@@ -22,7 +31,7 @@ package final class KeyState {
         var timelineRow: [UInt8]?
     }
 
-    /// App, kind and name. They lie in the newest record's row, once there is one.
+    /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
     package internal(set) var stem: KeyStem
     /// The producer that created the key; empty if a restart found only tokens.
     package internal(set) var creator: [UInt8] = []
@@ -41,13 +50,13 @@ package final class KeyState {
     var position: Int32 = 0
     package internal(set) var lastSequence: UInt64 = 0
     package internal(set) var timestamps: KeyTimestamps = KeyTimestamps()
-    /// Alerts of events up to this one may have been handed to a lane.
+    /// The `originalSequence` in the key's intent row. Events up to this one may have been handed to a lane.
     package internal(set) var intended: UInt64 = 0
 
     package internal(set) var subscribers = Subscribers()
-    /// The subscribers that may have a `next`, so that a turn need not look at all of them.
+    /// The subscribers that may have a record to get (`next(for:now:)`), so that a turn need not scan all of them.
     package internal(set) var pendingSubscribers: [Subscriber] = []
-    /// How many offers and releases the key has numbered.
+    /// The number of the key's latest offer or release. Both draw from this counter.
     package internal(set) var offerCount: UInt64 = 0
     /// When the newest record was last released, in milliseconds since 1970.
     package internal(set) var releasedAtMilliseconds = Int64.min
@@ -63,7 +72,7 @@ package final class KeyState {
     /// True once its shard has moved away. `TokenTable` then hides its tokens.
     package internal(set) var hasLeft = false
 
-    /// The turn that Admit was asked for, so that a fast producer does not ask again with every event.
+    /// The turn that was requested from `Admission`, so that a fast producer does not cause a request per event.
     var asked: Turn?
 
     /// Since when the devices lack the newest state, in milliseconds since boot.
@@ -90,10 +99,10 @@ package final class KeyState {
 
     package var isChannel: Bool { account.scope != .activity }
 
-    /// A hash of `creator`, by which Admit shares turns among producers.
+    /// A hash of `creator`, by which `Admission` shares turns among producers.
     package var payer: UInt32 { creator.isEmpty ? 0 : StartTime.number(of: creator) }
 
-    /// A copy of the key, as its rows have it.
+    /// The key as it is encoded in its rows.
     package var rowKey: [UInt8] { Array(stem.bytes) }
 
     /// A row that is stored under the key alone; nil makes a tombstone.
@@ -101,7 +110,7 @@ package final class KeyState {
         RowContent(kind: kind.rawValue, joining: stem.bytes, value?[...])
     }
 
-    /// Makes the newest record's row, and gives up the key's own copies of what that holds.
+    /// Encodes the newest record's row. The record, `recent` and `stem` then share its bytes to save memory.
     func moveIntoRow() -> RowContent? {
         guard let row = newest?.record.moveIntoRow(.record, key: stem.bytes, recent: &recent) else { return nil }
         stem.share(row)
@@ -114,7 +123,7 @@ package final class KeyState {
         return event.record.moveIntoRow(.beside, key: stem.bytes, recent: &none)
     }
 
-    /// The key of the newest instance, for people and answers.
+    /// The key of the newest instance, as shown in messages and responses.
     package var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
 
     /// Whether the key is that of a channel which cannot be sent to now.

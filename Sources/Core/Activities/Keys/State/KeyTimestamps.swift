@@ -1,16 +1,16 @@
-/// The timestamps of one key, in seconds since 1970. A phone drops a push whose timestamp is not above the last one,
-/// so the order of a key's states rests on `issue`.
+/// The timestamps of one key, in seconds since 1970. A phone drops a push whose timestamp is not above the last one, so
+/// the order of a key's states depends on `issue`.
 package struct KeyTimestamps {
     /// How a timestamp relates to the earlier ones (rule S1). None is behind the clock, except that of a start.
     package enum Rule: Equatable {
         /// Above all earlier ones.
         case next
-        /// Takes the place of one that was never sent, so that a fast producer does not run ahead of the clock.
+        /// Reuses a timestamp that was never sent, so that a fast producer does not run ahead of the clock.
         case reusing(Int64)
-        /// The same when all higher ones were never sent either, and are free again.
+        /// Like `reusing`, when no higher timestamp was sent either. Those become free again.
         case rewinding(to: Int64)
-        /// Below every one that is unsent or still to be issued. So a start uses none up, however long its audience
-        /// takes, and phones accept the update that follows.
+        /// Below every timestamp that is unsent or still to be issued. A start thus consumes none, however long it
+        /// takes to reach its audience, and phones accept the update that follows.
         case start(lowestUnsent: Int64?)
 
         package init(unused: Int64?) { self = unused.map(Rule.reusing) ?? .next }

@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 package import CarillonPrimitives
 
-/// When a name was last used, which decides when it is forgotten.
+/// When a key was last used, which decides when it is forgotten.
 package struct Lifetime: Sendable {
     /// The last event or registration in milliseconds: since boot if `wasUsedHere`, else since 1970, from stored rows.
     private var usedAt = Int64.min
@@ -9,7 +9,7 @@ package struct Lifetime: Sendable {
     /// Whether an age check is scheduled in `Retention.aging`.
     package var isWatched = false
 
-    /// How long ago the name had its last event or registration, here or elsewhere.
+    /// How long ago the key had its last event or registration, here or elsewhere.
     package func idleMilliseconds(now: Moment) -> Int64 {
         wasUsedHere ? max(0, now.bootMilliseconds - usedAt) : now.age(ofStored: usedAt)
     }
@@ -27,7 +27,7 @@ package struct Lifetime: Sendable {
     }
 }
 
-/// The requests to the coordinator to delete a name's channel.
+/// The requests to the coordinator to delete a key's channel.
 package struct ChannelDeletion: Sendable {
     /// The least time between two requests, in milliseconds. Events are refused while one is under way, and the
     /// coordinator may turn it down.
@@ -45,7 +45,7 @@ package struct ChannelDeletion: Sendable {
         return true
     }
 
-    /// Whether the coordinator may be about to delete the name's channel. A new instance would be deleted with it.
+    /// Whether the coordinator may be about to delete the key's channel. A new instance would be deleted with it.
     package func isUnderWay(now: Moment) -> Bool {
         requestedAt.map { now.bootMilliseconds - $0 < Self.underWayMilliseconds } ?? false
     }

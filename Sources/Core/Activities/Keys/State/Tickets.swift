@@ -1,26 +1,26 @@
-/// The numbers that identify a name to Admit and to the lanes.
+/// The *tickets* of a key: the numbers that identify it to `Admission` and to the lanes.
 package struct Tickets: Sendable {
     /// How many tickets of earlier instances are kept. A next instance waits for the ends before it, so lanes hold few.
     private static let formerMax = 64
 
-    /// Identifies the name to Admit. Lower tickets with the same slot belong to a name that was forgotten.
+    /// Identifies the key to `Admission`. Lower tickets with the same slot belong to a key that was forgotten.
     package let first: UInt64
     /// The tickets after the first, oldest first. Lanes held up by APNs may still contain the ends of their instances.
     private var later: [UInt64] = []
 
     init(first: UInt64) { self.first = first }
 
-    /// Identifies the name to the lanes. Each instance gets a new ticket, so that the fences of an ended instance do
-    /// not block the next.
+    /// Identifies the key to the lanes. Each instance gets a new ticket, so that what the lanes remember of an ended
+    /// instance does not block the next.
     package var current: UInt64 { later.last ?? first }
 
-    /// The name's index in `KeyTable.slots`, which is the low half of each of its tickets.
+    /// The key's index in `KeyTable.slots`, which is the low half of each of its tickets.
     static func slot(of ticket: UInt64) -> Int { Int(ticket & 0xffff_ffff) }
 
     package var all: [UInt64] { ([first] + later).suffix(Self.formerMax + 1) }
 
-    /// Whether a ticket with the name's slot was issued for this name. The serial in a ticket wraps round, after
-    /// weeks on a busy node, and a name may live longer than that.
+    /// Whether a ticket with the key's slot was issued for this key. The serial in a ticket wraps around after weeks on
+    /// a busy node, and a key may live longer than that.
     func covers(_ ticket: UInt64) -> Bool { ticket &- first <= current &- first }
 
     /// Switches to a new ticket and remembers the old one.

@@ -20,7 +20,7 @@ package struct ChannelWatch: Sendable {
 
     private var missing: [Key: Note] = [:]
     private var replaced: [Key: Note] = [:]
-    /// Channels that APNs did not know when this node sent to them, until the coordinator has looked at them.
+    /// Channels that APNs did not know when this node sent to them, until the coordinator has checked them.
     private var suspected: [Key: Set<Destination>] = [:]
     private var remindAt = Int64.max
 
@@ -31,8 +31,8 @@ package struct ChannelWatch: Sendable {
 
     package func suspectedChannels(of key: Key) -> Set<Destination> { suspected[key] ?? [] }
 
-    /// The doubted channels of which the coordinator is to be told again. A report can be lost, or forgotten with a
-    /// change of coordinator, and after an `end` no later event would make another.
+    /// The suspected channels that are due to be reported to the coordinator again. A report can be lost, or forgotten
+    /// when the coordinator changes, and after an `end` no later event would trigger another.
     mutating func takeReminders(now: Int64) -> [Key] {
         guard now >= remindAt else { return [] }
         remindAt = suspected.isEmpty ? .max : now + Self.reminderMilliseconds
@@ -40,7 +40,7 @@ package struct ChannelWatch: Sendable {
     }
 
     mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
-        // Other changes, as by a repeated `create`, do not show that the coordinator has looked.
+        // Other changes, as by a repeated `create`, do not show that the coordinator has checked the channel.
         let isSame = entry?.revision == former?.revision && entry?.state == former?.state
         if !isSame || entry?.channelID != former?.channelID { suspected[key] = nil }
         guard let entry else {
@@ -54,7 +54,7 @@ package struct ChannelWatch: Sendable {
             missing[key] = nil
         }
         guard let former else { return }
-        // The former channel is served again, so its followers no longer miss events.
+        // The former channel is served again, so its subscribers no longer miss events.
         if entry.replacements < former.replacements || !entry.alsoServed.isEmpty { replaced[key] = nil }
         guard entry.replacements > former.replacements else { return }
         replaced[key] = Note(app: entry.app, at: now)

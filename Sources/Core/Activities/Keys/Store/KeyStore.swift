@@ -6,7 +6,7 @@ package import CarillonRows
 package import Codes
 package import Wire
 
-/// The activities and channels in memory, and this node's copy of the channel catalogue.
+/// The activities and channels in memory, and this node's replica of the channel catalog.
 package final class KeyStore {
     package let states: KeyTable = KeyTable()
     package let splits: SplitTable = SplitTable()
@@ -68,7 +68,6 @@ package final class KeyStore {
         states[ticket: ticket].map { TraceID(event: eventMark, key: TraceID.hash($0.stem.bytes)) }
     }
 
-    /// The key of a ticket.
     package func key(ofTicket ticket: UInt64) -> Key? { states[ticket: ticket]?.key }
 
     package func isKnownChannel(_ keyState: KeyState) -> Bool {
@@ -92,7 +91,6 @@ package final class KeyStore {
         return context.shards.shard(of: key) == shard ? makeKeyState(key, app: app, shard) : nil
     }
 
-    /// The newest record of a key.
     package func newestRecord(of key: Key) -> EventRecord? { states[key]?.newest?.record }
 
     package func states(in shard: UInt16) -> [KeyState] { byShard[Int(shard)].keyStates }

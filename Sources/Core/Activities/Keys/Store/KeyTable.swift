@@ -3,7 +3,12 @@ import CarillonPrimitives
 import CarillonRows
 package import Wire
 
-/// The states of the keys served here, by key and by the tickets under which Admit and the lanes know them.
+/// The keys that this node serves, indexed by key and by ticket.
+///
+/// Invariants:
+/// - A key keeps its slot until it is removed, and all its tickets contain that slot.
+/// - A slot is either occupied and listed in `index`, or nil and listed in `freeSlots`.
+/// - Each ticket has a new serial number, so a late report on a removed key does not match the slot's next key.
 ///
 /// It is a class, because a lookup in a struct would first copy all of its fields.
 package final class KeyTable {
@@ -64,7 +69,7 @@ package final class KeyTable {
         return lastSerial << 32 | UInt64(slot)
     }
 
-    /// The hash has a seed of this process's own, so that producers cannot make keys collide.
+    /// Hashes with a per-process random seed, so that producers cannot make keys collide.
     private static func hash(_ nameBytes: ArraySlice<UInt8>) -> UInt32 {
         var hasher = Hasher()
         nameBytes.withUnsafeBytes { hasher.combine(bytes: $0) }

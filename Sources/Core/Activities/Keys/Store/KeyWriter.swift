@@ -36,19 +36,20 @@ package final class KeyWriter {
         protected.batch = context.buffer.batchNumber
         guard protected.isStored else { return }
         context.buffer.write(keyState.shard, keyState.moveIntoProtectedRow(protected))
-        // Without an intent a restart would take it for unsent, and might send it after the newest.
+        // Without an intent, a restart would treat the record as unsent, and might send it after the newest.
         if protected.isReleased, !keyState.hasIntent(for: protected) { writeIntent(for: protected, of: keyState) }
     }
 
-    /// Records that the event may have left.
+    /// Records that the event may have been sent.
     package func writeIntent(for event: StoredEvent, of keyState: KeyState) {
         keyState.intended = event.originalSequence
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: event.originalSequence))
     }
 
-    /// The outcomes of a key are to be written with the next batch, or after `settlementMilliseconds` at the latest.
-    /// Few receipts wait for them, and a flush of their own would double those of a lightly loaded node. If they are
-    /// lost, the event is sent once more, without its alert.
+    /// Schedules a key's outcomes to be written with the next batch, or after `settlementMilliseconds` at the latest.
+    ///
+    /// Few receipts wait for them, and flushing them separately would double the disk flushes of a lightly loaded node.
+    /// If they are lost, the event is sent once more, without its alert.
     package func touchSettlement(_ keyState: KeyState) {
         let wait = isStopping || context.shards[keyState.shard].isPaused ? 0 : context.settings.settlementMilliseconds
         settlementDeadline = min(settlementDeadline, now.bootMilliseconds + wait)
@@ -63,7 +64,7 @@ package final class KeyWriter {
         context.buffer.afterWrites(keyState.shard, effect)
     }
 
-    /// Counts the key's unwritten outcomes among the writes of its shard that effects wait for.
+    /// Makes effects that wait for the shard's writes also wait for the key's unwritten outcomes.
     package func awaitSettlement(of keyState: KeyState) {
         guard keyState.settlementIsDirty else { return }
         context.shards.noteWrite(to: keyState.shard, batch: context.buffer.batchNumber)
@@ -86,7 +87,7 @@ package final class KeyWriter {
         settlements.removeAll { !$0.isUsed }
     }
 
-    /// Call it before the batch is closed.
+    /// Encodes the changed records and outcomes. Call it before the batch is closed.
     package func flush() {
         guard context.buffer.hasWrites || !records.isEmpty || settlementDeadline <= now.bootMilliseconds else { return }
         settlementDeadline = .max

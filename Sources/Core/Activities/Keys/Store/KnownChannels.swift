@@ -4,7 +4,7 @@ import CarillonPrimitives
 import LiveActivity
 package import Wire
 
-/// The channels of the whole cluster, as this node has them from the log.
+/// The channels of the whole cluster, as this node has learned them from the coordinator's log.
 package struct KnownChannels {
     package var watch = ChannelWatch()
     /// How many there are, by the name of their app.
@@ -48,8 +48,8 @@ package struct KnownChannels {
         }
     }
 
-    /// Whether the key's channel is being made, or made again because APNs has lost it: devices lack what is released
-    /// meanwhile.
+    /// Whether the key's channel is being created, or recreated because APNs has lost it. Devices lack the events that
+    /// are released meanwhile.
     package func isAwaited(by keyState: KeyState) -> Bool {
         guard keyState.lacksChannel else { return false }
         return entries[keyState.key].map { $0.state != .deleting } ?? false

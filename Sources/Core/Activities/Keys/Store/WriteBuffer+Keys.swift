@@ -13,7 +13,7 @@ extension WriteBuffer {
         write(keyState.shard, keyState.row(kind, value))
     }
 
-    /// Takes back what a subscriber's lane may still be retrying, which could otherwise ring minutes later.
+    /// Recalls what a subscriber's lane may still be retrying, which could otherwise alert the phone minutes later.
     package func recall(from subscriber: Subscriber, of keyState: KeyState) {
         if let offer = keyState.recall(from: subscriber) { afterWrites(keyState.shard, offer) }
     }

@@ -44,7 +44,8 @@ extension KeyState {
         return (subscribers.channels.first { $0.instance == instance } as? ChannelSubscriber)?.account ?? account
     }
 
-    /// For an activity with a channel. Plain updates and tokens that catch up must not use up a goal's budget.
+    /// The budget that a turn is charged to, for an activity with a channel. Plain updates and tokens that catch up
+    /// must not use up the budget that alerts and important events need.
     package func channelCharge(of turn: Turn) -> ChannelCharge {
         guard turn.releases else { return subscribers.channels.contains(where: \.isPending) ? .broadcast : .free }
         return waiting?.needsProtectedSlot == true ? .broadcast : .routineBroadcast

@@ -1,7 +1,12 @@
 package import CarillonDelivery
 package import CarillonPrimitives
 
-/// Where a name's events go: to its channels, or to the update tokens of an instance.
+/// The subscribers of a key: its channels, and the update tokens of each instance.
+///
+/// Invariants:
+/// - An instance has at most one group, and no group is empty.
+/// - A token's `position` is its index in its group.
+/// - A group's `fcmCount` and `behindCount` match its tokens, so `isBehind` must change only through `setBehind`.
 package struct Subscribers {
     /// The update tokens of one instance.
     private struct Group {
@@ -15,11 +20,11 @@ package struct Subscribers {
         var isLeaving = false
     }
 
-    /// Most instances of a name whose tokens are kept.
+    /// The maximum number of a key's instances whose tokens are kept.
     private static let groupsMax = 8
 
-    /// The name's channel, and after it those that it had before and that devices may still follow. Empty while the
-    /// channel is not in use. An activity has the channels that were created for its instances.
+    /// For a channel key, its APNs channel followed by former ones that devices may still follow; empty while the
+    /// channel is not live. For an activity, the channels that were created for its instances.
     package var channels: [Subscriber] = []
     private var groups: [Group] = []
 
@@ -55,7 +60,7 @@ package struct Subscribers {
 
     package func tokenCount(of instance: UInt32) -> Int { group(of: instance).map { groups[$0].tokens.count } ?? 0 }
 
-    /// None of these lists is empty.
+    /// The tokens, grouped by instance. No list is empty.
     package var tokensByInstance: [[Subscriber]] { groups.map(\.tokens) }
 
     /// An arbitrary token, for a caller that removes all of them one by one.

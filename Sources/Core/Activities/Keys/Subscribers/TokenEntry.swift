@@ -7,7 +7,7 @@ package import Wire
 /// A registered update token. Its destination points into its stored row, from which it also reads its user, its device
 /// and its time.
 package final class TokenEntry: Subscriber {
-    /// What the row does not say. The tokens of a producer share one, and a token copies it to make a change.
+    /// A token's fields that are not in its row. The tokens of a producer share one object, and copy it on write.
     package final class Notes {
         package struct Fields {
             let producer: [UInt8]
@@ -36,11 +36,11 @@ package final class TokenEntry: Subscriber {
         package init(_ fields: Fields, original: Notes? = nil) { (self.fields, self.original) = (fields, original) }
     }
 
-    /// A key and its tokens hold each other until `TokenTable` parts them.
+    /// The token's key. The two form a reference cycle, which `TokenTable` breaks.
     package let keyState: KeyState
     private var notes: Notes
 
-    /// `destination` must lie in the token's row (`Destination.moved(into:)`).
+    /// `destination` must point into the token's row (`Destination.moved(into:)`).
     package init(_ destination: Destination, instance: UInt32, of keyState: KeyState, notes: Notes) {
         self.keyState = keyState
         self.notes = notes
@@ -66,11 +66,11 @@ package final class TokenEntry: Subscriber {
         return row
     }
 
-    /// When the token was last registered, and when first.
+    /// When the token was last registered. `followsSinceMilliseconds` is when it was first registered.
     package var registeredAtMilliseconds: Int64 { row.registeredAtMilliseconds }
     package var followsSinceMilliseconds: Int64 { notes.fields.followsSinceMilliseconds ?? registeredAtMilliseconds }
 
-    /// The producer that registered the token; empty after a take-over.
+    /// The producer that registered the token; empty if the token was loaded from its row.
     package var producer: [UInt8] { notes.fields.producer }
 
     package var owner: TokenOwner {
@@ -108,13 +108,13 @@ package final class TokenEntry: Subscriber {
 
     // MARK: What few tokens have
 
-    /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.
+    /// The key's `lastSequence` when APNs first reported the token dead as of a time before its registration; else 0.
     package var disputedSequence: UInt64 {
         get { notes.fields.disputedSequence }
         set { note { $0.disputedSequence = newValue } }
     }
 
-    /// The earlier refusal, while the token is on trial.
+    /// The token's earlier refusal, while it is on trial: taken out of quarantine to test whether APNs accepts it.
     package var rejection: RejectionRecord? {
         get { notes.fields.rejection }
         set { note { $0.rejection = newValue } }
@@ -124,7 +124,7 @@ package final class TokenEntry: Subscriber {
         var fields = notes.fields
         change(&fields)
         let shared = notes.original ?? notes
-        // All tokens of an app may be on trial at once, so those that pass give the memory back.
+        // All tokens of an app may be on trial at once, so those that pass return to the shared notes.
         notes = fields.arePlain ? shared : Notes(fields, original: shared)
     }
 }
