@@ -3,8 +3,10 @@ package import CarillonDevices
 package import CarillonKeys
 package import CarillonRows
 
-/// Brings each key's newest state to its subscribers. This type composes the parts, each of which knows only those that
-/// `init` creates before it. None knows of starts.
+/// Delivers each key's newest state to its subscribers.
+///
+/// This type only composes the parts. Each part knows only those that `init` creates before it, and none sends starts,
+/// which `CardLayer` does.
 package final class EventLayer {
     package let keys: KeyStore
     package let writer: KeyWriter
@@ -57,7 +59,7 @@ package final class EventLayer {
             timelines: timelines, repeats: repeats)
     }
 
-    /// A node may begin anew within its process, and names, their tokens and their starts hold each other.
+    /// Breaks the reference cycles between keys, tokens and starts, because a node may restart within its process.
     deinit {
         tokens.active.dissolve()
         for keyState in keys.states.slots { keyState?.vacate() }

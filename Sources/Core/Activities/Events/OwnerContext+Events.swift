@@ -31,7 +31,7 @@ extension OwnerContext {
         return .notice(.feedback(.eventFailed(keyState.receipt(for: event, outcome))))
     }
 
-    /// The rule itself, unless the simulation has switched its fault on.
+    /// Returns `rule`, unless the simulation has injected the fault of taking timestamps from the clock alone.
     func effective(_ rule: KeyTimestamps.Rule) -> KeyTimestamps.Rule {
         mutant == .stampFromClockOnly ? .reusing(now.wallSeconds) : rule
     }

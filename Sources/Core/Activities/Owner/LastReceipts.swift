@@ -1,7 +1,9 @@
 import CarillonActivityTypes
 
-/// The receipts of events whose shards leave in this turn. A node may lose all its names at once, and a receipt for
-/// each would make the turn long and flood the callers, so only some are kept.
+/// The final receipts of events whose shards are relinquished in this turn.
+///
+/// A node may lose all its keys at once. A receipt for each would make the turn long and flood the callers, so only a
+/// limited number is kept.
 struct LastReceipts {
     private let room: Int
     private var followed: [Receipt] = []
@@ -10,7 +12,7 @@ struct LastReceipts {
 
     init(room: Int) { self.room = max(0, room) }
 
-    /// The receipts that fit. Events with followers come first, because the others may stay open for long.
+    /// The receipts that fit. Events with subscribers come first, because the others may stay unsettled for long.
     var kept: some Collection<Receipt> { (followed + unfollowed).prefix(room) }
     var lostCount: Int { max(0, count - room) }
 

@@ -11,16 +11,22 @@ import CarillonRows
 package import CarillonTransfer
 package import Wire
 
-/// The part of a node that serves the shards it owns: gives events their versions and stamps, decides with the budgets
-/// when they leave, follows what becomes of them, and keeps tokens. Pure: time comes in, effects go out. Runs on the
-/// core thread.
+/// The part of a node that serves the shards it owns.
 ///
-/// One turn is any number of `handle`, `adopt` and `relinquish` calls and one `endTurn`, which closes the turn's batch
-/// of rows; `takeEffects` then says what is to be done. A take-over works like a restart of one shard: `adopt` loads
-/// its rows, and the same rules decide what is sent again.
+/// It gives events their versions and timestamps, decides within the budgets when they are sent, tracks their outcomes,
+/// and keeps the tokens. It is a pure state machine that runs on the core thread.
+///
+/// A turn is any number of calls to `handle`, `ShardLoader.adopt` and `ShardHandoff.relinquish`, followed by one
+/// `endTurn`. `takeEffects` then returns what the node must do. A failover works like a restart of one shard: `adopt`
+/// loads its rows, and the same rules decide what is sent again.
+///
+/// Invariants:
+/// - The rows of one turn form one batch, which only `endTurn` closes.
+/// - An acknowledgment or an offer is emitted only after the rows that it depends on are committed.
+/// - No key gets a turn to send while the node lacks a lease, its disk is failing or the lanes are full.
 ///
 /// This type only routes inputs and orders the steps of a turn. Each part changes its own state, and knows only parts
-/// that `init` makes before it.
+/// that `init` creates before it.
 package final class OwnerCore {
     package let loader: ShardLoader
     package let handoff: ShardHandoff
@@ -104,7 +110,7 @@ package final class OwnerCore {
     /// Grows whenever this node learns of an erasure.
     package var erasureRevision: Int { registry.erasures.revision }
 
-    /// Takes one input.
+    /// Applies one input. Its rows are written at the end of the turn.
     package func handle(_ input: OwnerInput, now: Moment) {
         context.now = now
         if let origin = callerOfStuckShard(input) { return context.buffer.refuseStuck(origin) }
@@ -154,7 +160,7 @@ package final class OwnerCore {
         }
     }
 
-    /// Takes phones' routine lists of cards.
+    /// Applies phones' lists of cards that need not be stored (see `isRoutine`).
     package func hear(_ lists: [CardList], now: Moment) {
         context.now = now
         for list in lists { cards.hear(list) }
@@ -229,7 +235,8 @@ package final class OwnerCore {
         return next == .max ? nil : next
     }
 
-    /// The caller of a request about a stuck shard. Its answer would stay in the gate long after the caller has left.
+    /// The caller of a request about a shard that has stopped committing; otherwise nil. Such a request is refused,
+    /// because its response would wait in the `Gate` long after the caller has timed out.
     private func callerOfStuckShard(_ input: OwnerInput) -> UInt64? {
         guard context.buffer.hasStuckShards, let (origin, first, second) = subject(of: input) else { return nil }
         return context.buffer.isStuck(first) || context.buffer.isStuck(second ?? first) ? origin : nil

@@ -8,8 +8,9 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Lets a request about a device of a split activity through only to the part that serves it. Any other is told to
-/// retry, by when its gateway knows better.
+/// Admits a request about a device of a split activity only to the part that serves the device.
+///
+/// A misdirected request is told to retry, by which time its gateway should know the right part.
 final class PartRequests {
     /// How long a request waits for a partition that its activity has yet to create, in milliseconds.
     private static let waitMilliseconds: Int64 = 1_000
@@ -87,8 +88,10 @@ final class PartRequests {
         tokens.active[token].map { ($0.keyState, $0.row) } ?? tokens.quarantine[token].map { ($0.keyState, $0.row) }
     }
 
-    /// A part serves the devices at its homes, and the tokens that it has. Removals and requests about users go to
-    /// several parts.
+    /// Whether this part should serve the request.
+    ///
+    /// A part serves the devices whose homes it includes (`AudienceSplit`), and the tokens that it already has.
+    /// Removals and requests about users go to several parts, so any part serves them.
     private func isFor(_ keyState: KeyState, _ share: AudienceShare, _ request: OwnerInput) -> Bool {
         func isHome(of name: DeviceName, token: [UInt8] = []) -> Bool {
             share.includes(registry.table.home(of: name, token: token))

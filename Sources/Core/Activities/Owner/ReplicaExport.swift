@@ -9,8 +9,10 @@ import CarillonRows
 import CarillonTransfer
 import Wire
 
-/// Builds pages of an export from replicas. A shard that the owner has not loaded gets layers of its own, whose
-/// effects are discarded, so nothing is written or sent. The memory for that is the reserve for a failover.
+/// Builds pages of an export from replicas.
+///
+/// A shard that this node does not serve is loaded into temporary layers whose effects are discarded, so nothing is
+/// written or sent. They use the memory that is reserved for a failover.
 struct ReplicaExport {
     private static let loadsPerPage: Int = 64
     private static let keptMilliseconds: Int64 = 60_000
@@ -28,7 +30,7 @@ struct ReplicaExport {
         self.served = served
     }
 
-    /// `served` supplies the loaded shards, and the channels and the registry, which every node has.
+    /// Builds the next page. `served` supplies the loaded shards, and the channels and registry that every node has.
     mutating func page(at cursor: ExportCursor, of replicas: some UnservedReplicas) -> ExportPage {
         var (page, visits, loads) = (ExportPage(next: cursor), 0, 0)
         while page.next.phase != .finished, loads < Self.loadsPerPage {

@@ -80,7 +80,7 @@ package final class ShardHandoff {
         events.vacate(keyState)
     }
 
-    /// Gives this owner's last receipts, because the next owner does not know where receipts go. Only an acceptance by
+    /// Emits this owner's last receipts, because the next owner does not know where to send them. Only an acceptance by
     /// APNs is sure to stay true; any other outcome is left to the next owner.
     private func tell(_ receipts: LastReceipts) {
         for var receipt in receipts.kept {
@@ -101,7 +101,7 @@ package final class ShardHandoff {
         return events.handoff.recallRecords(of: shard) || awaitsStarts
     }
 
-    /// Whether nothing of the shard waits for copies, for an answer of APNs, or to be written or deleted, and no
+    /// Whether nothing of the shard waits for replicas, for a response from APNs, or to be written or deleted, and no
     /// start, recalled record or fallback alert is unfinished.
     package func isQuiet(_ shard: UInt16) -> Bool {
         guard context.shards.owns(shard) else { return true }

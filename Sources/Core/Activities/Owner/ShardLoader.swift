@@ -12,7 +12,7 @@ import Codes
 import LiveActivity
 package import Wire
 
-/// Rebuilds the owner's state from a shard's rows after a restart or take-over, or when an app is added.
+/// Rebuilds the owner's state from a shard's rows after a restart or failover, or when an app is added.
 package final class ShardLoader {
     private struct Staged {
         var events: StagedRows = StagedRows()
@@ -72,7 +72,7 @@ package final class ShardLoader {
         return summary
     }
 
-    /// Prepares a shard for `readAhead(tokens:of:)`. Its requests are refused until `adopt` has had its other rows.
+    /// Prepares a shard for `readAhead(tokens:of:)`. Its requests are refused until `adopt` has loaded its other rows.
     package func beginAdopting(_ adoption: Adoption, now: Moment) {
         context.now = now
         handoff.relinquish([adoption.shard])
@@ -119,8 +119,8 @@ package final class ShardLoader {
         return true
     }
 
-    /// Joins what the staged rows say with the records, and decides what is sent again and how. Names of apps
-    /// before `firstApp` are left alone, because they are served already.
+    /// Applies the staged rows to the loaded records, and decides what is sent again and how. Keys of apps before
+    /// `firstApp` are left alone, because they are served already.
     private func resume(
         _ rows: Staged, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0
     ) {
@@ -165,7 +165,7 @@ package final class ShardLoader {
     // Apps are added and changed while the node runs. Nodes learn of an app one after the other, so this one may
     // already hold rows that others have written for it.
 
-    /// Takes what `new` says of apps. The apps known so far must come first in it, in their order.
+    /// Applies the app settings of `new`. The apps known so far must come first in it, in the same order.
     package func useApps(of new: OwnerSettings, now: Moment) {
         precondition(new.apps.starts(with: context.settings.apps), "apps keep their numbers")
         context.now = now
@@ -179,12 +179,12 @@ package final class ShardLoader {
 
     /// The apps that have rows or channels here and are not configured, sorted by name.
     package func appsWithoutSettings(now: Moment) -> [UnknownApp] {
-        // Rows of a configured app are left out too when they are spoilt.
+        // Rows of a configured app are left out too when they are corrupt.
         context.unread.apps(now: now).filter { context.appIndex[$0.name] == nil }.sorted { $0.name < $1.name }
     }
 
-    /// Completes earlier take-overs for the apps from `firstApp` on. Their rows are still as they were then, because
-    /// the owner has refused every request for these apps.
+    /// Loads the rows that earlier adoptions skipped, for the apps from `firstApp` on. The rows have not changed since,
+    /// because the owner has refused every request for these apps.
     package func adoptUnread(firstApp: Int, now: Moment) {
         context.now = now
         for row in context.unread.takeDevices() { _ = registry.observe(row) }
@@ -196,7 +196,7 @@ package final class ShardLoader {
         resume(staged, adoptions, &summary, firstApp: firstApp)
     }
 
-    /// Takes the rows of a shard. Those that cannot be used are kept in `unread`, and their faults returned.
+    /// Loads the rows of a shard. Unusable ones are kept in `unread`, and their faults are returned.
     private func restoreRows(of adoption: Adoption, _ staged: inout Staged) -> [Fault] {
         var faults: [Fault] = []
         var refused: Set<Int> = []
@@ -216,7 +216,7 @@ package final class ShardLoader {
         return faults
     }
 
-    /// Some rows only add to a record, and `restore` takes them without looking at their app.
+    /// Whether a row of an unconfigured app was staged. `restore` does not check the app of rows that add to a record.
     private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let name: [UInt8]?
         switch StoredKind(rawValue: kind) {

@@ -6,9 +6,10 @@ import CarillonKeys
 import CarillonRows
 package import Wire
 
-/// Lets the rows of Android cards borrow their FCM token from the registry's row, on owners and replicas alike.
+/// Saves memory by letting the rows of Android cards share their FCM token's bytes with the registry's row.
 ///
-/// A card keeps that row alive when the registry drops it, so its removal can still be sent after a sign-out.
+/// This applies to owners and replicas alike. A card keeps the shared bytes alive when the registry drops its row, so
+/// the card's removal can still be sent after a sign-out.
 package final class TokenSharing {
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -20,7 +21,7 @@ package final class TokenSharing {
 
     package var hasLenders: Bool { registry.table.hasAndroid }
 
-    /// An equal row, into which the card's subscriber points from now on.
+    /// Returns an equal row that shares the token's bytes if possible, and points the card's subscriber into it.
     package func sharingBytes(of row: RowContent) -> RowContent {
         guard row.kind == StoredKind.token.rawValue || row.kind == StoredKind.behind.rawValue, hasLenders,
             row.withKey(CardAddress.mayEnd), let card = TokenRow.destination(key: row.key, apps: context.appIndex),

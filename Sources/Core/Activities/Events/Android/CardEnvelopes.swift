@@ -5,7 +5,7 @@ import Wire
 
 /// Knows the starts whose attributes go into each message for an Android card.
 package final class CardEnvelopes {
-    /// By `CardAddress.start`.
+    /// The starts of each key, by `CardAddress.start`.
     private var starts: [KeyState: [UInt64: StoredEvent]] = [:]
 
     /// `CardAddress.start` of the cards that this start creates. It is stored, so it must never change.
@@ -27,7 +27,7 @@ package final class CardEnvelopes {
         if starts[keyState]?.isEmpty == true { starts[keyState] = nil }
     }
 
-    /// It has no attributes if the start is forgotten. The phone then uses those that it has.
+    /// The envelope for a card. If its start is forgotten, it has no attributes, and the phone keeps those that it has.
     package func content(of card: CardAddress, instance: UInt32, in keyState: KeyState) -> CardEnvelope.Content {
         starts[keyState]?[card.start].map { Self.content(of: card, start: $0, in: keyState) }
             ?? Self.bareContent(of: card, instance: instance, in: keyState)

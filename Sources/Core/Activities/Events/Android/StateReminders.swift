@@ -5,17 +5,17 @@ import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 
-/// Keeps a busy activity from filling FCM's store for an offline phone. That holds 100 messages, and when it overflows
-/// the app loses its other messages too.
+/// Keeps a busy activity from filling the messages that FCM stores for an offline phone.
 ///
-/// So only one of its plain updates in five minutes is stored for long, and the others are *fleeting*. If the last one
-/// is fleeting, it is repeated for storage when it expires. `DevicePacer` limits the fleeting messages of a device.
-/// Times are in milliseconds since boot.
+/// FCM stores 100 messages, and when that overflows the app loses its other messages too. So only one plain update in
+/// five minutes is stored for long. The others are *fleeting*: they have a short time to live. If the last update was
+/// fleeting, a *reminder* sends it again for long storage when it expires. `DevicePacer` limits the fleeting messages
+/// of a device. Times are in milliseconds since boot.
 package final class StateReminders {
     private struct Pace {
-        /// When an event last left to be stored.
+        /// When an event was last released for long storage.
         var storedAt: Int64
-        /// When the newest event left, if that was fleeting.
+        /// When the newest event was released, if it was fleeting.
         var fleetingAt: Int64?
     }
 
@@ -49,7 +49,7 @@ package final class StateReminders {
         return isFleeting
     }
 
-    /// A former owner may not have come to repeat a recent update.
+    /// Schedules a reminder for a loaded key, because its former owner may not have sent one for a recent update.
     package func noteAdoption(of keyState: KeyState) {
         guard paces[keyState] == nil, let newest = keyState.newest, Self.isPlain(newest),
             context.now.isWithin(Self.adoptionAgeMax, ofStored: newest.record.dueAtMilliseconds)
@@ -77,12 +77,12 @@ package final class StateReminders {
     }
 
     private func remind(of event: StoredEvent, _ keyState: KeyState) {
-        // A newer event that is only scheduled leaves the state in the place beside it.
+        // While the newest event is only scheduled, the current state is in the protected slot.
         guard let state = event.isReleased ? event : keyState.protected, state.isReleased, Self.isPlain(state),
             !state.isExpired(now: context.now)
         else { return }
         var cards: LargeMap<CardAddress, [Destination]> = LargeMap()
-        // A message that is still in its lane is too old to be fleeting when it leaves.
+        // Skip messages that are still in their lanes. They will be too old to be sent as fleeting ones.
         for subscriber in keyState.audience(of: state) where subscriber.underWay == nil && !subscriber.lacks(state) {
             guard let card = CardAddress(subscriber.destination) else { continue }
             cards.change(card, from: []) { $0.append(subscriber.destination) }

@@ -61,10 +61,10 @@ package final class Dispatcher {
         return false
     }
 
-    /// The name's turn. No subscriber gets more than one record in it. Returns the record that is ready for
-    /// `release`, if any; the caller then reviews the key.
+    /// Runs a key's turn, in which no subscriber gets more than one record. Returns the record that is ready for
+    /// `release`, if any; the caller must then call `Settler.review`.
     package func takeTurn(_ keyState: KeyState) -> StoredEvent? {
-        // The budgets were charged for what was asked, so a record that has become due since waits for its own turn.
+        // The budgets were charged for the requested turn, so a record that has become due since waits for its own.
         let releases = keyState.takeAskedTurn()?.releases == true
         guard !context.shards[keyState.shard].isPaused else {
             finishGivenBack(keyState)
@@ -77,7 +77,7 @@ package final class Dispatcher {
             return nil
         }
         let count: Int = keyState.subscribers.count(of: due.record.instance)
-        // A large audience takes seconds to send to, so it needs the whole life of a timestamp.
+        // Sending to a large audience takes seconds, so start with a fresh timestamp that will not go stale midway.
         if count > OfferBuilder.smallAudienceMax, due.record.timestampSeconds < now.wallSeconds - 1 {
             due.requireFreshTimestamp()
         }
@@ -86,7 +86,7 @@ package final class Dispatcher {
         return due
     }
 
-    /// Serves the subscribers that are owed a record. Returns `waiting` if that is to be released now.
+    /// Serves the pending subscribers. Returns `waiting` if that is to be released now.
     private func serve(_ keyState: KeyState, waiting: StoredEvent?) -> StoredEvent? {
         if let waiting, waiting === keyState.protected { return waiting }
         let releasesNewest = waiting?.isDue(now: now) == true
@@ -120,13 +120,14 @@ package final class Dispatcher {
     private func servePendingSubscribers(_ event: StoredEvent, of keyState: KeyState) {
         let subscribers = keyState.takePendingSubscribers(event, now: now)
         guard !subscribers.isEmpty else { return }
-        // An event that found no subscriber is settled by the answers of the first ones that come.
+        // An event that found no subscriber is settled by the responses for the first ones that join.
         if event.isUnoffered { keyState.release(event, now: now) }
         if !keyState.keepsTimestamp(event, for: subscribers) { refreshTimestamp(event, of: keyState) }
         offers.offer(event, of: keyState, to: subscribers)
     }
 
-    /// Rule S2. If the older record gets a fresh timestamp, the newest gets one too, so that it stays the newer.
+    /// Renews a stale timestamp (rule S2). If the protected record gets a fresh one, the newest record of the same
+    /// instance does too, so that its timestamp stays higher.
     private func refreshTimestamp(_ event: StoredEvent, of keyState: KeyState) {
         guard event.isTooOld || TimestampRules.isStale(event.record.timestampSeconds, clockSeconds: now.wallSeconds),
             context.mutant != .staleStampSent, let newest = keyState.newest
@@ -144,7 +145,7 @@ package final class Dispatcher {
         if event === keyState.newest { keys.writer.touchRecord(keyState) } else { keys.writer.writeProtected(keyState) }
     }
 
-    /// Offers a record that cannot be put back, because it may have reached a device, to the subscribers that lack it.
+    /// Offers a recalled record again during a handoff, if it may have reached a device and so cannot be put back.
     private func finishGivenBack(_ keyState: KeyState) {
         guard keyState.recordToPutBack == nil, let event = keyState.pendingBeforeHandoff, !withhold(keyState) else {
             return

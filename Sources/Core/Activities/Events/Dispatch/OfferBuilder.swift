@@ -13,7 +13,8 @@ final class OfferBuilder {
     private struct Treatment: Hashable {
         var isQuiet: Bool
         var counts: Bool
-        /// Bad tokens then affect only the producer that brought them, and no phones that were served before.
+        /// The producer that registered the token, until APNs has accepted a push for it. Bad tokens thus affect only
+        /// that producer's new tokens.
         var registrant: UInt32
         var isChannel: Bool
         /// Whether the device has used its own allowance of priority 10.
@@ -23,14 +24,15 @@ final class OfferBuilder {
         /// Set for Android.
         var card: CardAddress?
 
-        /// Apple's allowance does not apply to Android.
+        /// The priority of the item. Apple's allowance does not apply to Android.
         func priority(of event: StoredEvent) -> UInt8 {
             if isRepeat { return 10 }
             return card != nil ? event.publishedPriority : isDemoted ? 5 : event.record.priority
         }
     }
 
-    /// Channels come first and Android devices last. Those may have as many treatments as the activity has starts.
+    /// The destinations of an offer, grouped by treatment, with channels first and Android devices last. The latter may
+    /// have as many treatments as the activity has starts.
     private struct Groups {
         private var others: [(treatment: Treatment, destinations: [Destination])] = []
         private var cards: [(treatment: Treatment, destinations: [Destination])] = []
@@ -63,7 +65,8 @@ final class OfferBuilder {
         }
     }
 
-    /// An offer to more subscribers is bulk. The lanes get offers in pieces, so only the core can count them.
+    /// An offer to more subscribers than this is bulk. The lanes get offers in pieces, so only the core knows the
+    /// total.
     static let smallAudienceMax = 100
     private static let hugeAudienceMin: Int = 500_000
 
@@ -90,12 +93,14 @@ final class OfferBuilder {
 
     private var now: Moment { context.now }
 
-    /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
-    /// intent even without an alert, so that a restart knows which of them may have left.
-    /// `isRelease` is false for those that come late or have missed it.
+    /// Hands a record to the lanes once it and its intent are committed.
+    ///
+    /// While a key has two records, each gets an intent even without an alert, so that a restart knows which of them
+    /// may have been sent. `isRelease` is false for subscribers that joined late or missed the release.
     func offer(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber], isRelease: Bool = false) {
         guard !subscribers.isEmpty else { return }
-        // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
+        // A settled event gets no second outcome that would mark the key as tokenless again, so only APNs' acceptance
+        // clears it.
         if !event.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()
@@ -174,8 +179,8 @@ final class OfferBuilder {
         return excess.room(for: token, in: registry.table) < 0
     }
 
-    /// Returns the mark by which each provider's first item traces its arrival at the lanes. An effect of its own would
-    /// take a place in the gate.
+    /// Traces a release, and returns the mark by which each provider's first item traces its arrival at the lanes. A
+    /// separate effect for that would take up room in the `Gate`.
     private func traceRelease(_ event: StoredEvent, of keyState: KeyState) -> ByProvider<UInt64> {
         guard context.settings.traces else { return ByProvider { _ in 0 } }
         let cause = scheduler.admission.lastDeferral(of: keyState.tickets.first)

@@ -12,16 +12,17 @@ import CarillonRows
 /// and a busy one needs at most 27 repeats an hour. Times are in milliseconds since boot.
 package final class PriorityRepeats {
     private static let pause: Int64 = 10_000
-    /// A former owner has repeated an older state, unless its allowance was spent.
+    /// A loaded state that is older than this was already repeated by its former owner, unless the allowance was spent.
     private static let adoptionAgeMax: Int64 = 600_000
-    /// Looking up so many devices is cheaper than a timer. Larger audiences are looked at only when a repeat is due.
+    /// Up to this many subscribers are looked up at once, which is cheaper than a timer. Larger audiences are examined
+    /// only when a repeat is due.
     private static let lookupsMax: Int = 4
 
     /// The event that each key has last offered at priority 5, by `StoredEvent.originalSequence`.
     private var offered: LargeMap<KeyState, UInt64> = LargeMap()
     /// One for each entry of `offered`.
     private var checks: TimeLine<KeyState> = TimeLine()
-    /// Keys that wait for the node to know the devices.
+    /// Loaded keys that wait until this node has received the device registry.
     private var adopted: [KeyState] = []
 
     private let context: OwnerContext
@@ -48,7 +49,7 @@ package final class PriorityRepeats {
         scheduleCheck(of: keyState)
     }
 
-    /// A phone may list its cards only after their tokens have had the state.
+    /// Schedules a repeat for a token whose phone has just listed its cards, which may be after it got the state.
     package func noteListed(_ token: TokenEntry) {
         if let state = token.keyState.current { noteOffer(of: state, token.keyState, to: [token]) }
     }
@@ -58,7 +59,7 @@ package final class PriorityRepeats {
         checks.append(TimeLine.Entry(item: keyState, milliseconds: now + Self.pause * Int64(repeats + 1)))
     }
 
-    /// No row says whether the former owner has repeated a recent state.
+    /// Considers a loaded key for a repeat, because no row says whether its former owner has repeated a recent state.
     func noteAdoption(of keyState: KeyState) {
         guard let state = keyState.current, state.record.priority != 10,
             keyState.subscribers.tokenCount(of: state.record.instance) > 0,
@@ -94,7 +95,7 @@ package final class PriorityRepeats {
         }
     }
 
-    /// Owes the state again to the tokens that need it. Returns false if some have to wait.
+    /// Marks the state as pending again for the tokens that need a repeat. Returns false if some have to wait.
     private func repeatState(_ state: StoredEvent, of keyState: KeyState) -> Bool {
         // Until the event is settled, a second offer would count in its receipt.
         guard state.isSettled, context.shards.releases(keyState.shard) else { return false }

@@ -29,13 +29,12 @@ package final class SendScheduler {
 
     private var now: Moment { context.now }
 
-    /// Keys that wait for Admit.
+    /// How many keys wait for their turn.
     package var waitingCount: Int { admission.waitingCount }
 
-    /// What Admit counted.
     package var admissionCounters: AdmissionCounters { admission.counters }
 
-    /// Asks Admit for the turn that the key needs, or withdraws the request if it has nothing to send.
+    /// Asks `Admission` for the turn that the key needs, or withdraws the request if it has nothing to send.
     func requestTurn(_ keyState: KeyState) {
         guard var turn = keyState.nextTurn(now: now) else {
             if keyState.takeAskedTurn() != nil { admission.withdraw(ticket: keyState.tickets.first) }

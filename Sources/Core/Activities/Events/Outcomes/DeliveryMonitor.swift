@@ -9,15 +9,15 @@ import Wire
 package final class DeliveryMonitor {
     /// A timestamp more than this many seconds ahead comes from wrong clocks or from a node that sent false data.
     private static let futureSeconds: Int64 = 3_600
-    /// Most such keys that are remembered: an operator needs to know that it is many, not how many.
+    /// The maximum size of `keysInFuture`. An operator needs to know that there are many such keys, not how many.
     private static let keysInFutureMax = 1_000
 
     /// The keys whose devices lack the newest state, by when that began.
     private var unsent = TimeLine<KeyState>()
     package private(set) var misses = Misses()
-    /// The destinations whose pushes are being retried, by name.
+    /// The destinations whose pushes are being retried, by key.
     private var stragglers = LargeMap<KeyState, Stragglers>()
-    /// Keys whose timestamps were far in the future at take-over.
+    /// Keys whose timestamps were far in the future when they were loaded.
     private var keysInFuture: Set<KeyState> = []
 
     private let context: OwnerContext
@@ -34,7 +34,7 @@ package final class DeliveryMonitor {
 
     // MARK: Misses
 
-    /// Keys whose last state was refused or has expired for a device, and of which APNs has taken none since.
+    /// How many keys had their last state refused or expired for a device, with no later state accepted by APNs.
     package var missedCount: Int { misses.count }
 
     /// Activities whose last state found no token to go to.
@@ -80,8 +80,8 @@ package final class DeliveryMonitor {
         unsent.append(TimeLine.Entry(item: keyState, milliseconds: milliseconds))
     }
 
-    /// Counts a settled key as unsent from now on if new tokens still lack its state. Each answer begins the wait
-    /// anew, so that a stream of registrations does not look like one long delay.
+    /// Counts a settled key as unsent from now on if new tokens still lack its state. Each response restarts the wait,
+    /// so that a stream of registrations does not look like one long delay.
     func noteTokensBehind(_ keyState: KeyState) {
         guard keyState.newest?.isSettled == true, keyState.subscribers.hasTokensBehind(keyState.instance) else {
             return
@@ -147,7 +147,7 @@ package final class DeliveryMonitor {
         return false
     }
 
-    /// `isRefusal` says that APNs objected to the request, and not to its destination.
+    /// Records or clears a key's miss. `isRefusal` means that APNs objected to the request, not to its destination.
     func noteOutcome(_ keyState: KeyState, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
         if outcome == .apnsAccepted { return misses.clear(keyState, upTo: sequence) }
         guard outcome.isMiss, sequence >= (misses[keyState]?.sequence ?? 0) else { return }
@@ -164,7 +164,8 @@ package final class DeliveryMonitor {
         misses.add(Miss(sequence: sequence, outcome: outcome, at: now.wallMilliseconds), of: keyState)
     }
 
-    /// An event counts as accepted when APNs took it for one device, which says nothing of the others.
+    /// Records a miss for an accepted event that failed or expired for some devices. One success is enough for the
+    /// outcome `apnsAccepted`, which therefore says nothing about the others.
     func notePartialMiss(_ keyState: KeyState, _ event: StoredEvent) {
         guard event.tally.failed > 0 || event.tally.expired > 0, misses[keyState] == nil else { return }
         if keyState.recent.hasAccepted(where: { $0 > event.sequence }) { return }
@@ -181,14 +182,13 @@ package final class DeliveryMonitor {
         misses.markTokenless(keyState)
     }
 
-    /// Rebuilds a key's miss from its stored outcome after a take-over.
+    /// Rebuilds a key's miss from its stored outcome after a failover.
     package func resumeMiss(_ keyState: KeyState) {
         guard let last = keyState.recent.last else { return }
         // An event that has found all tokens refused has no outcome, and their refusal is still the reason.
         let refusal = last.outcome.isFinal ? nil : tokens.refusalOfAllTokens(of: keyState)
         noteOutcome(keyState, last.sequence, refusal.map { .failed(reason: $0) } ?? last.outcome)
-        // The time of the miss is not stored. Use the record's, so that a take-over does not make the miss recent
-        // again.
+        // The time of the miss is not stored. Use the record's, so that a failover does not make the miss recent again.
         if let accepted = keyState.newest?.record.acceptedAtMilliseconds { misses.backdate(keyState, to: accepted) }
     }
 
@@ -215,7 +215,7 @@ package final class DeliveryMonitor {
         }
     }
 
-    /// Keeps a key late after `event` has concluded, for the stragglers that still follow it.
+    /// Keeps a key marked as late after `event` has settled, if stragglers are still subscribed to its instance.
     private func keepLateForStragglers(_ keyState: KeyState, after event: StoredEvent) {
         guard event.tally.superseded > 0, var found = stragglers.removeValue(forKey: keyState) else { return }
         found.since = found.since.filter {

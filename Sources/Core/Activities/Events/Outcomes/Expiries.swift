@@ -2,7 +2,7 @@ import CarillonActivityTypes
 import CarillonKeys
 import CarillonPrimitives
 
-/// When keys have to be reviewed because an event that found no follower expires. Such a key asks for no turn, and no
+/// When keys have to be reviewed because an event that found no subscriber expires. Such a key asks for no turn, and no
 /// lane reports on it.
 struct Expiries {
     /// The earliest time of each key, in milliseconds since 1970. Later ones are added when that has passed, so a
@@ -12,7 +12,7 @@ struct Expiries {
 
     var count: Int { line.count }
 
-    /// Notes the expiries of the key's events that have found no follower.
+    /// Notes the expiries of the key's events that have found no subscriber.
     mutating func watch(_ keyState: KeyState) {
         for event in keyState.unsettled where event.isReleased && event.isUnoffered {
             guard let time = event.record.expiresAtMilliseconds, time < times[keyState] ?? .max else { continue }

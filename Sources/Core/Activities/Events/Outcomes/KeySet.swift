@@ -4,7 +4,8 @@ package import CarillonKeys
 package struct KeySet {
     /// A new key comes last, and a removal moves the last one into the gap.
     package private(set) var keyStates: [KeyState] = []
-    /// Where the name of each slot was last put. That may have been an earlier name with the same slot.
+    /// The index in `keyStates` for each slot of `KeyTable`. An entry may be left over from an earlier key in that
+    /// slot.
     private var positions: [Int32] = []
 
     package func contains(_ keyState: KeyState) -> Bool { position(of: keyState) != nil }

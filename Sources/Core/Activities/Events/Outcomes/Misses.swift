@@ -8,7 +8,7 @@ package struct Miss: Sendable {
     package var outcome: EventOutcome
     /// In milliseconds since 1970.
     var at: Int64
-    /// APNs took it for other devices. That is not stored, so a new owner does not know of it.
+    /// Whether APNs accepted the state for other devices. This is not stored, so a new owner does not know it.
     package var isPartial = false
 }
 
@@ -16,7 +16,7 @@ package struct Miss: Sendable {
 package struct Misses {
     /// How long a miss counts as recent. It needs a time limit, because no later event clears a refused end.
     private static let recentMilliseconds: Int64 = 900_000
-    /// Most misses that one question looks at.
+    /// The maximum number of misses that one query examines.
     private static let lookMax = 20_000
 
     /// Activities whose last state found no token.
@@ -33,7 +33,7 @@ package struct Misses {
     package func recent(now: Moment) -> [KeyState] {
         let since = now.wallMilliseconds - Self.recentMilliseconds
         let found = byKey.sample(Self.lookMax).filter { $0.value.at > since }.map(\.key)
-        // Very many old ones must not hide the latest.
+        // The sample may hold only old misses, so fall back to the latest one.
         guard found.isEmpty, let latest, let miss = byKey[latest], miss.at > since else { return found }
         return [latest]
     }

@@ -30,8 +30,10 @@ package final class ReportHandler {
 
     private var now: Moment { context.now }
 
-    /// Returns a report about a device token, whose start or notification the caller settles. A key is reviewed only
-    /// after the last report of a run, so the next must follow at once if this one `isInRun`.
+    /// Applies a report, or returns it if it is about a device token, whose start or notification the caller settles.
+    ///
+    /// `isInRun` means that the next report continues this one (`continuesRun`). The key is reviewed only after the
+    /// last report of a run, so the caller must pass the next one at once.
     package func settle(_ report: LaneReport, isInRun: Bool) -> LaneReport? {
         context.outbox.counters.reports += 1
         guard let keyState = keys.states[ticket: report.ticket] else {
@@ -78,14 +80,14 @@ package final class ReportHandler {
         return subscriber.flatMap { $0.since < report.offer.number ? $0 : nil }
     }
 
-    /// What a report means for its event, whose tally has counted it already.
+    /// Updates an unsettled event for a report that its tally has already counted, and settles it if it is complete.
     private func advance(_ event: StoredEvent, by report: LaneReport, _ keyState: KeyState) {
         switch report.outcome {
         case .deferred(let reason) where report.offer.counts: settler.noteDeferred(event, reason, keyState)
         case .failed(let status, let reason) where report.offer.counts && event.tally.failed == 1:
             let (app, provider): (UInt16, PushProvider) = (report.destination.app, report.destination.provider)
             context.outbox.emit(.notice(.refused(app: app, status: status, reason: reason, provider: provider)))
-        // Otherwise an event that found only tokens that were replaced since would not count as sent.
+        // Count a late token's success. Otherwise an event whose original tokens were all replaced would seem unsent.
         case .accepted where !report.offer.counts && event.tally.accepted == 0:
             event.addDestinations(1)
             event.count(.accepted)
@@ -94,7 +96,7 @@ package final class ReportHandler {
         if keyState.maySettle(event) { settler.conclude(event, of: keyState, event.outcome) }
     }
 
-    /// What a response means for the subscriber's row and for the key's status, whether or not it counts for a receipt.
+    /// Updates the subscriber's row and the key's status for a response, whether or not that counts for a receipt.
     private func noteResponse(_ report: LaneReport, of subscriber: Subscriber, _ keyState: KeyState) {
         let isNewest = report.offer.event == keyState.newest?.originalSequence
         switch report.outcome {
@@ -110,7 +112,7 @@ package final class ReportHandler {
             keys.writer.touchSettlement(keyState)
         case .failed(_, let reason) where !report.offer.counts:
             monitor.noteOutcome(keyState, report.sequence, .failed(reason: reason))
-        // The answer was lost, so the report on the newer record decides.
+        // The response was lost, so the report on the newer record decides.
         case .unknown where !isNewest && subscriber.instance == keyState.instance: return
         case .gone where keyState.isChannel: return
         case .failed, .unknown, .expired, .gone, .environmentUnavailable: break
@@ -118,7 +120,8 @@ package final class ReportHandler {
         }
         // An event may be settled before it reaches the devices, as while APNs does not know their channel.
         if isNewest, keyState.newest?.isSettled == true { keyState.clearUnsent() }
-        // The row may say that the token lacks a passed-on alert, which an answer about an older event does not change.
+        // The row may say that the token lacks a passed-on alert, which a response about an older event does not
+        // change.
         if subscriber.isBehind, !keyState.hasPassedOn(after: report.offer.event) {
             keyState.setBehind(subscriber, false)
             context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), nil)

@@ -6,7 +6,7 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Gives events their outcomes and receipts after a key or its followers have changed, and schedules its next send.
+/// Gives events their outcomes and receipts after a key or its subscribers have changed, and schedules its next send.
 package final class Settler {
     private(set) var expiries = Expiries()
 
@@ -30,7 +30,7 @@ package final class Settler {
 
     private var now: Moment { context.now }
 
-    /// Settles the events that have expired while they waited for a first follower.
+    /// Settles the events that have expired while they waited for a first subscriber.
     package func settleExpired() {
         for _ in 0..<context.settings.releasesPerTurn {
             guard let keyState = expiries.takeDue(now: now) else { return }
@@ -60,8 +60,8 @@ package final class Settler {
         if let keyState = tokens.remove(destination) { review(keyState) }
     }
 
-    /// Draws the consequences of whatever has changed in a key: settles events, frees the place beside the newest,
-    /// and asks for the next turn.
+    /// Brings a key up to date after any change: settles finished events, frees the protected slot, and requests the
+    /// next turn.
     package func review(_ keyState: KeyState) {
         guard keyState.isUsed else { return }
         settleWhatIsOver(keyState)
@@ -87,7 +87,7 @@ package final class Settler {
         if event.isExpired(now: now) { giveUp(event, of: keyState, as: .expired) }
     }
 
-    /// Offers an event to nobody any more. It is settled once the lanes have reported on the offers that they have.
+    /// Stops offering an event. It is settled once the lanes have reported on the offers that they already have.
     func giveUp(_ event: StoredEvent, of keyState: KeyState, as outcome: EventOutcome) {
         guard !event.isSettled, !event.isPushToStart else { return }
         guard !event.isUnoffered, !event.isDeserted else { return conclude(event, of: keyState, outcome) }
@@ -109,11 +109,11 @@ package final class Settler {
         keyState.clearProtected(now: now)
         guard protected.isStored else { return }
         context.buffer.writeKeyRow(keyState, .beside, nil)
-        // From now on the newest record gets no intent, so it must not leave while a restart would still find this row.
+        // From now on the newest record gets no intent, so it must not be sent while a restart would still find this
+        // row.
         keyState.queueOffer(after: context.buffer.batchNumber)
     }
 
-    /// Settles an event.
     package func conclude(_ event: StoredEvent, of keyState: KeyState, _ found: EventOutcome) {
         let outcome = keyState.allowingForLostResponses(found, of: event)
         keyState.settle(event, outcome)
@@ -132,8 +132,9 @@ package final class Settler {
         if event.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
             let told = context.mutant == .receiptUntrue && event !== keyState.newest ? .superseded : outcome
             let receipt = OwnerEffect.receipt(keyState.receipt(for: event, told))
-            // Until such an outcome is committed, the next owner could send the event after all. An event that is not
-            // committed itself may yet be refused, and its retry then gets an outcome of its own.
+            // Hold back a receipt that says "not delivered" until the outcome is committed, because the next owner
+            // could otherwise send the event after all. Also wait if the event itself is uncommitted: it may yet be
+            // refused, and its retry then gets an outcome of its own.
             if event.origin != nil,
                 outcome.deniesArrival || !context.buffer.isCommitted(event.firstBatch, in: keyState.shard)
             {

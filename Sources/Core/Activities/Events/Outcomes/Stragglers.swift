@@ -1,13 +1,13 @@
 import CarillonDelivery
 
-/// The destinations of a name whose pushes are being retried, each until APNs gives it a final answer.
+/// The destinations of a key whose pushes are being retried, each until APNs gives it a final response.
 ///
 /// On a busy activity every event reaches some devices and is superseded for those that fail, so no single event shows
 /// that they stay behind.
 struct Stragglers: Sendable {
     /// When a push to each was first deferred, in milliseconds since boot.
     var since: [Destination: Int64] = [:]
-    /// Why a push of the name was deferred last.
+    /// The reason for the key's latest deferral.
     var reason = ""
     /// Whether other destinations have got an event meanwhile, so that only these are late.
     var areOvertaken = false

@@ -48,7 +48,7 @@ final class Conflation {
     /// standing record's timestamp for reuse if the record is dropped unsent.
     @discardableResult func endStanding(_ keyState: KeyState) -> Int64? {
         guard let standing = keyState.endStanding() else { return nil }
-        // An important record or an alert keeps its place until it has reached its followers.
+        // An important record or an alert stays in the protected slot until it has reached its subscribers.
         if standing.needsProtectedSlot, keyState.isAwaited(standing) { return nil }
         let unused = standing.unusedTimestamp
         settler.dropProtected(keyState)

@@ -35,7 +35,7 @@ package final class EventRecorder {
         if isNext { keyState.closeInstance(nextTicket: keys.makeTicket(for: keyState), now: now) }
         let epoch = context.shards[keyState.shard].epoch
         let stored = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)
-        // The key remembers no more events than these, so it cannot follow more either.
+        // A key remembers only this many recent events, so it cannot track more unsettled ones either.
         if keyState.unsettled.count > RecentEvents.countMax,
             let oldest = keyState.unsettled.first(where: { $0 !== keyState.protected && !$0.isPushToStart })
         {

@@ -8,7 +8,8 @@ import Wire
 /// One timer for each key, for its next timeline entry or else its `end_after_idle_s`. Rows store both times, so every
 /// owner can set the timer.
 package final class KeyTimers {
-    /// How long a loaded key waits at most for events that producers could not publish while it had no owner.
+    /// The longest delay of a loaded key's idle end, so that producers can publish the events that they could not while
+    /// the key had no owner.
     private static let graceMilliseconds: Int64 = 60_000
 
     /// When each key is checked next, in milliseconds since 1970. An event that postpones the end changes no timer.

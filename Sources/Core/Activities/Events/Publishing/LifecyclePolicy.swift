@@ -12,7 +12,7 @@ package struct LifecyclePolicy {
     let defaults: LifecycleOptions
     /// In milliseconds since 1970.
     let now: Int64
-    /// When the timeline entry after the event is due. No news is expected until then, so the state is not stale.
+    /// When the next timeline entry is due. No update is expected before then, so the stale date counts from there.
     let nextEntry: Int64?
 
     package init(defaults: LifecycleOptions, now: Int64, nextEntry: Int64? = nil) {

@@ -76,7 +76,8 @@ package final class Timelines {
         return applyingLifecycle(to: event, nextEntry: timeline.pending.first?.atMilliseconds)
     }
 
-    /// Nobody could be told of a refusal, so a default date that does not fit is left out.
+    /// Applies the lifecycle settings to an entry's event. No producer is waiting for a refusal, so a default date that
+    /// does not fit is left out.
     private func applyingLifecycle(to event: PublishInput, nextEntry: Int64?) -> PublishInput {
         let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
         guard defaults != nil || !event.lifecycle.isEmpty else { return event }

@@ -7,7 +7,7 @@ import CarillonRows
 
 /// Saves the unsent records and alerts of a paused shard for its next owner.
 package final class EventHandoff {
-    /// The keys whose records were recalled for a hand-over since the last turn ended.
+    /// The keys whose records were recalled for a handoff since the last turn ended.
     private var recalledKeys: [KeyState] = []
 
     private let context: OwnerContext
@@ -29,16 +29,16 @@ package final class EventHandoff {
 
     // MARK: Putting records back
 
-    // What becomes of released records when their shard is handed over. If a record may have left, the next owner drops
-    // its alert, and drops the protected event altogether. So those that have certainly not arrived
-    // are put back as if they had never been released.
+    // If a record may have been sent, the next owner sends it without its alert, and drops a protected record
+    // altogether. So a handoff *puts back* the released records that have certainly not arrived: it recalls them from
+    // the lanes and undoes their release and intent.
 
-    /// Whether an alert or important event of the shard is on its way, which a hand-over now could cut short.
+    /// Whether an alert or important event of the shard is on its way, which a handoff now could cut short.
     package func isSendingFragile(in shard: UInt16) -> Bool {
         context.shards.owns(shard) && keys.states(in: shard).contains { $0.isSendingFragile }
     }
 
-    /// Whether a lane has yet to give back a record for putting back. It does so at once, unless a request is out.
+    /// Whether a lane has yet to return a recalled record. It does so at once, unless a request is in flight.
     package func awaitsRecalled(in shard: UInt16) -> Bool {
         guard context.shards.owns(shard) else { return false }
         return keys.states(in: shard).contains {
@@ -61,8 +61,8 @@ package final class EventHandoff {
         guard !event.isRecalled else { return }
         event.markRecalled()
         for recall in subscribers.compactMap(keyState.recall) {
-            // When all nodes stop, the shard's last writes may never be committed, so the lanes hear of it now.
-            // They hear of it again after those writes, which the record's own offer may be waiting for.
+            // Send the recall now, because the shard's last writes may never be committed if all nodes are stopping.
+            // Send it again after those writes, because the record's own offer may be waiting for them.
             if context.buffer.heldCount(of: keyState.shard) > 0 { context.buffer.afterWrites(keyState.shard, recall) }
             context.outbox.emit(recall)
         }
@@ -78,7 +78,7 @@ package final class EventHandoff {
         }
     }
 
-    /// Recalls what a name of a paused shard can put back, and takes its release back once no lane has it any more.
+    /// Recalls a paused key's records that can be put back, and undoes each release once no lane has the record.
     func putBack(_ keyState: KeyState) {
         guard context.shards[keyState.shard].isPaused else { return }
         while let event = keyState.recordToPutBack {
@@ -93,7 +93,7 @@ package final class EventHandoff {
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: keyState.intended))
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
         guard event === keyState.protected else { return }
-        // An end waits for nothing that APNs has put off.
+        // An end does not wait behind a deferred record, so drop that record.
         let isEnded = keyState.isEndedByNewest(event) && keyState.newest?.isDue(now: now) == true
         if isEnded { settler.dropProtected(keyState) } else { keys.writer.writeProtected(keyState) }
     }
@@ -104,10 +104,10 @@ package final class EventHandoff {
     // `UnalertedRow` makes an exception for each token that the alert has certainly not reached.
     //
     // Only one owner can use such a row. The one that writes it never offers the record again, and the one that reads
-    // it rings only after it has committed the row's replacement. A crash in between loses the alert, but never repeats
-    // it.
+    // it sends the alert only after it has committed the row's replacement. A crash in between loses the alert, but
+    // never repeats it.
     //
-    // An important alert beside the newest record is passed on too. A token has one row, about the first alert that it
+    // An important alert in the protected slot is passed on too. A token has one row, about the first alert that it
     // lacks, and that row also says that the token has been sent nothing newer.
 
     /// Recalls the alerts of a paused shard that is about to be given up. Returns whether anything is to be written.
@@ -117,7 +117,7 @@ package final class EventHandoff {
         var storesProtected = false
         for keyState in keys.states(in: shard) {
             for alert in keyState.unfinishedAlerts where !alert.isRecalled && !alert.isExpired(now: now) {
-                // After a load all tokens lack an unsettled record, also those on which it has rung.
+                // After a load all tokens lack an unsettled record, also those that have had its alert.
                 let unalerted = keyState.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
                 guard !unalerted.isEmpty else { continue }
                 // The record is stored even if there is no room for its tokens, so that the next owner counts the loss.
@@ -163,7 +163,7 @@ package final class EventHandoff {
         }
     }
 
-    /// Lets the loaded alerts ring for the tokens whose rows say that they have not. Returns whether the newest
+    /// Restores the loaded alerts for the tokens whose rows say that they have not had them. Returns whether the newest
     /// record has such rows.
     func resumeAlerts(of keyState: KeyState, _ rows: [Destination: UnalertedRow]) -> Bool {
         guard !rows.isEmpty else { return false }
@@ -180,10 +180,10 @@ package final class EventHandoff {
             if context.mutant == .passedOnAlertRingsForAll, !unalerted.isEmpty {
                 for subscriber in keyState.audience(of: alert) { subscriber.allowAlerts() }
             }
-            // The newest alert also rings on the tokens that have yet to get the older one.
+            // The newest alert also goes to the tokens that have yet to get the older one.
             guard !unalerted.isEmpty || resumed != nil else { continue }
             keyState.queueOffer(after: context.buffer.batchNumber)
-            // The intent must never be taken back, because the alert may have rung on tokens that have left since.
+            // The intent must never be taken back, because the alert may have reached tokens that have left since.
             alert.noteSentToOthers()
             if !unalerted.isEmpty { resumed = alert }
         }

@@ -9,8 +9,8 @@ import Wire
 
 /// Decides what a key sends again after its rows were loaded.
 package final class KeyRecovery {
-    /// An older state is not sent again to a channel that APNs had denied: an old `end` would end the activities that
-    /// have begun since.
+    /// The maximum age of a state that is sent again to a channel which APNs had lost. An older `end` would end the
+    /// activities that have begun since.
     private static let missedMilliseconds: Int64 = 3_600_000
 
     private let context: OwnerContext
@@ -102,7 +102,7 @@ package final class KeyRecovery {
         return current.stands || sentAt + context.settings.reassertMilliseconds >= now.wallMilliseconds
     }
 
-    /// Whether a channel that APNs had denied may lack the settled state. No row says which channels have it, and the
+    /// Whether a channel that APNs had lost may lack the settled state. No row says which channels have it, and the
     /// entry may have been revised while the key had no owner.
     private func mayHaveMissedChannel(_ keyState: KeyState) -> Bool {
         guard keyState.isChannel, let entry = keys.channels[keyState.key],
@@ -116,9 +116,10 @@ package final class KeyRecovery {
         return current.stands || dueAt >= now.wallMilliseconds - Self.missedMilliseconds
     }
 
-    /// Expires a record because devices may show a newer state that the cluster has lost. With a fresh stamp the record
-    /// would overwrite that state. The expiry also applies to new tokens and later owners; the next event is sent as
-    /// usual. One that is not due yet has reached no device, and stays.
+    /// Retires a record accepted before `cutoff`, because devices may show a newer state that the cluster has lost.
+    ///
+    /// With a fresh timestamp the record would overwrite that state. The expiry also applies to new tokens and later
+    /// owners; the next event is sent as usual. A record that is not due yet has reached no device, and is kept.
     private func retire(_ keyState: KeyState, before cutoff: Int64) {
         guard let newest = keyState.newest, newest.record.acceptedAtMilliseconds < cutoff else { return }
         missEntries(of: keyState, before: cutoff)
@@ -142,7 +143,8 @@ package final class KeyRecovery {
         timelines.set(timeline, of: keyState)
     }
 
-    /// The state that stands until a scheduled event keeps its place, or renewed cards would show an even older one.
+    /// Retires the protected record of a key whose scheduled event is kept. An update stays in the slot, because
+    /// renewed cards would otherwise show an even older state.
     private func retireProtected(_ keyState: KeyState) {
         guard let older = keyState.protected, older.record.event == .update else {
             return clearLoadedProtected(keyState)

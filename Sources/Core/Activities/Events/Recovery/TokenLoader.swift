@@ -50,8 +50,8 @@ package final class TokenLoader {
         }
     }
 
-    /// Deletes the rows that call a token behind although it is gone or has no state to catch up with. Nothing else
-    /// would delete them. The row of a token in quarantine goes when the token leaves it.
+    /// Deletes the `behind` rows of tokens that are gone or have no state to catch up with. Nothing else would delete
+    /// them. A quarantined token's row is deleted when the token leaves quarantine.
     package func removeObsoleteBehindRows(_ rows: StagedRows) {
         for (shard, destination) in rows.behind
         where context.shards.owns(shard) && tokens.quarantine[destination]?.keyState.shard != shard {
@@ -67,7 +67,7 @@ package final class TokenLoader {
         return keyState
     }
 
-    /// A token follows one activity, but may have rows in two shards. Removes the older registration, and returns
+    /// A token belongs to one activity, but may have rows in two shards. Removes the older registration, and returns
     /// whether `row` is the one to keep.
     private func isNewest(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> Bool {
         let known = tokens.active[destination]?.registeredAtMilliseconds

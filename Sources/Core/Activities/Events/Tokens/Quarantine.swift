@@ -4,7 +4,7 @@ package import CarillonKeys
 package import CarillonPrimitives
 package import CarillonRows
 
-/// A token that APNs does not take for this app and environment.
+/// A token that APNs does not accept for this app and environment.
 package struct QuarantinedToken {
     package var keyState: KeyState
     package var row: TokenRow
@@ -22,7 +22,7 @@ package struct QuarantinedToken {
 /// The update tokens that APNs has refused. They are kept and shown, but nothing is sent to them.
 package struct Quarantine {
     package private(set) var tokens = LargeMap<Destination, QuarantinedToken>()
-    /// No list is empty.
+    /// The tokens of each key. No list is empty.
     private(set) var byKey = LargeMap<KeyState, [Destination]>()
     /// The tokens whose registration named a device.
     private var byOwner = LargeMap<TokenOwner, [Destination]>()
@@ -68,7 +68,7 @@ package struct Quarantine {
         return token
     }
 
-    /// Takes the list of a key that is no longer served. Its tokens stay until the caller removes them one by one.
+    /// Removes and returns the list of a key that is no longer served. Its tokens stay until the caller removes them.
     mutating func unlist(_ keyState: KeyState) -> [Destination] { byKey.removeValue(forKey: keyState) ?? [] }
 
     private mutating func count(_ token: QuarantinedToken, app: UInt16, _ change: Int) {

@@ -48,7 +48,7 @@ package final class SignOutEnds {
 
     package func isReplacing(_ destination: Destination) -> Bool { pending[destination]?.token.row.isReplaced == true }
 
-    /// Takes a token that was just removed.
+    /// Begins sending the end to a token that was just removed from its activity.
     package func begin(for token: TokenEntry) {
         let keyState = token.keyState
         // A scheduled state must not show before its time.

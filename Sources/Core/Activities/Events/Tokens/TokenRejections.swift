@@ -8,9 +8,13 @@ package import CarillonRows
 import Wire
 
 /// Quarantines or removes tokens that APNs has rejected, and tries them again later.
+///
+/// A refused update token moves to `Quarantine`. When `TokenTrials` says so, it is put *on trial*: it is in use again
+/// but keeps its `RejectionRecord`, until APNs accepts a push for it or it returns to quarantine. A device token stays
+/// in `DeviceRegistry` with its fault, because only a start or a fallback notification can test it.
 package final class TokenRejections {
-    /// How often a token that APNs had served is tried with growing pauses of ten seconds and more, because APNs may
-    /// be wrong for a while. After that it is not tried again.
+    /// How many quick retries a token gets if APNs had accepted it before, because APNs may be wrong for a while. The
+    /// pauses grow from ten seconds. After that the token is not tried again.
     private static let servedTries = 6
     /// How long a phone shows an activity at most (Docs/APNs.md 5.7), in milliseconds: then all its tokens die.
     private static let activityMilliseconds: Int64 = 8 * 3_600_000
@@ -61,7 +65,7 @@ package final class TokenRejections {
         return registry.massRefusedCount(app: app)
     }
 
-    /// A token that is not of this app's environment or topic is kept, shown and not sent to.
+    /// Quarantines a token of another environment or APNs topic, and reports its first refusal.
     private func putInQuarantine(_ destination: Destination, _ fault: TokenFault, _ reason: String) {
         if destination.kind == .token {
             guard let rejection = takeOut(destination, fault) else { return }
@@ -83,7 +87,7 @@ package final class TokenRejections {
         context.outbox.emit(.notice(notice))
     }
 
-    /// Takes a token out of use and keeps it with what is known of its refusal.
+    /// Moves an update token to quarantine, and stores its refusal. Returns nil if the token or its key is gone.
     private func takeOut(_ destination: Destination, _ fault: TokenFault) -> RejectionRecord? {
         guard let entry = tokens.active[destination] else { return nil }
         guard entry.keyState.isUsed else {
@@ -120,7 +124,7 @@ package final class TokenRejections {
         let (boot, age) = (now.bootMilliseconds, now.age(ofStored: rejection.sinceMilliseconds))
         guard rejection.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
         let pause = TokenTrials.pauses.lowerBound
-        // A producer that registers one bad token again and again must not fill the queues. There are five of them.
+        // A producer that keeps registering one bad token must not fill the five retry queues.
         if trials[destination.scope]?.queuedCount ?? 0 > 6 * tokens.quarantine.count + 64 {
             trials[destination.scope]?.dropObsolete { tokens.quarantine[$0] != nil }
         }
@@ -138,7 +142,7 @@ package final class TokenRejections {
         }
     }
 
-    /// The settings of these apps have changed, so APNs may take the tokens now that it called foreign.
+    /// Retries the quarantined tokens of apps whose settings have changed, because APNs may accept them now.
     package func retryQuarantined(of apps: Set<UInt16>) {
         guard !apps.isEmpty else { return }
         for (_, destinations) in tokens.quarantine.byKey.all.sorted(by: { $0.key < $1.key }) {
@@ -151,13 +155,13 @@ package final class TokenRejections {
         }
     }
 
-    /// Corrected settings are as good a sign as an accepted scout, so the next trials do not wait for their pause.
+    /// Ends the pause between trials after the app's settings were corrected, as a successful trial would.
     package func endBackoff(app: UInt16, provider: PushProvider) {
         _ = trials[Scope(app: app, provider: provider)]?.tried(isTaken: true, now: now.bootMilliseconds)
     }
 
-    /// A row says that the token is in quarantine. If the row about its refusal is lost, the token is tried as if the
-    /// app's settings had changed.
+    /// Loads a token whose row says that it is in quarantine. If the row about its refusal is lost, the token is tried
+    /// as if the app's settings had changed.
     package func restoreQuarantined(
         _ destination: Destination, _ keyState: KeyState, _ row: TokenRow, _ known: RejectionRecord?
     ) {
@@ -196,7 +200,7 @@ package final class TokenRejections {
         }
     }
 
-    /// A token on trial is in use like any other: it gets the newest state, and the answer says whether it stays.
+    /// Puts a quarantined token back in use. It gets the newest state, and the response decides whether it stays.
     private func putOnTrial(_ destination: Destination) {
         guard let held = tokens.quarantine[destination], held.keyState.isUsed else { return }
         // No phone shows that instance any more.
@@ -259,8 +263,8 @@ package final class TokenRejections {
         return goesOn || trials.haveManyDied(now: now.bootMilliseconds) ? kept : 0
     }
 
-    /// Whether APNs reports a token dead as of a time before its registration. The answer and the registration may have
-    /// crossed, so the token is tried once more. A second such answer counts for the event, but the token stays,
+    /// Whether APNs reports a token dead as of a time before its registration. The response and the registration may
+    /// have crossed, so the token is tried once more. A second such response counts for the event, but the token stays,
     /// because the app's registration is more recent.
     func disputeDeath(_ report: LaneReport, _ keyState: KeyState) -> Bool {
         guard case .gone(_, _, let since?) = report.outcome else { return false }
@@ -312,8 +316,9 @@ package final class TokenRejections {
             ? tokens.active[report.destination]?.registeredAtMilliseconds
             : registry.table.token(report.destination)?.registeredAtMilliseconds
         guard let registeredAt, isFromCurrentHost(report.destination) else { return }
-        // A registration that a fast clock has dated would outweigh every answer. Its time is not rewritten, because
-        // the present clock may be the wrong one, and the time also decides between rows in two shards.
+        // Ignore a registration time far in the future, which a fast clock has set and which would outweigh every
+        // response. It is not rewritten, because the present clock may be the wrong one, and because the time also
+        // decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
         if context.settings.emitsFeedback { emitFeedback(on: report.destination, status, reason, since: since) }
         // A card's address stands for its device's token, which is refused with it.
@@ -337,7 +342,8 @@ package final class TokenRejections {
         context.outbox.emit(.notice(.tokenGone(app: app, status: status, reason: reason, provider: provider)))
     }
 
-    /// A device token stays in use, because only the next start or fallback can test it.
+    /// Quarantines an update token until its environment is available. A device token stays in use, because only the
+    /// next start or fallback can test it.
     private func suspend(_ token: Destination) {
         guard isFromCurrentHost(token), let rejection = takeOut(token, .environmentUnavailable) else { return }
         wait(for: token, rejection)

@@ -10,6 +10,11 @@ import Wire
 /// Freeing a million tokens in one turn would cost the node its lease. So the tokens of a key whose shard has moved
 /// away are hidden at once and freed over the next turns. They may be added again meanwhile, under any key.
 ///
+/// Invariants:
+/// - A destination has at most one entry, whether hidden or not.
+/// - An entry is hidden exactly if its key `hasLeft`, and `hiddenCount` is the number of such entries.
+/// - `count` and the lookups by destination and by name leave hidden entries out. A scan by position includes them.
+///
 /// It is a class, because a lookup in a struct would first copy all of its fields.
 package final class TokenTable {
     /// How many tokens each app and each producer has. A token counts against the producer that registered it here.
@@ -23,7 +28,7 @@ package final class TokenTable {
         }
     }
 
-    /// A token as its own key, so that a map holds only a pointer for it.
+    /// Wraps a token to serve as its own map key, so that the map stores only a pointer for it.
     private struct ByDestination: Hashable {
         let token: TokenEntry
 
@@ -38,16 +43,18 @@ package final class TokenTable {
         func hash(into hasher: inout Hasher) { token.owner.hash(into: &hasher) }
     }
 
-    /// Most producers whose notes are kept for their next tokens.
+    /// The maximum number of producers whose notes are kept for their next tokens.
     private static let sharedNotesMax = 1_024
-    /// A few milliseconds' work. It is no less than a turn adopts, so that hidden tokens do not pile up.
+    /// How many hidden tokens a turn frees, which takes a few milliseconds. It is at least as many as a turn loads, so
+    /// that hidden tokens do not pile up.
     static let freedPerTurn = 4_000
 
-    /// The token of each device that was named. An owner has a key, so no other key finds a hidden token here.
+    /// The latest token of each named device. A `TokenOwner` includes the key, so a served key never finds a hidden
+    /// token here.
     private var owners = LargeMap<ByOwner, Void>()
     private var byUser: TokensByUser = TokensByUser()
     private(set) var counts = Counts()
-    /// Each shard's part of `counts`, so that a hand-over need not look at each token.
+    /// Each shard's part of `counts`, so that a handoff need not look at each token.
     private var countsByShard: [UInt16: Counts] = [:]
     private var entries = LargeMap<ByDestination, Void>()
     private var sharedNotes: [[UInt8]: TokenEntry.Notes] = [:]
@@ -67,7 +74,7 @@ package final class TokenTable {
         }
     }
 
-    /// The same for a served key that may have the token. Most activities have one, which needs no hash.
+    /// Looks up a token that probably belongs to `keyState`. Most activities have one token, which needs no hashing.
     subscript(destination: Destination, likelyOf keyState: KeyState) -> TokenEntry? {
         guard let last = keyState.subscribers.lastToken, last.destination == destination else {
             return self[destination]
@@ -92,17 +99,19 @@ package final class TokenTable {
         entries.key(like: destination) { $0.token.destination == destination }?.token
     }
 
-    /// For a scan of all tokens, hidden ones included.
+    /// The number of positions for `token(at:)`, which scans all tokens, hidden ones included.
     package var positionCount: Int { entries.count }
 
     package func token(at position: Int) -> TokenEntry { entries.entry(at: position).key.token }
 
-    /// The tokens among so many entries in no order, and whether there are no others.
+    /// Samples up to `most` entries in no particular order, and returns those that are not hidden. `isWhole` says
+    /// whether the sample covered the whole table.
     package func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
         (entries.prefix(most).map(\.key.token).filter { !$0.keyState.hasLeft }, entries.count <= most)
     }
 
-    /// Makes a token that lacks everything, and adds it here and to its key. `destination` must lie in its row.
+    /// Creates a token that has received nothing, and adds it here and to its key. `destination` must point into its
+    /// row.
     func add(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) -> TokenEntry {
         let destination: Destination = destination.with(row.environment)
         let entry = TokenEntry(destination, instance: row.instance, of: keyState, notes: notes(of: row.producer))
@@ -140,20 +149,20 @@ package final class TokenTable {
         countsByShard[entry.keyState.shard, default: Counts()].add(entry, change)
     }
 
-    /// Stops counting the tokens of a shard, whose names the caller lets go of.
+    /// Subtracts a shard's tokens from `counts`. The caller must pass each of the shard's keys to `letGo`.
     func uncount(shard: UInt16) {
         guard let part = countsByShard.removeValue(forKey: shard) else { return }
         counts.byProducer.remove(part.byProducer)
         for (app, count) in part.byApp { counts.byApp[app]? -= count }
     }
 
-    /// Takes a key's subscribers from it and hides its tokens.
+    /// Detaches a key's subscribers, and hides its tokens until `freeSome` frees them.
     func letGo(of keyState: KeyState) {
         hiddenCount += keyState.subscribers.tokenCount
         leaving += keyState.leave()
     }
 
-    /// Parts all tokens from their keys, so that both can be freed with the table.
+    /// Breaks the reference cycles between tokens and keys, so that both can be freed with the table.
     func dissolve() {
         for entry in entries.all { entry.key.token.keyState.leave() }
     }
@@ -168,7 +177,7 @@ package final class TokenTable {
         }
     }
 
-    /// Does nothing with a hidden token that was dropped already, when its destination was added again.
+    /// Removes an entry from the indexes. A hidden token may be gone already, if its destination was added again.
     private func drop(_ entry: TokenEntry) {
         guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
         if entry.keyState.hasLeft { hiddenCount -= 1 }

@@ -21,7 +21,7 @@ struct TokensByUser {
         further.removeValue(forKey: key, if: \.isEmpty)
     }
 
-    /// In no order.
+    /// The tokens under the same hash as the device's, in no particular order.
     func candidates(for device: DeviceName) -> [TokenEntry] {
         guard let key = Self.key(device) else { return [] }
         var found: [TokenEntry] = further[key].map { Array($0.values) } ?? []

@@ -94,7 +94,7 @@ package final class UpdateTokens {
     /// How a token leaves its activity.
     package enum Departure { case silent, withEnd }
 
-    /// Nil unless the token's card was replaced, or a sign-out has followed its registration.
+    /// How the token must leave; nil unless its card was replaced, or a sign-out has followed its registration.
     package func departure(of token: TokenEntry, _ row: TokenRow) -> Departure? {
         if row.isReplaced { return .withEnd }
         guard let signOut = registry.signOuts.covering(row.deviceName(app: token.destination.app)),
@@ -171,7 +171,7 @@ package final class UpdateTokens {
         return entry.keyState
     }
 
-    /// Adds a stored token, and assumes that it was served. A `behind` row resets this later.
+    /// Adds a stored token, and assumes that APNs has accepted it before. A `behind` row resets this later.
     func load(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) {
         let token = active.add(destination, row, to: keyState)
         token.setServed(true)
@@ -193,7 +193,7 @@ package final class UpdateTokens {
         for destination in quarantine.unlist(keyState) { quarantine.remove(destination) }
     }
 
-    /// The same for a forgotten key, whose tokens may have been registered for another since.
+    /// Drops the tokens of a forgotten key, except those that have since been registered for another key.
     package func unload(forgotten keyState: KeyState, quarantined: [Destination]) {
         active.letGo(of: keyState)
         for destination in quarantined where quarantine[destination]?.keyState === keyState {
