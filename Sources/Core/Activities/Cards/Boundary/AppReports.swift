@@ -15,7 +15,7 @@ package struct AppReports {
     let limits: StartLimits
     let editor: CardEditor
 
-    /// The update token has come. If it is certainly of this instance, a start that has not arrived yet would begin a
+    /// Records a new update token. If it is certainly of this instance, a start that has not arrived yet would begin a
     /// second activity, so it is recalled.
     package func noteToken(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
         guard input.deviceName.isNamed else { return }

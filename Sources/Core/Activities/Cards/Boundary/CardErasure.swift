@@ -31,7 +31,7 @@ package struct CardErasure {
     let limits: StartLimits
     let reconciler: StartReconciler
 
-    /// The table that leads to those of each activity.
+    /// The table of plans. Visiting a plan yields the tables of its requests and records.
     package var activities: Table { Table(kind: .plans) }
     package var startTimes: Table { Table(kind: .startTimes) }
 
@@ -44,7 +44,7 @@ package struct CardErasure {
         }
     }
 
-    /// Checks one entry. What belongs to no activity is removed at once, from the shards that `mayChange`.
+    /// Checks one entry. Start times are removed at once, in the shards for which `mayChange` is true.
     package func visit(_ table: Table, at position: Int, mayChange: (UInt16) -> Bool) -> Finding? {
         switch table.kind {
         case .plans:
@@ -87,13 +87,13 @@ package struct CardErasure {
         return registry.wasErased(user, since: request.storedEvent.record.acceptedAtMilliseconds)
     }
 
-    /// A record's time also advances by itself, so a later one is kept only if the device has registered again.
+    /// A record's time can advance by itself, so one dated after the erasure is kept only if its device is registered.
     private func covers(_ start: DeviceStart) -> Bool {
         guard let time = registry.erasureTime(of: start.name) else { return false }
         return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil
     }
 
-    /// Takes the other recipients out of a request and all rows that hold it.
+    /// Removes all other recipients from a request and from all rows that hold it.
     private func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
         reconciler.narrow(request, to: recipients) { records.store(request) }
         if request.keyState.newest === request.storedEvent { writer.touchRecord(request.keyState) }

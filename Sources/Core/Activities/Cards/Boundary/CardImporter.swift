@@ -22,8 +22,8 @@ package struct CardImporter {
     /// Whether the first audience of the activity is stored, on which its start records depend.
     package func hasAudience(_ keyState: KeyState) -> Bool { records[keyState]?.anchor?.storage == .ownRow }
 
-    /// Whether the line completes a known start; nil if the start is unknown. A state that is a start has a request
-    /// without targets. A start that was cancelled, moved or published again stays as it is.
+    /// Whether the line should replace a known start; nil if the start is unknown. An imported state that is a start
+    /// leaves a request without targets. A start that was cancelled, moved or published again stays as it is.
     package func completes(_ audience: TransferRecord.Audience, of keyState: KeyState, opens: Bool) -> Bool? {
         request(for: audience, of: keyState).map {
             let record: EventRecord = $0.storedEvent.record
@@ -85,7 +85,7 @@ package struct CardImporter {
         records[keyState]?.requests[EventID.mark(of: audience.event.id)]
     }
 
-    /// Only the start that began the instance keeps its version, since the key may have used the others by now.
+    /// Picks a sequence number. Only the instance's first start keeps its own, as the key may have reused the others.
     private func freeSequence(for event: TransferRecord.Event, in keyState: KeyState) -> UInt64 {
         let isOwn: Bool =
             keyState.recent.find(id: event.id, instance: event.instance)?.sequence == event.version

@@ -8,7 +8,7 @@ import CarillonRows
 package import Codes
 import Wire
 
-/// What publishing and releasing an event ask of cards, and tell them.
+/// The checks and updates that cards need when an event is published or released.
 extension CardLayer {
     /// Most open requests of one activity. A failover loads them in one turn.
     private static let requestsMax: Int = 200_000
@@ -114,7 +114,7 @@ extension CardLayer {
         let request = StartRequest(stored, options: options, targets: event.targets, in: plan)
         request.channelsMax = event.channelsMax
         if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
-        // A start that is the newest record is always the anchor, so it takes that place from a cancelled one.
+        // A start that is the newest record is always the anchor, so it replaces a cancelled anchor.
         let former: StartRequest? = keyState.newest === stored ? plan.anchor.take() : nil
         plan.anchor = plan.anchor ?? request
         records.store(request)

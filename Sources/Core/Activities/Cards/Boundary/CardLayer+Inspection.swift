@@ -7,7 +7,7 @@ import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 
-/// What `why` and the console read beside the decisions. Times are in milliseconds since 1970.
+/// Queries for `why` and the console. Times are in milliseconds since 1970.
 extension CardLayer {
     /// Most starts of one activity that are looked at.
     private static let requestsMax: Int = 64
@@ -27,7 +27,7 @@ extension CardLayer {
         } ?? []
     }
 
-    /// When the first start is due; nil once one has been.
+    /// When the first scheduled start is due; nil if any start has already become due.
     package func scheduledTime(of keyState: KeyState) -> Int64? {
         guard schedules.count(of: keyState) > 0, let plan = records[keyState], !plan.mayHaveCards else { return nil }
         let open = plan.requests.prefix(Self.requestsMax).filter { !$0.value.isCancelled }
@@ -69,7 +69,7 @@ extension CardLayer {
             if case .budget = start.wait { return .budget(.app) }
         }
         guard keyState.waiting == nil else {
-            // Admit does not know the reason of this wait.
+            // `Admission` does not know about missing rights or full lanes.
             if events.scheduler.holds.isWithheld(keyState) { return .rights }
             if context.lanesAreFull { return .lanes }
             return events.scheduler.admission.deferral(of: keyState.tickets.first).map { .budget($0) } ?? .turn

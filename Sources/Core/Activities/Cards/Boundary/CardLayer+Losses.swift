@@ -5,9 +5,9 @@ import CarillonPrimitives
 import CarillonRows
 package import Wire
 
-/// The plans that a recovery, restore or import could not keep, and how they are published again.
+/// The scheduled events that a recovery, restore or import has dropped, and how they are published again.
 extension CardLayer {
-    /// The earliest first.
+    /// The key's lost scheduled events and timeline entries, the earliest first.
     package func lostPlans(of keyState: KeyState) -> [PlanView] {
         guard let newest = keyState.newest else { return [] }
         var found: [PlanView] = newest.isLost && !newest.isPushToStart ? [newest.record.plan] : []

@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 package import CarillonKeys
 import CarillonPrimitives
 
-/// What splitting an activity and adding up its parts need of cards.
+/// The operations on cards that are needed to split an activity and to sum its parts.
 extension CardLayer {
     /// How many devices have a start record, and how many starts the instance keeps.
     package func size(of keyState: KeyState) -> (devices: Int, starts: Int) {

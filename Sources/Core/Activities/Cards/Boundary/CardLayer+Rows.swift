@@ -83,7 +83,7 @@ extension CardLayer {
         return rest
     }
 
-    /// The same for the cards of an earlier instance.
+    /// Drops the cards of an earlier instance. The caller must `delete` or `abandon` the rows that are returned.
     package func forget(_ keyState: KeyState, before instance: UInt32) -> CardRemains? {
         guard let plan = records[keyState], plan.instance != instance else { return nil }
         reconciler.close(plan)
@@ -100,7 +100,7 @@ extension CardLayer {
         while left > 0, let start = rest.starts.popLast() {
             left -= 1
             records.countUndeleted(-1, of: rest.creator)
-            // The key has begun again, and the row is that of its new start.
+            // The key has been started again, and the row now belongs to its new record.
             if let plan, let ordinal = plan.ledger.ordinal(of: start.name), ordinal < plan.pages.firstOrdinal {
                 continue
             }

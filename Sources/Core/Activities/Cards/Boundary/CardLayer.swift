@@ -109,7 +109,6 @@ package final class CardLayer {
         return min(min(records.flushAt, starts), eventFallbacks.deadline, resender.deadline)
     }
 
-    /// Looks at the devices that have changed.
     package func followRegistry() {
         let changed: [DeviceName] = registry.takeChangedDevices()
         reviewer.note(changed, registry.takeDepartures())
@@ -117,7 +116,7 @@ package final class CardLayer {
         reconciler.follow(changed)
     }
 
-    /// Whether the list need not be stored: it is plain, and the registry has an earlier one that is plain too.
+    /// Whether the list need not be stored: it `isPlain`, and the registry has an earlier one that is plain too.
     package func isRoutine(_ list: CardList) -> Bool {
         guard context.knowsDevices, context.settings.cardPolicies[list.device.app] != nil, list.isPlain,
             let profile = registry.table.profileWithoutTopics(of: list.device)
@@ -125,7 +124,7 @@ package final class CardLayer {
         return profile.cards.allSatisfy { $0.isCurrent && $0.generation > 0 } && profile.cardsReportedAt > 0
     }
 
-    /// Takes a routine list, which every node gets and none stores.
+    /// Handles a routine list, which every node gets and none stores.
     package func hear(_ list: CardList) {
         reviewer.hear(list)
         resender.note(list)

@@ -6,7 +6,7 @@ package import CarillonKeys
 package import CarillonPrimitives
 import Wire
 
-/// What higher layers may read of cards.
+/// Read-only access to cards for higher layers.
 package struct CardQueries {
     let registry: DeviceRegistry
     let records: StartRecords

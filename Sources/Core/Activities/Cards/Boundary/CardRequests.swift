@@ -65,7 +65,7 @@ package struct CardRequests {
         return plan.ledger.revokedUsers.values.compactMap(\.first).sorted().map(plan.ledger.device)
     }
 
-    /// Repeats those ends in a new partition.
+    /// Records in a new partition that a producer has ended the cards of these devices' users.
     package func revokeUsers(of devices: [DeviceName], in partition: KeyState) {
         let plan: StartPlan = records.plan(of: partition)
         for name in devices where plan.ledger.ordinal(of: name) == nil {
@@ -79,7 +79,7 @@ package struct CardRequests {
         facts.seen.hasToken || registry.table.isServed(facts.name, by: plan.keyState)
     }
 
-    /// A card may belong to a device that the registry does not have.
+    /// The matching devices, including those that have a token or a revoked card but are not in the registry.
     private func devices(matching pattern: DeviceName, in plan: StartPlan) -> [DeviceName] {
         guard !pattern.isNamed else { return [pattern] }
         let holders: [DeviceName] = events.tokens.active.tokens(matching: pattern).filter {
@@ -92,7 +92,7 @@ package struct CardRequests {
         }
     }
 
-    /// A device without a record gets one that says that it has no card.
+    /// The ordinal of the device's record. A device without a record gets a closed one.
     private func ordinal(of facts: CardFacts, in plan: StartPlan) -> Int {
         if let known = plan.ledger.ordinal(of: facts.name) { return known }
         let marks: CardMarks = [facts.wanted.isByTopic ? .ofTopic : [], isServed(facts, plan) ? [] : .elsewhere]
@@ -132,7 +132,7 @@ package struct CardRequests {
         if let plan = records[keyState], plan.instance == instance {
             let facts: CardFacts = collector.facts(of: input.name, in: plan)
             var rules: CardRules = facts.rules
-            // A card leaves its place on a full phone only for a successor that can be sent.
+            // On a full phone, a card is removed to make room only if its successor can be sent.
             if facts.seen.isFull {
                 rules.wanted.isLimited = collector.decision(on: facts).reason == .limited
                 if facts.request.map(conditions.mayStartAgain) != true { rules.wanted.stage = .paused }

@@ -33,7 +33,7 @@ package struct CardSuccession {
         return tokens.tokenToEnd(of: plan.ledger.device(at: ordinal), instance: plan.instance, keyState)
     }
 
-    /// Whether a removal is only that of a card with a successor, or of a forgotten activity with the same name.
+    /// Whether a removal concerns only a replaced card, or the card of a forgotten activity with the same name.
     package func isOfOldCard(_ input: RegisterInput, _ end: ActivityEnd?, in keyState: KeyState?) -> Bool {
         guard let keyState, let plan = records[keyState], plan.ledger.hasCards || input.generation != nil else {
             return false

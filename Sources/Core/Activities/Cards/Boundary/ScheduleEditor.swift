@@ -61,7 +61,7 @@ package struct ScheduleEditor {
         return requests.count
     }
 
-    /// Returns none for a cancellation that is repeated.
+    /// The starts that the request would change. The result is empty if it repeats a cancellation.
     private func find(_ input: ScheduleInput) throws(Fault) -> [StartRequest] {
         guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
         guard let keyState = events.keys.states[input.key] else { throw Fault(.unknownKey) }
@@ -180,7 +180,7 @@ package struct ScheduleEditor {
         return replacesState(start, in: keyState)
     }
 
-    /// Whether a start for the running instance replaces its state, which it does if nobody else has or awaits that.
+    /// Whether a start for the running instance replaces its state, as it does if no device has or awaits that state.
     package func replacesState(_ start: PublishInput, in keyState: KeyState) -> Bool {
         let former: StartRequest? = request(replacedBy: start, keyState)
         let lost: [StartRequest] = records[keyState].map { $0.lostStarts.replaced(by: start, in: $0) } ?? []

@@ -1,6 +1,6 @@
 package import CarillonActivityTypes
 
-/// A read-only view of an instance's starts, oldest first. Do not keep it: the next change would copy all of them.
+/// A read-only view of an instance's starts, oldest first. Do not keep it, or the next change copies the ledger.
 package struct StartList: RandomAccessCollection {
     private let ledger: StartLedger
 

@@ -4,7 +4,7 @@ import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 
-/// Finds the open start requests whose audience has a device.
+/// Indexes start requests by topic and recipient, to find those whose audience includes a device.
 final class AudienceIndex {
     private struct Topic: Hashable {
         let app: UInt16
@@ -33,7 +33,6 @@ final class AudienceIndex {
         return (byRecipient[name] ?? []) + (byRecipient[DeviceName(app: name.app, user: name.user, device: [])] ?? [])
     }
 
-    /// The requests for the topics that the device follows.
     func requests(followedBy name: DeviceName, in table: DeviceTable) -> [StartRequest] {
         guard !byTopic.isEmpty, let profile = table.profile(of: name) else { return [] }
         return profile.topics.flatMap { requests(topic: $0, app: name.app) }

@@ -5,7 +5,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Finds the starts that include a device, also those that take no new device any more.
+/// Finds the starts that include a device, even those that are closed to new devices.
 final class Audiences {
     private let index: AudienceIndex = AudienceIndex()
     private let open: AudienceIndex
@@ -50,7 +50,7 @@ final class Audiences {
         request.isWatched = false
     }
 
-    /// Also takes the request's topics from its plan.
+    /// Unwatches the request, and removes from its plan the topics that no other request has.
     func forget(_ request: StartRequest) {
         let plan: StartPlan = request.plan
         unwatch(request)
@@ -66,7 +66,7 @@ final class Audiences {
         Self.plans(of: index.requests(including: name, in: registry.table))
     }
 
-    /// The plans whose first pass has the device still ahead of it.
+    /// The plans whose first pass includes the device but has not reached it yet.
     func plans(awaitedBy name: DeviceName) -> [StartPlan] {
         let passing: [StartRequest] = open.requests(including: name, in: registry.table).filter { !$0.outcome.isFinal }
         return Self.plans(of: passing).filter { $0.ledger.ordinal(of: name) == nil }
@@ -82,7 +82,7 @@ final class Audiences {
         if let own = card.flatMap({ plan.requests[$0.request] }), own.targets.stillIncludes(name, in: table) {
             return own
         }
-        // The shorter of the two lists of topics is gone through.
+        // Iterate over the plan's topics or the device's, whichever are fewer.
         let followed: [StartRequest] =
             plan.topics.count > table.topicCount(of: name)
             ? index.requests(followedBy: name, in: table)

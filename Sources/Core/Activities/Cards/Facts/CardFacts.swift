@@ -4,7 +4,6 @@ import CarillonPrimitives
 
 /// What is known about one device and activity in this turn.
 struct CardFacts {
-    /// The rules, with all the facts that they may read.
     var rules: CardRules
     let name: DeviceName
     /// Nil if the registry does not know the device.
@@ -17,7 +16,7 @@ struct CardFacts {
     var sent: CardRecord { rules.sent }
     var seen: Seen { rules.seen }
 
-    /// Whether the hourly limit has counted the next start already, as one that was sent and never reached the phone.
+    /// Whether the next start retries one that never reached the phone, which the hourly limit has already counted.
     var isCounted: Bool {
         rules.wanted.hasGainedKey && rules.sent.phase.failure != .refused(reason: TokenFault.wrongTopic.name)
     }

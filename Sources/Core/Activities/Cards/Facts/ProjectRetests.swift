@@ -6,8 +6,8 @@ import CarillonRows
 
 /// Decides when to repeat the starts that FCM has refused as being for another Firebase project.
 ///
-/// Each is tried once more when the project has changed. A reload says so, but no row says which project a refusal was
-/// for. So after a restart or failover a few *scouts* go first, and the project counts as changed if FCM accepts one.
+/// Each is tried once more when the project has changed. A reload reports that, but no row records the project of a
+/// refusal. So after a restart or failover, a few trial starts (*scouts*) go first. If FCM accepts one, it has changed.
 final class ProjectRetests {
     private static let scoutsMax: Int = 16
     /// Activities that are loaded within so many milliseconds share their scouts.
@@ -47,7 +47,7 @@ final class ProjectRetests {
         scouts[request.plan.ledger.app] = sent
     }
 
-    /// Call it when FCM has accepted such a start. Only a former owner can have had another project than the known one.
+    /// Call it when FCM accepts such a start. That shows a change of project, unless one is known since the load.
     static func noteAccepted(_ request: StartRequest, in context: OwnerContext) {
         let app: UInt16 = request.plan.ledger.app
         if let known = context.projectChangedAt[app], known.wallMilliseconds >= request.loadedAt ?? .min { return }
@@ -59,7 +59,7 @@ final class ProjectRetests {
         return known
     }
 
-    /// A time ahead of a clock that was set back does not count, or the start would be repeated until then.
+    /// Ignores a `time` in the future, as after the clock was set back, or the start would be repeated until then.
     private func precedes(_ refusedAt: Int64, _ time: Int64?) -> Bool {
         time.map { refusedAt < $0 && $0 <= context.now.wallMilliseconds } ?? false
     }

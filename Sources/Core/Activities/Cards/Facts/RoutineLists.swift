@@ -9,7 +9,7 @@ struct RoutineLists {
         let isRunning: Bool
     }
 
-    /// The time, a bit for `isRunning` and the generation; 0 for a record without a list.
+    /// Each word packs the time, a bit for `isRunning` and the generation; 0 for a record without a list.
     private var words: [UInt64] = []
 
     var isEmpty: Bool { words.isEmpty }

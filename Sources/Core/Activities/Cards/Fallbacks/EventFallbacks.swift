@@ -34,7 +34,7 @@ final class EventFallbacks {
     private static let windowMax: Int = 4_096
     private static let pauseMilliseconds: Int64 = 20
 
-    /// By the boot clock.
+    /// The passes that wait for their next step, by the boot clock.
     private var waiting: TimeLine<Pass> = TimeLine()
     /// The records that wait for the app's budget, by ticket.
     private var chunks: [UInt64: (pass: Pass, devices: [DeviceName])] = [:]
@@ -158,7 +158,7 @@ final class EventFallbacks {
 
     private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
-        // Only an end's walk comes by a device without a record, and has found it in a cancelled start's audience.
+        // A device has no record only if an end's walk found it in the audience of a cancelled start.
         let facts: CardFacts = collector.facts(of: device, in: pass.plan, stranger: .cancelled)
         return collector.decision(on: facts).getsFallback && !collector.hasMovedOn(facts, from: pass.plan) ? token : nil
     }

@@ -25,7 +25,7 @@ struct FallbackPayload {
     let layout: PayloadLayout = PayloadLayout(
         stampOffset: UInt16(#"{"aps":{"#.utf8.count), stampLength: 0, stampInsertion: .beforeMembers)
 
-    /// Returns nil if the event has no alert.
+    /// Converts the payload of a start, update or end. Returns nil if it has no alert.
     init?(start payload: [UInt8]) {
         let root = Self.fields(of: payload)
         let aps = Self.fields(of: root.first { $0.name == "aps" }?.value ?? [])

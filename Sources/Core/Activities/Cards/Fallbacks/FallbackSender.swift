@@ -88,7 +88,7 @@ final class FallbackSender {
         if event.openCount == 0 { finished.append(event) }
     }
 
-    /// Lets the events settle that waited for their notifications.
+    /// Settles the events whose outcome was waiting for their notifications.
     func reviewFinished(_ reviewStart: (StartRequest) -> Void) {
         while let event = finished.popLast() {
             guard event.keyState.isUsed else { continue }

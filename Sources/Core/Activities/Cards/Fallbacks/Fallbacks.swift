@@ -46,7 +46,6 @@ struct Fallbacks {
     /// Whether an alert of the shard is in a lane, or waits for room there.
     func hasAny(of shard: UInt16) -> Bool { byToken.values.contains { $0.contains { $0.keyState.shard == shard } } }
 
-    /// What is to be offered again now.
     mutating func takeDue(now: Int64) -> [Fallback] {
         guard !waiting.isEmpty, now >= dueAt else { return [] }
         dueAt = now + Self.pauseMilliseconds
@@ -54,7 +53,6 @@ struct Fallbacks {
         return waiting.compactMap { report in byToken[report.destination]?.first { $0.isMeant(by: report) } }
     }
 
-    /// Drops and returns the alerts for a token.
     mutating func remove(_ token: Destination) -> [Fallback] { byToken.removeValue(forKey: token) ?? [] }
 
     /// Drops the alerts of keys that this node no longer serves.

@@ -5,9 +5,9 @@ struct Card: Hashable, Sendable {
     /// What has been decided about the card since its start.
     enum Fate {
         case unchanged
-        /// It is gone or has to go.
+        /// The card is gone from the phone, or must be removed.
         case withdrawn
-        /// It is to be replaced, and may stay until then.
+        /// The card will be replaced, and may stay on the screen until then.
         case restarted
     }
 
@@ -18,18 +18,18 @@ struct Card: Hashable, Sendable {
     var expiresAt: Int64 = 0
     /// 0 for a card that the app started itself.
     var generation: UInt16 = 0
-    /// Cards of lower generations have been replaced.
+    /// The highest generation that is taken to have reached the phone. Cards of lower generations have been replaced.
     var confirmed: UInt16 = 0
     /// How many starts the current renewal has sent; 0 if none is in progress.
     var attempts: UInt8 = 0
     var isOnChannel: Bool = false
     /// Whether its channel is the one without alerts.
     var isMuted: Bool = false
-    /// Lower generations were retired, so what the phone says of them no longer counts.
+    /// The lowest generation that is not retired. The phone's reports about lower ones are ignored.
     var floor: UInt16 = 0
-    /// How many starts in a row have made up for a lost one.
+    /// How many times in a row a lost start has been repeated.
     var repeats: UInt8 = 0
-    /// Whether an older card stays until this one has its token, although no renewal is timed.
+    /// Whether an older card stays until this one has its token, outside of a renewal.
     var hasPredecessor: Bool = false
     var fate: Fate = .unchanged
 
@@ -42,7 +42,7 @@ struct Card: Hashable, Sendable {
     /// Whether a pushed card of this generation has been retired.
     func hasRetired(_ other: UInt16) -> Bool { other > 0 && other < floor }
 
-    /// Retires all generations so far.
+    /// Returns the card with its own generation and all lower ones retired.
     func retired(as new: Fate) -> Card {
         var card: Card = self
         (card.fate, card.floor, card.repeats) = (new, min(generation, .max - 1) + 1, 0)
@@ -50,7 +50,7 @@ struct Card: Hashable, Sendable {
         return card
     }
 
-    /// This new start, with what it keeps of the one before.
+    /// Returns this new card with the floor, confirmation and counters that it carries over from `former`.
     func following(_ former: Card?, for purpose: StartPurpose) -> Card {
         var card: Card = self
         guard let former, purpose != .first else {
@@ -67,7 +67,7 @@ struct Card: Hashable, Sendable {
         return card
     }
 
-    /// The card once the phone has listed it. A predecessor still waits for the new token, which ends it.
+    /// Returns the card after the phone has listed it. A predecessor stays until the new card's token arrives.
     func listed() -> Card {
         var card: Card = self
         (card.hasPredecessor, card.attempts, card.repeats) = (isReplacing, 0, 0)

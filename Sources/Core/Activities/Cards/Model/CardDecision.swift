@@ -32,7 +32,7 @@ struct CardDecision: Equatable {
     }
 }
 
-/// Why a device gets a start. In all cases but the first, an older card may be on the phone and goes afterwards.
+/// Why a device gets a start. In all cases but the first, an older card may be on the phone and is removed later.
 enum StartPurpose: Hashable {
     case first
     /// The phone has reported that it lacks the previous start.

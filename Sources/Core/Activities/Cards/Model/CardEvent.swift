@@ -11,12 +11,12 @@ enum CardEvent: Equatable {
     case blocked(StartFailure)
     /// The app has started the card itself. The `Card` lets it be renewed.
     case adopted(Card?)
-    /// The device takes over the record of its phone's former name.
+    /// The device inherits the record that its phone had under a former user or device ID.
     case inherited(CardRecord, keepsCard: Bool)
 
     // A start is under way.
 
-    /// It is handed to a lane. Without a generation, the card is not tracked.
+    /// The start is handed to a lane. A card with generation 0 is not tracked.
     case offered(Card, StartPurpose)
     /// The lane has reported on it. With `subscribes`, no update token will follow.
     case answered(StartAnswer, StartPurpose, subscribes: Bool)
@@ -24,9 +24,9 @@ enum CardEvent: Equatable {
     case answerLost
     case fallbackSent
 
-    // The card shows that it is there, or fails to.
+    // Evidence that the card is on the phone arrives, or is overdue.
 
-    /// `isCertain` means that the token is of this instance.
+    /// The app has registered an update token. `isCertain` means that it is known to be for this instance.
     case tokenRegistered(generation: UInt16?, isCertain: Bool)
     /// The token of a card that replaces another has come.
     case successorRegistered(generation: UInt16?)
@@ -35,7 +35,7 @@ enum CardEvent: Equatable {
     case listedRunning(hasToken: Bool)
     case tokenOverdue
 
-    // The card goes.
+    // The card leaves the phone.
 
     /// The app has reported the end together with the removal of its token.
     case reportedClosed(ActivityEnd)
@@ -46,7 +46,7 @@ enum CardEvent: Equatable {
     case misdirected
     /// A full phone has listed its cards without this one.
     case dropped
-    /// The card gives its place on a full phone to its next generation.
+    /// The card is ended to make room on a full phone for its next generation.
     case endedForSuccessor
     /// The registry shows a sign-out since the start.
     case signedOut
@@ -54,11 +54,11 @@ enum CardEvent: Equatable {
     case tokenSignedOut
     case revoked(CardPhase.Revocation)
     case restarted
-    /// Another name of the phone has inherited the record.
+    /// The phone has a new user or device ID, whose record has inherited this one.
     case movedAway
     case erased
 
-    /// The card's times lie far ahead, because a fast clock has dated them.
+    /// The card's times are far in the future, because they came from a clock that was ahead.
     case clockCorrected
 }
 
@@ -68,9 +68,9 @@ enum StartAnswer: Equatable {
     /// The response was lost.
     case unknown
     case refused(reason: String)
-    /// It has expired before it could leave.
+    /// The start expired before it could be sent.
     case expired(reason: String)
-    /// It never left, so the `former` card stands. Without a `reason`, it will be offered again.
+    /// The lane returned it unsent, so the `former` card stays valid. Without a `reason`, it is offered again.
     case givenBack(former: Card?, reason: String?)
 }
 

@@ -9,15 +9,15 @@ enum CardPhase: Hashable {
     case sending
     /// The start may have reached the phone, but nothing carries updates to its card yet.
     case sent(Progress)
-    /// Updates have a way to the card. A start that replaces it leaves the phase alone until it has arrived.
+    /// Updates can reach the card. A start that replaces the card leaves the phase alone until it has arrived.
     case showing(Route)
     /// The start has certainly created no card.
     case failed(StartFailure)
     /// The user, the app or the system has closed the card. Only a restart brings it back.
     case closed(ActivityEnd)
-    /// The card is gone without anybody having refused it. It returns when it is wanted.
+    /// The card is gone, but neither the user nor a producer rejected it. It is started again when it is wanted.
     case withdrawn
-    /// A sign-out has taken the card. It returns with its user.
+    /// A sign-out has removed the card. It is started again if the user signs back in.
     case signedOut
     /// A producer has ended the card. Only a producer's restart brings it back.
     case revoked(Revocation)
@@ -55,7 +55,7 @@ enum CardPhase: Hashable {
         }
     }
 
-    /// Whether the record of the phone's former name can still add something.
+    /// Whether a record in this phase may inherit from the record of the phone's former name.
     var mayInherit: Bool { isVacant || isRevoked }
     var isSent: Bool { if case .sent = self { true } else { false } }
     var isClosed: Bool { if case .closed = self { true } else { false } }
@@ -67,7 +67,7 @@ enum CardPhase: Hashable {
 enum StartFailure: Hashable {
     case activitiesOff
     case noStartToken
-    /// The device has had its starts for this hour.
+    /// The device has reached its hourly limit of starts.
     case limited
     /// The phone shows as many cards as it can.
     case phoneFull

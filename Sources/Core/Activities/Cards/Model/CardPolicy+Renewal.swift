@@ -5,13 +5,13 @@ extension CardPolicy {
     private static let attemptsMax: UInt8 = 6
     private static let retryMillisecondsMin: Int64 = 5_000
 
-    /// How long a renewal's start is given before the next follows. With 7.5 hours the first gets 14 minutes, so the
-    /// second still precedes the eight-hour limit.
+    /// How long a renewal attempt may take before the next is sent. With renewal after 7.5 hours, the first gets 14
+    /// minutes, so the second still precedes the eight-hour limit.
     func timeout(ofAttempt attempt: UInt8) -> Int64 {
         max(Self.retryMillisecondsMin, renewAfterMilliseconds / 32) << Int64(min(attempt, Self.attemptsMax) - 1)
     }
 
-    /// In milliseconds since 1970; nil if the card is not renewed.
+    /// When the next renewal attempt is due, in milliseconds since 1970; nil if the card is not renewed.
     func renewalTime(of card: Card) -> Int64? {
         guard renews, card.attempts < Self.attemptsMax else { return nil }
         return card.sentAt + (card.isRenewing ? timeout(ofAttempt: card.attempts) : renewAfterMilliseconds)

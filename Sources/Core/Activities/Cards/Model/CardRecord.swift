@@ -17,7 +17,6 @@ struct CardRecord: Hashable {
     /// Nil if the app does not identify its cards, until a producer ends or withdraws one.
     private(set) var card: Card?
 
-    /// A new record, or one as it was stored.
     init(_ phase: CardPhase = .waiting, marks: CardMarks = [], since: Int64 = 0, card: Card? = nil) {
         (self.phase, self.marks, self.since, self.card) = (phase, marks, since, card)
         withdrawIfRetired()
@@ -28,7 +27,7 @@ struct CardRecord: Hashable {
     /// Whether a start with this generation may have left.
     func mayHaveSent(_ generation: UInt16) -> Bool { card.map { generation <= $0.generation } ?? marks.contains(.sent) }
 
-    /// A card's whole life. An event that does not fit the phase changes nothing.
+    /// Applies an event and returns the effects to carry out. An event that does not fit the phase changes nothing.
     mutating func apply(_ event: CardEvent, now: Int64) -> CardEffects {
         defer { withdrawIfRetired() }
         switch event {
@@ -79,7 +78,7 @@ struct CardRecord: Hashable {
             let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
             return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
         case .restarted: return restart(now)
-        // The name may come back, as a guest does after a sign-out.
+        // The phone may return to this name, as when a sign-out makes it a guest again.
         case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
         case .erased:
             card = nil
@@ -131,7 +130,7 @@ struct CardRecord: Hashable {
         return setCard(new.following(card, for: purpose))
     }
 
-    /// Once a card with a token is the latest, only the phase says that the older one may get the channel's alerts.
+    /// When a card with a token replaces one on a channel, only the phase still records that alerts reach the old one.
     private mutating func keepChannel(beside new: Card, _ now: Int64) -> CardEffects {
         card?.isOnChannel == true && !new.isOnChannel && phase.isSent ? enter(.showing(.channel), now) : []
     }

@@ -5,7 +5,7 @@ extension CardRules {
     private static let alertMilliseconds: Int64 = 120_000
 
     enum FailedStart {
-        /// The rules have just found an obstacle.
+        /// The start was not sent, because of an `obstacle`.
         case blocked
         /// The provider has refused it. One that `wasRecalled` was no longer wanted by then.
         case refused(wasRecalled: Bool)
@@ -20,7 +20,7 @@ extension CardRules {
         }
     }
 
-    /// Whether the alert of a start that a full phone has dropped is still news. Later starts have none.
+    /// Whether a start that a full phone dropped is recent enough for a fallback. Only generation 1 has an alert.
     var owesAlertOfDroppedStart: Bool {
         let isRecent: Bool = now - wanted.dueAt < Self.alertMilliseconds
         return wanted.hasFallback && !wanted.isMuted && !hasHeardFallback && sent.card?.generation == 1 && isRecent

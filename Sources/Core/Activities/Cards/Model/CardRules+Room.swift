@@ -1,12 +1,13 @@
 import CarillonActivityTypes
 
-/// The rules for a card that has one of the places on a full phone.
+/// The rules for replacing a card on a full phone, which has room for the successor only once that card has stopped.
 extension CardRules {
-    /// APNs keeps no order, so an end gets this much of a lead on the start that needs its place.
+    /// APNs does not preserve order, so the start that needs the room is sent this long after the end.
     private static let endLeadMilliseconds: Int64 = 3_000
-    /// The phone counts a card's hours from the arrival of its start.
+    /// How late a start may have arrived. The phone counts a card's time limit from that arrival.
     private static let lateArrivalMilliseconds: Int64 = 60_000
-    /// A card that was listed past its time limit, or after its successor's start, can go unreported at any moment.
+    /// A card that was listed after its time limit, or after its successor's start, may stop without a report. It
+    /// counts as stopped this long after that list.
     private static let overdueMilliseconds: Int64 = 300_000
     /// The longest wait for a quick repeat.
     private static let repeatMilliseconds: Int64 = 16_000
@@ -23,7 +24,8 @@ extension CardRules {
         return isEndUnderWay ? .wait(reason, until: sent.since + Self.endLeadMilliseconds) : nil
     }
 
-    /// The app checks its cards right after each list, when the repeat of a dropped start is not due yet.
+    /// Whether the successor cannot start until this card makes room. It looks ahead to the next repeat, because the
+    /// app checks its cards right after each list, when the repeat of a dropped start is not due yet.
     func successorLacksRoom(_ reason: CardReason) -> Bool {
         guard reason == .startLost, seen.isFull else { return reason == .phoneFull }
         var later: CardRules = self
@@ -31,7 +33,7 @@ extension CardRules {
         return later.decideApartFromEnd().reason == .phoneFull
     }
 
-    /// Whether a card that ran at the time of a list has since left its place to other activities.
+    /// Whether a card that ran at the time of a list has since stopped, which makes room for others.
     static func hasStopped(_ generation: UInt16, listedAt: Int64, _ sent: CardRecord, now: Int64) -> Bool {
         guard let card = sent.card, generation <= card.generation else { return false }
         let timeLimit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
@@ -44,7 +46,7 @@ extension CardRules {
         return listedAt <= sent.since && sent.since + endLeadMilliseconds <= now
     }
 
-    /// No end can have reached such a card. A record that was taken over from a former name lacks both marks.
+    /// Whether the card never had a token, so that no end can have reached it. An inherited record lacks both marks.
     private static func neverHadToken(_ sent: CardRecord) -> Bool {
         !sent.marks.contains(.tokenReported) && (sent.phase.mayHaveCard || sent.marks.contains(.sent))
     }

@@ -14,7 +14,7 @@ package enum TokenRole {
 /// An app's request to remove an update token, or all tokens of its device.
 struct TokenRemoval {
     enum Token {
-        /// The request names no token, or an unknown one that stands beside no other.
+        /// The request names no token, or an unknown token of a device that has no other.
         case unknown
         /// The token is unknown, and the device has another.
         case other
@@ -32,9 +32,9 @@ struct TokenRemoval {
 enum CheckedInstance {
     /// It has no event that the card could take.
     case unknown
-    /// A later instance has taken over, and nothing is left of this one.
+    /// A later instance has begun, and nothing is left of this one.
     case superseded
-    /// Its latest event has been released. An older one that `awaitsOlder` may carry an alert.
+    /// Its latest event has been released. `awaitsOlder` means that an older one, perhaps an alert, is unsettled.
     case released(isEnd: Bool, isExpired: Bool, awaitsOlder: Bool)
 }
 
@@ -68,7 +68,7 @@ extension CardRules {
         return card.hasRetired(generation) && !awaitsSuccessor || isDuplicate ? .replaced : nil
     }
 
-    /// The verdict on a card that has no reason of its own to go.
+    /// Decides about a checked card that `decideRemoval` lets stay.
     static func decideCheck(in instance: CheckedInstance) -> CardVerdict {
         switch instance {
         case .unknown: .keep
@@ -79,14 +79,15 @@ extension CardRules {
         }
     }
 
-    /// Unless the system ends it, nothing else would take away the card of a forgotten activity.
+    /// Removes the card of a forgotten activity, unless the phone's system will end it at its time limit.
     static func decideCheck(ofForgottenOn phone: Seen.Capabilities) -> CardVerdict {
         phone.limitsCardLifetime ? .keep : .remove(.activityEnded)
     }
 
     // MARK: Tokens
 
-    /// A token without a generation is taken for the newest card's. It needs few facts, since every start brings one.
+    /// Classifies a new token. One without a generation counts as the newest card's. Every start causes this call, so
+    /// it reads few facts.
     static func decideRole(ofToken named: UInt16?, _ sent: CardRecord, isForeign: Bool) -> TokenRole {
         guard let card = sent.card else { return isForeign && named ?? 0 > 0 ? .outdated : .ordinary }
         let generation: UInt16 = named ?? card.generation
@@ -101,8 +102,8 @@ extension CardRules {
         return generation >= card.floor || card.fate == .restarted
     }
 
-    /// Whether a removal is only that of a card with a successor. Until the successor is confirmed, a dismissal of the
-    /// old card is the user's and counts.
+    /// Whether the removal concerns only a replaced card, and so must not close the record. Until the successor is
+    /// confirmed, a dismissal of the old card counts as the user's choice.
     func isOfOldCard(_ removal: TokenRemoval) -> Bool {
         guard let card = sent.card else { return false }
         if card.isRetired || card.hasRetired(removal.generation ?? 0) { return true }
@@ -131,7 +132,7 @@ extension CardRules {
         return former.card != nil || former.phase != .closed(.ended)
     }
 
-    /// How a device without a card takes over the record of its phone's former name; nil if it does not. A guest who
+    /// How a device without a card inherits the record of its phone's former name; nil if it does not. A guest who
     /// signs in keeps the card. A new device ID may be a new installation, so it gets another, quietly, if the app can
     /// remove a duplicate.
     func decideInheritance(from former: CardRecord, hasSameDeviceID: Bool, hasRecord: Bool) -> CardEvent? {

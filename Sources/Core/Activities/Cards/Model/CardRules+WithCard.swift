@@ -12,7 +12,7 @@ extension CardRules {
     /// iOS allows only about ten starts in a short time, so further repeats wait.
     private static let quickRepeatsMax: UInt8 = 3
     private static let repeatPauseMilliseconds: Int64 = 900_000
-    /// For how long a phone remembers a card.
+    /// How long a phone keeps listing a card.
     private static let memoryMilliseconds: Int64 = 24 * 3_600_000
 
     func decideWithCard() -> CardDecision {
@@ -39,7 +39,7 @@ extension CardRules {
         return .wait(hasActivitiesOff ? .activitiesOff : .endedByApp)
     }
 
-    /// Whether a card that its start subscribes is cut off, as after a crash or with a new token or name.
+    /// Whether a card that its start subscribed has lost its subscriber, as after a crash or a new token or name.
     var lacksSubscriber: Bool {
         guard seen.phone.subscribesAtStart, !seen.hasToken, sent.phase.mayHaveCard, !isStartInLane,
             let card = sent.card, card.generation > 0, !card.isRetired,
@@ -68,7 +68,7 @@ extension CardRules {
         }
     }
 
-    /// Whether it is news that the card runs. Without a token, only a list can show that, and few lists are stored.
+    /// Whether the record should note that the card runs. Without a token only a list shows that, and few are stored.
     private func awaitsListing(_ card: Card) -> Bool {
         if card.isRenewing || card.repeats > 0 { return true }
         if card.isOnChannel { return sent.phase != .showing(.channel) }
@@ -79,7 +79,7 @@ extension CardRules {
 
     private func withdrawal(_ reason: CardReason) -> CardDecision { .record(.withdrawn(endsToken: false), reason) }
 
-    /// A newer card that was on its way goes too.
+    /// Records that a generation was closed. A newer card that was on its way is removed too.
     private func close(_ end: ActivityEnd, _ generation: UInt16) -> CardDecision {
         let event: CardEvent = .listedClosed(end, endsToken: generation != sent.card?.generation)
         return .record(event, end == .dismissed ? .dismissed : .endedByApp)
@@ -112,7 +112,7 @@ extension CardRules {
         return hasSign(of: card) ? start(.renewal(attempt: card.attempts + 1), .renewing) : .wait(present)
     }
 
-    /// Without an update, only another start can create a card that a phone without a subscriber may lack.
+    /// When to repeat the start for an unsubscribed Android device. Without an update, only a start creates its card.
     private func repeatTime(ofUnsubscribed card: Card) -> Int64? {
         guard seen.phone.subscribesAtStart, !seen.hasToken, !wanted.isClosed || sent.phase == .showing(.token) else {
             return nil
@@ -120,7 +120,7 @@ extension CardRules {
         return card.sentAt + (card.repeats < Self.quickRepeatsMax ? 0 : Self.repeatPauseMilliseconds)
     }
 
-    /// Nil if the list that lacks the card is no reason to start it again.
+    /// When to repeat a start whose card the phone's list lacks; nil if that list is no reason to repeat it.
     private func repeatTime(ofMissing card: Card) -> Int64? {
         let hasHadCard: Bool = card.generation > UInt16(card.repeats) + 1
         let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
@@ -134,12 +134,12 @@ extension CardRules {
         return max(time, now) < seen.reportedAt + Self.freshMilliseconds || obstacle == .phoneFull ? time : nil
     }
 
-    /// Only an app that lists its cards is known to remove the old one.
+    /// Whether the card must move to or from the muted channel. Only an app that lists its cards removes the old one.
     private func needsOtherChannel(_ card: Card) -> Bool {
         card.isOnChannel && wanted.choosesChannel && card.isMuted != wanted.isMuted && seen.listsCards
     }
 
-    /// Without any sign of the card, the user has probably removed it or never had it.
+    /// Whether there is evidence of the card. Without any, the user has probably removed it or never had it.
     private func hasSign(of card: Card) -> Bool {
         card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.phase != .showing(.token)
     }
@@ -154,10 +154,10 @@ extension CardRules {
         return !seen.cards.contains { $0.isCurrent && $0.generation < card.generation }
     }
 
-    /// The reason of a card that needs no start.
+    /// The reason to report for a card that needs no start.
     private func condition(_ sighting: Sighting) -> CardReason {
         if sighting == .missing {
-            // A list may cross the start, and an app whose start subscribes it sends no other when the card comes.
+            // The list may predate the start's arrival, and an Android app sends no new list when the card appears.
             let mayHaveCrossed: Bool = seen.reportedAt < (sent.card?.sentAt ?? 0) + Self.arrivalMilliseconds
             if mayHaveCrossed, seen.phone.subscribesAtStart, seen.hasToken { return condition(.unknown) }
             let mayHaveComeSince: Bool =
@@ -179,7 +179,7 @@ extension CardRules {
         }
     }
 
-    /// The record remembers this of a list that only a former owner has heard.
+    /// Whether a list has confirmed a card that has no token. The record keeps this even if a failover loses the list.
     private var wasListedWithoutToken: Bool {
         guard sent.phase.isSent, !seen.hasToken, let card = sent.card else { return false }
         return !card.isOnChannel && card.generation > 0 && card.confirmed == card.generation

@@ -9,7 +9,7 @@ extension CardRules {
         if sent.phase == .signedOut, !hasSignedInAgain { return .wait(.signedOut) }
         guard wanted.audience.isMember else { return .wait(wanted.audience.reason) }
         if wanted.stage == .scheduled { return .wait(.scheduled, until: wanted.dueAt) }
-        // A retired card returns however late it is.
+        // A retired card is started again even after `late_start_ms`, or if its request is closed.
         if sent.isRetired { return firstStart }
         guard takesDevice, mayTryAgain else {
             let failure: StartFailure? = awaitsRoom ? nil : sent.phase.failure
@@ -23,14 +23,14 @@ extension CardRules {
     }
 
     private var firstStart: CardDecision {
-        // The list may show a place that a card has just left for its successor, which goes first.
+        // The free room in the list may have been made for another card's successor, which goes first.
         if awaitsRoom, !seen.isFull, abs(now - seen.reportedAt) < Self.graceMilliseconds {
             return .wait(.phoneFull, until: seen.reportedAt + Self.graceMilliseconds)
         }
         return start(.first, isQuiet: wanted.isMuted || !deservesAlert, .starting)
     }
 
-    /// A card that waits for room keeps that record, and its fallbacks, while the hourly limit holds it back.
+    /// Whether the record keeps its `phoneFull` failure, and so its fallbacks, while the hourly limit holds it back.
     var keepsWaitingForRoom: Bool { awaitsRoom && obstacle == .limited }
 
     /// Whether a list has shown that the card of the update token is gone.
@@ -41,14 +41,14 @@ extension CardRules {
     private var awaitsRoom: Bool { sent.phase.failure == .phoneFull }
     private var startAge: Int64 { now - wanted.dueAt }
 
-    /// A new owner's registry may lag, and still have the token from before the sign-out. A card whose update token has
-    /// passed to another user leaves the device registered, and is still on the phone.
+    /// Whether the user is back. A start token does not prove it: a new owner's registry may lag, and if the update
+    /// token has passed to another user, the device stays registered and the card stays on the phone.
     private var hasSignedInAgain: Bool {
         guard let time = wanted.startToken?.registeredAt, time >= sent.card?.sentAt ?? 0 else { return false }
         return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt) >= sent.since
     }
 
-    /// After `late_start_ms`, a named user's device is started only if its app lists its cards.
+    /// Whether the start still accepts the device. After `late_start_ms`, a named user's app must list its cards.
     var takesDevice: Bool {
         if wanted.isClosed { return false }
         if !identifiesCards || wanted.isByTopic || wanted.isFirstPass { return true }

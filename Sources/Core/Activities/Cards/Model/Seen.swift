@@ -1,6 +1,6 @@
 import Wire
 
-/// What the phone has said. Times are in milliseconds since 1970.
+/// What the phone has reported through its tokens and its lists of cards. Times are in milliseconds since 1970.
 struct Seen {
     /// What the phone's system does with cards, as `PushProvider` describes it. The rules never learn the platform.
     struct Capabilities {
@@ -20,9 +20,9 @@ struct Seen {
     var hadFallbackBefore: Bool = false
     /// When the phone last listed its cards; 0 if it never has.
     var reportedAt: Int64 = 0
-    /// Whether a routine list may have followed that one, and been lost with a former owner.
+    /// Whether a later routine list may have been lost in a failover or handoff, since those are not stored.
     var mayLackLaterList: Bool = false
-    /// The first of the lists in a row that lack the latest start, so that further ones do not put its repeat off.
+    /// The time of the first consecutive list that lacks the latest start. Later lists do not defer the repeat.
     var missingSince: Int64?
     /// The entries of the last list for this instance.
     var cards: [ReportedCard] = []

@@ -4,12 +4,12 @@ import Wire
 /// What the phone's list says about the latest start.
 enum Sighting: Equatable {
     case unknown
-    /// A list without statuses has the card.
+    /// The card is listed without a status, so it has arrived but may no longer run.
     case arrived
     case running
     /// The user or the app has removed this generation, which may precede the latest.
     case closed(ActivityEnd, generation: UInt16)
-    /// It went for a cause that is nobody's choice.
+    /// The card has stopped, but neither the user nor the app chose that.
     case gone(atTimeLimit: Bool)
     /// A list from after the start lacks it.
     case missing
@@ -17,10 +17,10 @@ enum Sighting: Equatable {
     /// iOS ends a card after this time.
     static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
     private static let lifetimeMarginMilliseconds: Int64 = 600_000
-    /// A list may have been made this long before it came, and so before a token that has overtaken it.
+    /// How long a list may be in transit. A token registered in that time may be newer than the list.
     private static let transitMilliseconds: Int64 = 10_000
 
-    /// `lead` is how much older than the latest start its predecessor is taken to be.
+    /// `lead` is the assumed time between the predecessor's start and the latest one, in milliseconds.
     init(_ sent: CardRecord, _ seen: Seen, lead: Int64? = nil) {
         self = sent.card.map { Self.read($0, sent, seen, lead) } ?? .unknown
     }

@@ -5,11 +5,11 @@ import CarillonActivityTypes
 struct Wanted {
     enum Audience {
         case member
-        /// Was awaited by a start that the activity's end has cancelled.
+        /// Was in the audience of a start that the activity's end has cancelled.
         case cancelled
         /// Has left the topic, and keeps a card that it has.
         case left
-        /// Has left the topic together with its cards.
+        /// Has left the topic, and asked for its cards to be ended.
         case dropped
         case signedOut
         case never
@@ -61,7 +61,7 @@ struct Wanted {
     var startToken: StartToken?
     /// Whether a start token that APNs has refused may be tried again.
     var mayTryToken: Bool = false
-    /// Whether the device has had its starts for this hour. It is counted only for one that would be started.
+    /// Whether the device has reached its hourly limit. It is computed only for a device that may need a start.
     var isLimited: Bool = false
     /// Whether an update or an end has followed the start.
     var hasUpdate: Bool = false

@@ -4,21 +4,19 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Finds the scheduled starts of a plan that a recovery has dropped. Each is kept until another takes its place.
+/// Finds the scheduled starts of a plan that a recovery has dropped. Each is kept until a new start replaces it.
 struct LostStarts {
     /// `EventID.mark`s by the hash of their audience. Some may no longer be lost.
     private var marks: [Int: Set<UInt64>] = [:]
 
-    /// Takes any request.
     mutating func add(_ request: StartRequest) {
         guard request.storedEvent.isLost else { return }
         marks[Self.hash(of: request.targets), default: []].insert(request.storedEvent.record.eventMark)
     }
 
-    /// In no order.
     func all(in plan: StartPlan) -> [StartRequest] { Self.requests(marks.values.joined(), in: plan) }
 
-    /// Those that have the start's ID or exactly its audience, oldest first.
+    /// The lost starts that have the new start's ID or exactly its audience, oldest first.
     func replaced(by start: PublishInput, in plan: StartPlan) -> [StartRequest] {
         guard !marks.isEmpty, let targets = start.targets ?? start.audience.map(StartTargets.init) else { return [] }
         let candidates: Set<UInt64> = (marks[Self.hash(of: targets)] ?? []).union([EventID.mark(of: start.eventID)])

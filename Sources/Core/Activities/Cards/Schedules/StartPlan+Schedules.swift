@@ -2,7 +2,7 @@ import CarillonActivityTypes
 import CarillonKeys
 import CarillonPrimitives
 
-/// What it means for an instance that its starts never left.
+/// Handles an instance whose starts were never sent.
 extension StartPlan {
     var mayHaveCards: Bool { ledger.totals.contains { $0.status.phase == .sending || $0.status.phase.mayHaveCard } }
 

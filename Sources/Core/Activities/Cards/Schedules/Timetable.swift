@@ -6,8 +6,8 @@ import CarillonRows
 import LiveActivity
 import Wire
 
-/// The starts that wait for their time. An activity's timers do not run out while it has one, and begin anew when one
-/// is due. Until then no other record depends on that time, so a move changes only the start.
+/// The scheduled starts that are not due yet. An activity's idle and retention timers do not fire while it has one, and
+/// restart when one is due. Until then no other record depends on that time, so a move changes only the start.
 final class Timetable {
     /// By `EventID.mark`. No inner map is empty.
     private var waiting: LargeMap<KeyState, [UInt64: StartRequest]> = LargeMap()
@@ -37,7 +37,7 @@ final class Timetable {
     /// Whether the request can still be changed. A former owner may have sent one that is due.
     func isAhead(_ request: StartRequest) -> Bool { contains(request) && request.dueAt > context.now.wallMilliseconds }
 
-    /// Takes any request that is being opened.
+    /// Call it for every request that is opened. It keeps only the scheduled ones that have no outcome yet.
     func add(_ request: StartRequest) {
         let record: EventRecord = request.storedEvent.record
         guard record.dueAtMilliseconds > record.acceptedAtMilliseconds, !request.storedEvent.isRetired else { return }

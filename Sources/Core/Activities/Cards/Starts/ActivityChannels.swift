@@ -26,7 +26,7 @@ final class ActivityChannels {
 
     /// How long a start waits for its channel before it uses tokens, in milliseconds.
     private static let waitMilliseconds: Int64 = 10_000
-    /// APNs stores the end for offline phones that long.
+    /// How long APNs stores the end for offline phones.
     private static let storedMilliseconds: Int64 = 8 * 3_600_000
     private static let retryMilliseconds: Int64 = 60_000
     private static let repeatMilliseconds: Int64 = 500
@@ -36,7 +36,7 @@ final class ActivityChannels {
     private var latest: [KeyState: [Binding]] = [:]
     /// By the wall clock.
     private var deletions: TimeLine<Binding> = TimeLine()
-    /// By the boot clock, each with the last version at the time.
+    /// By the boot clock, each with the key's last sequence number when it was queued.
     private var repeats: TimeLine<(KeyState, UInt64)> = TimeLine()
     private var repeating: Set<KeyState> = []
 
@@ -54,7 +54,6 @@ final class ActivityChannels {
     /// How long a channel outlasts its end.
     private var keepMilliseconds: Int64 { min(Self.storedMilliseconds, context.settings.activityKeepMilliseconds) }
 
-    /// The links of all shards, in no order.
     var rows: [(shard: UInt16, key: Key, row: ActivityChannelRow)] {
         bindings.values.map { ($0.shard, $0.key, $0.row) }
     }
@@ -94,7 +93,7 @@ final class ActivityChannels {
 
     private func repeatBroadcast(of keyState: KeyState) {
         guard !current(of: keyState).isEmpty, let state = keyState.current else { return }
-        // A broadcast without a response may already have passed those phones by.
+        // A broadcast that is still in flight may already have missed those phones.
         guard !keyState.subscribers.channels.contains(where: { $0.hasUnderWay(state) }) else {
             return repeatSoon(keyState)
         }
@@ -231,7 +230,7 @@ final class ActivityChannels {
         }
     }
 
-    /// Brings the activity's subscribers in line with the catalog. With `repeats`, one that has the state joins anew.
+    /// Brings the activity's subscribers in line with the catalog. With `repeats`, the state is broadcast again.
     private func subscribe(_ binding: Binding, repeats: Bool) {
         guard let keyState = keyState(of: binding) else { return }
         keyState.setChannels(subscribers(of: binding, keyState), of: binding.key, repeats: repeats, now: now)

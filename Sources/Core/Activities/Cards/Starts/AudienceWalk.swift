@@ -5,8 +5,8 @@ import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 
-/// Goes through one provider's devices of a start, a bounded piece at a time. It may return a device twice; the ledger
-/// decides.
+/// Iterates over one provider's devices in a start's audience, a bounded number at a time. It may return a device
+/// twice, so callers check the ledger. A *latecomer* is a device that is queued after the pass has begun.
 struct AudienceWalk {
     private let provider: PushProvider
     private var recipient: Int = 0
@@ -20,7 +20,7 @@ struct AudienceWalk {
 
     init(_ provider: PushProvider) { self.provider = provider }
 
-    /// Leaves out the pass, because the provider has no devices. Those that come later are latecomers.
+    /// Skips the pass, because the provider has no devices. Those that come later are latecomers.
     mutating func skipPass() { if !hasBegun { (hasBegun, isThrough, topic) = (true, true, .max) } }
 
     /// Whether devices other than latecomers are left.

@@ -7,7 +7,7 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Applies events to records, and carries out their effects. No other type changes a record.
+/// Applies events to records, and carries out their effects. It is the only caller of `CardRecord.apply`.
 final class CardEditor {
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -27,7 +27,7 @@ final class CardEditor {
         return effects
     }
 
-    /// The same for a device that may have no record yet. A new one begins with `marks`. Returns its ordinal.
+    /// Applies an event to a device's record, which is created with `marks` if need be. Returns its ordinal.
     @discardableResult
     func apply(_ event: CardEvent, to device: DeviceName, at known: Int?, marks: CardMarks = [], in plan: StartPlan)
         -> Int

@@ -9,7 +9,7 @@ struct CardLabel {
     private static let emptyAlert: [UInt8] = Array(#"{"title":"","body":""}"#.utf8)
     /// As long as the channel IDs that APNs issues.
     private static let sampleChannel: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
-    /// More than both forms without their names, the empty alert, the subscription and the timestamp need together.
+    /// An upper bound on the bytes that labels (apart from names), empty alert, subscription and timestamp add.
     private static let additionsMax: Int = 450
     private static let plainBytes: Set<UInt8> = Set(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
@@ -54,7 +54,8 @@ struct CardLabel {
         var subscription: StartPayload.Subscription = .token
         if targets?.topics.isEmpty == false { subscription = .channel(sampleChannel) }
         if StartPayload.choosesSubscription(start) { subscription = .unchanged }
-        // `false` is longer than `true`, but `channel` is longer than `token` by more.
+        // Measure the longest label. Without a suffix, that is the one with `"channel":false`. With a suffix, it is the
+        // one on a channel, because `channel` is two bytes longer than `token`.
         let label = CardLabel(
             activity: activity, instance: .max, generation: .max, isOnChannel: attribute != nil, attribute: attribute)
         let variants: [(isQuiet: Bool, alert: [UInt8]?)] = [(false, nil), (false, longest), (true, nil)]

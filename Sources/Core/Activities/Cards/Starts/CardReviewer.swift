@@ -10,7 +10,7 @@ import Wire
 final class CardReviewer {
     private typealias Due = (ordinal: Int, facts: CardFacts, decision: CardDecision)
 
-    /// Some milliseconds' work, and what a check costs apart from its records.
+    /// Bounds a turn to a few milliseconds. Each check costs `checkCost` in addition to its records.
     private static let recordsPerTurn: Int = 2_048
     private static let checkCost: Int = 8
     /// Most starts of one activity in flight, for each provider.
@@ -18,9 +18,9 @@ final class CardReviewer {
     /// A correction of the record can call for another, and then for a start.
     private static let stepsMax: Int = 3
 
-    /// Each with the topics that it has left, if that is the change.
+    /// The devices that have changed, each with the topics that it has left, if any.
     private var changed: FIFO<(device: DeviceName, topics: [[UInt8]])> = FIFO()
-    /// The records that a routine list has been about.
+    /// The records to check because a routine list has arrived for their device.
     private var listed: FIFO<(plan: StartPlan, ordinal: Int)> = FIFO()
     /// The settings and the registry's version under which the checks were scheduled.
     private var policies: [UInt16: CardPolicy]
@@ -70,7 +70,7 @@ final class CardReviewer {
         for device in devices where context.settings.cardPolicies[device.app] != nil { changed.append((device, [])) }
     }
 
-    /// Gives a routine list to the device's records.
+    /// Notes a routine list for each of the device's records, and queues them for a check.
     func hear(_ list: CardList) {
         for plan in audiences.isEmpty ? [] : audiences.plans(including: list.device) {
             guard let ordinal = plan.ledger.ordinal(of: list.device) else { continue }
@@ -160,7 +160,7 @@ final class CardReviewer {
     /// Carries out the decisions about one record, apart from a start, which it returns.
     private func review(_ ordinal: Int, in plan: StartPlan) -> Due? {
         let name: DeviceName = plan.ledger.device(at: ordinal)
-        // A start that a fast clock has dated would be neither renewed nor repeated until that time.
+        // A start dated in the future by a wrong clock would be neither renewed nor repeated until that time.
         if let card = plan.ledger.card(at: ordinal), context.now.isFarBefore(stored: card.sentAt) {
             editor.apply(.clockCorrected, at: ordinal, in: plan)
         }
@@ -171,7 +171,7 @@ final class CardReviewer {
             switch decision.action {
             case .wait(let time):
                 let isMissing: Bool = decision.reason == .startLost || facts.rules.obstacle == .phoneFull
-                // A repeat that only lacks room must not wait again with the cards that compete for its place.
+                // A repeat that only lacks room must not wait again with the cards that compete for that room.
                 let lacksOnlyRoom: Bool = decision.reason == .phoneFull && facts.seen.missingSince != nil
                 let isRepeatNear: Bool = isMissing && time ?? .max < now + CardRules.freshMilliseconds
                 if facts.sent.phase.mayHaveCard, isRepeatNear || lacksOnlyRoom {

@@ -10,7 +10,7 @@ final class CardSchedule {
     /// In milliseconds since 1970.
     var nextTime: Int64? { timers.first?.milliseconds }
 
-    /// Has a record checked no later than `time`.
+    /// Schedules a check of the record no later than `time`.
     func check(_ ordinal: Int, in plan: StartPlan, at time: Int64) {
         let block: Int = ordinal / Self.blockSize
         while plan.cardChecks.count <= block { plan.cardChecks.append(.max) }
@@ -20,7 +20,7 @@ final class CardSchedule {
         timers.append(TimeLine.Entry(item: (plan, block), milliseconds: time))
     }
 
-    /// Records without cards can change only if a device has left a topic together with its cards.
+    /// Schedules a check of all records. Those without cards need one only if a device has left a topic with its cards.
     func checkAll(of plan: StartPlan, at time: Int64, hasEndedTopics: Bool = false) {
         guard plan.ledger.hasCards || hasEndedTopics && !plan.topics.isEmpty else { return }
         for ordinal in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(ordinal, in: plan, at: time) }

@@ -9,7 +9,7 @@ import CarillonRows
 /// The ledgers of its topics' activities have them, but a device may follow a thousand topics, and is looked up once
 /// for each of those activities. So the result is kept for devices with many topics, and extended by later starts.
 final class RecentTopicStarts {
-    /// A request holds its activity's whole ledger, which must be freed with the activity.
+    /// Weak, because a request retains its activity's whole ledger, which must be freed with the activity.
     private struct Reference {
         weak var request: StartRequest?
     }
@@ -20,7 +20,7 @@ final class RecentTopicStarts {
         var requests: [Reference]
     }
 
-    /// Searching so many topics each time is cheaper than keeping the result.
+    /// Searching up to this many topics each time is cheaper than keeping the result.
     private static let fewTopicsMax: Int = 32
     private static let droppedPerTurn: Int = 2_000
 
@@ -71,7 +71,7 @@ final class RecentTopicStarts {
         }
     }
 
-    /// Nil for a device with few topics.
+    /// The cached result, which is computed if need be; nil for a device with few topics.
     private func kept(for device: DeviceName) -> [StartRequest]? {
         guard registry.table.topicCount(of: device) > Self.fewTopicsMax else { return nil }
         let key: Int = device.hashValue

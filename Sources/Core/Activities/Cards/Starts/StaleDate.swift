@@ -34,7 +34,7 @@ enum StaleDate {
         return payload
     }
 
-    /// Whether the payload is no longer the one that was published.
+    /// Whether Carillon has added a default, such as the stale date, to the published payload.
     private static func hasDefault(_ record: EventRecord) -> Bool {
         record.lifecycle.map { $0.payloadHash != RecentEvents.content(of: Array(record.payload), record.layout) }
             ?? false

@@ -1,6 +1,6 @@
 import CarillonDevices
 
-/// A device that is to be started.
+/// A device that the rules have chosen for a start, with what its push needs.
 struct StartChoice {
     let ordinal: Int
     let device: StartCandidate

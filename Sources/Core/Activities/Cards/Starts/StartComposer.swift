@@ -57,7 +57,7 @@ struct StartComposer {
             guard request.wantsChannel, let own = keyState.channel(of: keyState.instance, isMuted: isMuted) else {
                 return nil
             }
-            // An older event that the channel still waits for would take the phone back, so the phone gets a token.
+            // An older event still due on the channel would revert the phone's state, so the phone uses a token.
             let isBehind: Bool =
                 keyState.protected.map { $0.originalSequence < update?.originalSequence ?? 0 && own.lacks($0) } ?? false
             return isBehind ? nil : own.destination.address
@@ -101,7 +101,7 @@ struct StartComposer {
         }
         let built = merged ?? payload(variant, update: nil)
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
-        // The published alert must not ring again, even if APNs then refuses the start.
+        // The published alert must not be shown again, even if APNs then refuses the start.
         item.quiet = variant.isQuiet && (built == nil || variant.provider.deduplicates)
         item.collapseID = SipHash.hash(
             request.keyState.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))

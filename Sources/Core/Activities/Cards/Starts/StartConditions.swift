@@ -18,7 +18,7 @@ final class StartConditions {
 
     /// How long a start waits at most for the device registry, in milliseconds.
     private static let registryMilliseconds: Int64 = 30_000
-    /// How long a start for many waits for registrations that were acknowledged just before it.
+    /// How long a start for topics or several recipients waits for registrations that were acknowledged just before it.
     private static let catchUpMilliseconds: Int64 = 1_000
     /// How old the registry may be when a request is loaded, and how long the request waits for a newer one.
     private static let reloadMilliseconds: Int64 = 5_000
@@ -72,7 +72,7 @@ final class StartConditions {
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
-    /// A node that has just returned may still know devices that signed out while it was down.
+    /// Whether the registry may be outdated. A node that was down may still have devices that signed out meanwhile.
     func hasStaleRegistry(_ request: StartRequest) -> Bool {
         guard let loaded = request.loadedAt, now.isWithin(Self.reloadMilliseconds, ofStored: loaded) else {
             return false
@@ -144,7 +144,7 @@ final class StartConditions {
             && !plan.keyState.hasPendingEntry && plan.keyState.share?.hasPendingEntry != true
     }
 
-    /// A partition that was just loaded has yet to hear whether its activity has a timeline.
+    /// Like `isAbandoned`, but false for a partition that has not heard yet whether its activity has a timeline.
     func isSurelyAbandoned(_ plan: StartPlan) -> Bool {
         isAbandoned(plan) && (!plan.keyState.stem.isOfPartition || plan.keyState.share?.hasPendingEntry != nil)
     }
@@ -152,8 +152,8 @@ final class StartConditions {
     /// Asks for the channel without alerts, and returns whether it is worth waiting for.
     func awaitsMutedChannel(_ request: StartRequest) -> Bool { channels.awaitsChannel(for: request, isMuted: true) }
 
-    /// Whether cards may need the request's attributes for as long as the activity runs. Without renewal, very many
-    /// requests make room for further ones instead.
+    /// Whether cards may need the request's attributes for as long as the activity runs. Without renewal, an activity
+    /// keeps at most `keptRequestsMax` such requests, to leave room for new ones.
     func keeps(_ request: StartRequest) -> Bool {
         guard let policy = context.settings.cardPolicies[request.plan.ledger.app] else { return false }
         return request.hasTopics

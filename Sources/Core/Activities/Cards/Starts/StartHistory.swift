@@ -2,14 +2,14 @@ import CarillonActivityTypes
 import CarillonPrimitives
 import CarillonRows
 
-/// The starts that this node has sent to each device in the last hour. They outlive their names and devices.
+/// The starts that this node has sent to each device in the last hour. They outlive their keys and devices.
 struct StartHistory {
     static let hour: Int64 = 3_600_000
 
     private(set) var times = LargeMap<DeviceName, [StartTime]>()
     /// How many of the times each producer has caused, by `StartTime.producer`.
     private(set) var counts: [UInt32: Int] = [:]
-    /// The devices that have times of each shard, so that a hand-over looks at no others.
+    /// The devices that have start times in each shard, so that a handoff need not scan all devices.
     private var devicesByShard: [UInt16: Set<DeviceName>] = [:]
     /// The times by the boot clock. `since` is the stored time, in milliseconds since 1970.
     private var line = TimeLine<(device: DeviceName, since: Int64)>()

@@ -7,7 +7,7 @@ import CarillonRows
 
 /// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
 final class StartLimits {
-    /// The latest start of a topic's activity is not in it, since it costs a row for each device. The ledger has that.
+    /// Omits each activity's latest topic start, which would cost a row for each device. The ledger has that time.
     private(set) var history: StartHistory = StartHistory()
 
     private let context: OwnerContext
@@ -75,7 +75,7 @@ final class StartLimits {
         }
     }
 
-    /// A start overwrites the time of the previous topic start in the ledger, which is kept if it still counts.
+    /// The times to add for a start: its own unless by topic, and that of a recent topic start which it overwrites.
     private func timesForHistory(_ request: StartRequest, after former: Card?) -> [Int64] {
         let own: [Int64] = request.hasTopics ? [] : [now.wallMilliseconds]
         guard let former, former.generation > 0, (request.plan.requests[former.request] ?? request).hasTopics else {

@@ -15,7 +15,7 @@ struct StartOutcomes {
         records.flush(request.plan)
         records.leaveProtectedRow(request)
         records.store(request)
-        // Only the start that began the instance is among the key's events, and bears on its health.
+        // Only the start that began the instance is among the key's events, and affects the key's health.
         if keyState.unsettled.contains(where: { $0 === event }) {
             events.settler.conclude(event, of: keyState, request.outcome)
         } else {

@@ -5,8 +5,13 @@ import CarillonKeys
 import CarillonPrimitives
 
 /// The desired state of one activity instance: who should be started (`requests`), and who has been (`ledger`).
+///
+/// These invariants hold:
+/// - A key has at most one current plan. Once `isCurrent` is false it stays so, and the ledger has been emptied.
+/// - A push-to-start token has at most one start in flight, which is its entry in `attempts`.
+/// - An attempt can outlast its plan. Its report then counts for the request's outcome, but changes no record.
 final class StartPlan {
-    /// A start that a lane has.
+    /// A start that is in flight: it was offered to a lane, whose final report has not come yet.
     struct Attempt {
         let request: StartRequest
         let ordinal: Int
@@ -17,7 +22,7 @@ final class StartPlan {
         let state: UInt64
         /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
         var isObsolete: Bool = false
-        /// Whether the registry has to hear that APNs accepted the token.
+        /// Whether acceptance by the provider must be reported to the registry, which then renews the token.
         var renewsToken: Bool = true
         var purpose: StartPurpose = .first
         /// What the device's card returns to if the start is not sent after all.
@@ -56,7 +61,7 @@ final class StartPlan {
     /// The topics of all its requests so far.
     var topics: Set<[UInt8]> = []
     var attempts: LargeMap<Token, Attempt> = LargeMap()
-    /// How many of them each provider has.
+    /// The number of `attempts` for each provider.
     var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
     /// Identifies the attempts to the lanes.
     var ticket: UInt64 = 0
@@ -110,7 +115,7 @@ final class StartPlan {
         return funnel
     }
 
-    /// The funnel without what only the requests can tell.
+    /// The part of the funnel that can be computed without scanning the requests.
     var counts: StartFunnel {
         var funnel = StartFunnel()
         funnel.isInProgress = !attempts.isEmpty

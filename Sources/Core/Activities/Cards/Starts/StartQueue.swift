@@ -15,7 +15,7 @@ final class StartQueue {
     }
 
     private var ready: FIFO<StartRequest> = FIFO()
-    /// By the boot clock, and by the wall clock.
+    /// `pauses` runs on the boot clock, and `alarms` on the wall clock.
     private var pauses: TimeLine<StartRequest> = TimeLine()
     private var alarms: TimeLine<StartRequest> = TimeLine()
     private var chunks: [UInt64: Chunk] = [:]

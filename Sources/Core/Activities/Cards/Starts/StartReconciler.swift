@@ -10,16 +10,16 @@ import CarillonRows
 /// Works towards the desired state: finds the devices of each open request that have no start yet, and has them
 /// started, a bounded number in each turn.
 final class StartReconciler {
-    /// Some milliseconds' work.
+    /// Bounds a turn to a few milliseconds.
     private static let devicesPerTurn: Int = 4_096
     /// What a request's turn costs apart from its devices, counted in devices.
     private static let requestCost: Int = 4
-    /// Pairs of a changed device and a request that one turn follows up.
+    /// How many pairs of a changed device and a request one turn handles.
     private static let pairsPerTurn: Int = 16_384
 
     /// Changed devices that have yet to be passed to their requests.
     private var changed: FIFO<DeviceName> = FIFO()
-    /// `DeviceRegistry.generation` as last seen.
+    /// `DeviceRegistry.tableVersion` as last seen.
     private var registryVersion: Int = 0
     /// `OwnerContext.projectChangedAt` as last seen.
     private var projectChangedAt: [UInt16: Moment] = [:]
@@ -170,7 +170,6 @@ final class StartReconciler {
         }
     }
 
-    /// The providers take turns.
     private func nextProvider(of request: StartRequest) -> PushProvider {
         let hasAndroid: Bool = request.canAdvance(.fcm) && (registry.table.hasAndroid || request.walks[.fcm].hasBegun)
         request.lastProvider =

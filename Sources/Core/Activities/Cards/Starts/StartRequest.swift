@@ -6,6 +6,9 @@ import LiveActivity
 
 /// One published start. Its *first pass* goes through its audience once and decides its receipt. After that it stays
 /// open for devices that come late.
+///
+/// A closed request never reopens, although cards may still be repeated and renewed with its attributes. It gets one
+/// final receipt, even if a late device then changes its outcome to `apnsAccepted`.
 final class StartRequest {
     /// Where the request is stored.
     enum Storage {
@@ -38,12 +41,10 @@ final class StartRequest {
     var loadedAt: Int64?
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
-    /// Whether `Audiences` has it in its index.
     var isWatched: Bool = false
     /// Each provider's devices go at their own pace, so that one that is slow or down does not hold up the other.
     var walks: ByProvider<AudienceWalk> = ByProvider(AudienceWalk.init)
     var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
-    /// Whose devices had the last turn.
     var lastProvider: PushProvider = .apns
     var outcome: EventOutcome = .accepted
     /// Why no further device is started; nil while the request is open.
@@ -65,7 +66,7 @@ final class StartRequest {
     var wantsChannel: Bool { hasTopics && !choosesSubscription }
     /// Among how many keys its audience is divided.
     var partCount: Int { 1 + (keyState.share?.split.shards.count ?? 0) }
-    /// Whether it names one user or device, which its record then holds too.
+    /// Whether it names a single user or device. Its `EventRecord` then holds that name too.
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
 
     /// In milliseconds since 1970.
@@ -73,10 +74,8 @@ final class StartRequest {
     /// Whether it was cancelled or replaced before its time. It is kept only so that a retry does not bring it back.
     var isCancelled: Bool { outcome == .superseded && storedEvent.isCancelled }
 
-    /// The outcome as producers see it.
     var reportedOutcome: EventOutcome { !outcome.isFinal && storedEvent.isDeferred ? .deferred : outcome }
 
-    /// Whether devices other than latecomers are left.
     var isInPass: Bool { walks[.apns].isInPass || walks[.fcm].isInPass }
 
     /// Whether the provider has devices left, and room for their starts.

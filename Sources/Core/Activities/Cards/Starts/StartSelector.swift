@@ -94,7 +94,7 @@ struct StartSelector {
                 of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
             if facts.sent.phase.mayInherit, let heir = inherit(facts, at: known, in: plan) {
                 (known, facts.rules.sent) = (heir, plan.ledger.record(at: heir))
-                // The inherited record stands for the former names.
+                // From here on, the inherited record alone decides, not those of the former names.
                 facts.rules.seen.hadFallbackBefore = false
             }
             let decision: CardDecision = facts.sent.phase.isVacant ? collector.decision(on: facts) : .wait(.shown)

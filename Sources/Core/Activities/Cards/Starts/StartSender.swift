@@ -56,7 +56,7 @@ final class StartSender {
             now: now)
         var groups: LargeMap<StartComposer.Variant, [StartChoice]> = LargeMap()
         for choice in choices {
-            // The token has moved to this device while the same phone is being started under its former key.
+            // The token has moved to this device while the same phone is being started under its former name.
             guard !plan.attempts.contains(choice.key) else {
                 editor.apply(.answerLost, at: choice.ordinal, in: plan)
                 continue
@@ -104,8 +104,8 @@ final class StartSender {
         return isOnChannel ? usual : policy.timeout(ofAttempt: attempt) / 1_000
     }
 
-    /// The newest update. While that is unreleased, an older one that is still to arrive takes its place, because it
-    /// would take the phone back. The newest then follows as for everybody else.
+    /// The update whose state the start carries, normally the newest. While that is unreleased, an older one that is
+    /// still to arrive is used, since it would otherwise revert the phone's state. The newest then follows as usual.
     private func stateToCarry(of keyState: KeyState) -> StoredEvent? {
         var states: [StoredEvent?] = [keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.standing]
         if keyState.newest?.isReleased == false {
@@ -257,7 +257,7 @@ final class StartSender {
         }
     }
 
-    /// Queues a first start again that has certainly not arrived, or else returns why it has failed.
+    /// Handles a first start that certainly did not arrive: queues it again and returns nil, or returns why it failed.
     private func takeBack(_ attempt: StartPlan.Attempt, _ report: LaneReport) -> String? {
         let request = attempt.request
         let device = request.plan.ledger.device(at: attempt.ordinal)
@@ -291,7 +291,7 @@ final class StartSender {
     /// Recalls the starts of all activities for a token.
     func recall(from token: Destination) { for (_, plan) in busy.all { editor.recallStart(for: token, in: plan) } }
 
-    /// The lanes hear of it at once, and again after the writes that its offers may still wait for.
+    /// Recalls the plan's starts at once, and again after pending writes, since some offers may still wait for those.
     func recall(_ plan: StartPlan) {
         guard !plan.attempts.isEmpty else { return }
         let item = PushItem(recalling: plan.ticket, upTo: plan.keyState.offerCount)

@@ -6,8 +6,8 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Subscribes the devices that have no update tokens: on Android, an accepted start takes the place of the app's
-/// registration. The subscriber is an ordinary token from then on.
+/// Subscribes the devices that have no update tokens: on Android, an accepted start replaces the app's registration.
+/// The subscriber is an ordinary token from then on.
 struct StartSubscriptions {
     let context: OwnerContext
     let registry: DeviceRegistry
@@ -29,7 +29,7 @@ struct StartSubscriptions {
             let token = add(address, of: device, at: ordinal, in: plan, start: attempt.request),
             let newest = plan.keyState.newest, !newest.isStart
         else { return }
-        // A phone that has had the card may know the start's timestamp with an older state, and then drops the start's.
+        // A phone that had the card may have seen this timestamp with an older state, and would drop the start's state.
         guard newest.originalSequence != attempt.state || !newest.isReleased || address.generation > 1 else {
             return plan.keyState.catchUp(token, hasSettled: true)
         }

@@ -5,7 +5,7 @@ import CarillonDevices
 struct StartWindow {
     private static let sizeMin: Int = 16
     private static let chunkMax: Int = 1_024
-    /// A response that is this much slower than the fastest has queued in the lanes, in milliseconds.
+    /// A response that is this many milliseconds slower than the fastest indicates queueing in the lanes.
     private static let queuedMilliseconds: Int64 = 500
 
     private var size: Int = DeviceTable.devicesPerUserMax

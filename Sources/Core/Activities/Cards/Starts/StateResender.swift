@@ -12,7 +12,7 @@ import Wire
 final class StateResender {
     private static let cardsPerTurn: Int = 512
 
-    /// By the boot clock.
+    /// The lists that wait out the grace period, by the boot clock.
     private var waiting: FIFO<(at: Int64, list: CardList)> = FIFO()
     private let context: OwnerContext
     private let registry: DeviceRegistry

@@ -3,7 +3,7 @@ import CarillonDelivery
 import CarillonEvents
 import CarillonKeys
 
-/// A record with its device, as its own row has it.
+/// A start record together with its device's name, in the form that a row of kind `start` stores.
 struct DeviceStart: Hashable, Sendable {
     var name: DeviceName
     var instance: UInt32

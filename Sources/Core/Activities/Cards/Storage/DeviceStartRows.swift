@@ -6,11 +6,9 @@ import Wire
 
 /// The stored forms of single starts, and of the start times for the hourly limit.
 enum DeviceStartRows {
-    /// Version of the layout of starts.
     static let layoutVersion: UInt8 = StoredKind.start.newestLayout
-    /// Version of the layout of start times.
     static let timesLayoutVersion: UInt8 = StoredKind.startTimes.newestLayout
-    /// Most times of starts kept for a device.
+    /// The maximum number of start times that are stored for a device.
     static let timesMax = 255
 
     // MARK: Starts
@@ -57,7 +55,6 @@ enum DeviceStartRows {
         return Coder.encode { code(&newest, shard: 0, &$0) }
     }
 
-    /// The times of a device's starts of activities in a shard.
     static func decodeTimes(
         _ shard: UInt16, key: [UInt8], value: [UInt8], apps: [String: UInt16]
     ) -> (name: DeviceName, times: [StartTime])? {

@@ -3,8 +3,10 @@ import CarillonPrimitives
 
 /// The start records of one activity instance: one for each device, in the order in which they were added.
 ///
-/// An instance may have millions, so a record is packed into 24 bytes and its device's name. A record's *ordinal* is
-/// its index here. It never changes: an erased record only loses its name.
+/// An instance may have millions, so a record is packed into 24 bytes and its device's name. These invariants hold:
+/// - Records are only appended. A record's *ordinal*, its index here, stays the same until the ledger is loaded again.
+/// - An erased record loses its name and card, so that no lookup finds it, but it still counts in `totals`.
+/// - `revokedUsers` lists exactly the records whose stored card is revoked for the whole user.
 struct StartLedger: RandomAccessCollection {
     /// A status without its time. `reason` is an index into `reasons`.
     private struct Code: Hashable {
@@ -28,7 +30,7 @@ struct StartLedger: RandomAccessCollection {
     /// The records of each user whose cards a producer has ended.
     private(set) var revokedUsers: [[UInt8]: [Int]] = [:]
     private var entries: [Entry] = []
-    /// Empty unless the app identifies its cards.
+    /// Indexed by ordinal. It stays empty until a record has a card, and may be shorter than `entries`.
     private var cards: [StoredCard?] = []
     private var names: [UInt8] = []
     private var index: HashIndex = HashIndex()
@@ -85,7 +87,7 @@ struct StartLedger: RandomAccessCollection {
         }
     }
 
-    /// Lends the user and the device of a record.
+    /// Calls `body` with the record's user ID and device ID, without copying them.
     func withName<Result>(at ordinal: Int, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Result) -> Result
     {
         let entry = entries[ordinal]
@@ -152,7 +154,6 @@ struct StartLedger: RandomAccessCollection {
 }
 
 extension DeviceName {
-    /// Lends the user and the device.
     func withParts<Result>(_ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Result) -> Result {
         user.withUnsafeBytes { user in device.withUnsafeBytes { body(user, $0) } }
     }

@@ -9,7 +9,6 @@ import Codes
 /// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every
 /// request then goes through its audience again, and finds the devices that have no record.
 struct StartLoader {
-    /// The rows of one activity.
     private struct Rows {
         let shard: UInt16
         var starts: [DeviceStart] = []
@@ -44,7 +43,7 @@ struct StartLoader {
         }
     }
 
-    /// Takes over a start that is stored only as one of the key's records, as in 0.2.
+    /// Loads a start that is stored only as one of the key's records, as in 0.2.
     func loadFromRecords(of keyState: KeyState) {
         let protected = keyState.protected?.isPushToStart == true ? keyState.takeLoadedProtected() : nil
         guard let event = keyState.newest?.isPushToStart == true ? keyState.newest : protected else { return }
@@ -59,8 +58,8 @@ struct StartLoader {
         records.store(request)
     }
 
-    /// Closes the requests for good that were due before both times. Their records may be incomplete, so going through
-    /// their audience again could start a device twice.
+    /// Permanently closes the requests that were due before both `cutoff` and `now`. Their records may be incomplete,
+    /// so going through their audience again could start a device twice.
     func retire(_ plan: StartPlan, before cutoff: Int64, now: Int64) {
         for (_, request) in plan.requests.all where !request.storedEvent.isRetired {
             let fate = request.storedEvent.record.fate(before: cutoff, isSettled: request.outcome.isFinal, now: now)
@@ -127,8 +126,8 @@ struct StartLoader {
         retire(plan, before: .max, now: .max)
     }
 
-    /// Restores what the former owner owed to the phones that it started last: timestamps above their start's, and a
-    /// broadcast that may have overtaken it.
+    /// Restores two guarantees for the phones that the former owner started last: later events get a higher timestamp
+    /// than their start, and a broadcast that may have overtaken the start is repeated.
     private func followStarts(of keyState: KeyState, sentUpTo time: Int64) {
         keyState.resumeStarts(sentUpTo: time)
         for case let event? in [keyState.protected, keyState.newest] where !event.isStart {

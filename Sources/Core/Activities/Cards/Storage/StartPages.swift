@@ -2,6 +2,7 @@
 ///
 /// The first records have a row each, in the format of 0.2. All later ones lie in pages. A page has two rows: its
 /// device names, which are written once, and their states, which are small and rewritten.
+/// The pages cover every ordinal from `firstOrdinal` to the ledger's end, in order and without gaps.
 struct StartPages {
     struct Page {
         let number: UInt64
@@ -34,7 +35,6 @@ struct StartPages {
         all[last].hasNewNames = true
     }
 
-    /// Notes that the record at `ordinal` has changed.
     mutating func touch(_ ordinal: Int) {
         var (low, high) = all[lastTouched].ordinals.contains(ordinal) ? (lastTouched, lastTouched) : (0, all.count - 1)
         while low < high {

@@ -71,7 +71,6 @@ final class StartRecords {
         return ordinal
     }
 
-    /// Stores a record that an event has changed.
     func store(_ record: CardRecord, withCard: Bool, at ordinal: Int, in plan: StartPlan) {
         let status: StoredStatus = record.storedStatus
         count(plan.ledger.status(at: ordinal), -1, plan)
@@ -81,7 +80,7 @@ final class StartRecords {
         write(ordinal, plan)
     }
 
-    /// Adds a record as an export has it.
+    /// Adds an imported record.
     func restore(_ status: StoredStatus, _ card: StoredCard?, of device: DeviceName, in plan: StartPlan) {
         let ordinal: Int = add(status, of: device, in: plan)
         awaitToken(at: ordinal, in: plan)
@@ -103,7 +102,7 @@ final class StartRecords {
 
     func policy(of plan: StartPlan) -> CardPolicy? { context.settings.cardPolicies[plan.ledger.app] }
 
-    /// No card is added while a member could not read it.
+    /// Stores only as much of the card as every node in the cluster can read, which may be nothing.
     private func setCard(_ card: StoredCard?, at ordinal: Int, in plan: StartPlan) {
         guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
         plan.ledger.setCard(context.featureLevel.supports(.cardControl) ? card : card?.basic, at: ordinal)
@@ -118,7 +117,7 @@ final class StartRecords {
         tokenWaits.append(TimeLine.Entry(item: (plan, ordinal, status.since, attributesType), milliseconds: time))
     }
 
-    /// One that is overdue waits a second, so that starts which the lanes give back are not offered in a loop.
+    /// Schedules the renewal check at least a second ahead, so that starts which the lanes give back cannot loop.
     func scheduleRenewal(at ordinal: Int, in plan: StartPlan) {
         guard let card = plan.ledger.card(at: ordinal), let time = policy(of: plan)?.renewalTime(of: card) else {
             return
@@ -146,7 +145,7 @@ final class StartRecords {
 
     // MARK: Rows
 
-    /// Writes a request's own row, unless a member could not read it yet.
+    /// Writes a request's own row, unless some node in the cluster could not read it yet.
     func store(_ request: StartRequest) {
         guard request.plan.isCurrent, context.featureLevel.supports(.audiences) || request.storage == .ownRow else {
             return
@@ -205,7 +204,7 @@ final class StartRecords {
         holdHandoff(keyState.shard)
     }
 
-    /// A handoff waits for this batch, or the next owner would take starts that came back for `unknown`.
+    /// Makes a handoff wait for this batch. Otherwise the next owner would treat recalled starts as `unknown`.
     private func holdHandoff(_ shard: UInt16) {
         context.shards.notePutBack(in: shard, batch: context.buffer.batchNumber)
     }

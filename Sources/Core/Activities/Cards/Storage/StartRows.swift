@@ -46,7 +46,6 @@ extension StartRowKey {
     }
 }
 
-/// The stored form of a start request.
 struct StartRequestRow {
     private var recordBytes: [UInt8] = []
     private(set) var targets: StartTargets = StartTargets()
@@ -145,7 +144,7 @@ enum StartPageRows {
         return (first, coder.place(of: device, limit: DeviceName.bytesMax, prefix: .oneByte))
     }
 
-    /// The seconds by which each wait for a token precedes the page's latest time, so that a new owner continues it.
+    /// Codes when each wait for a token began, in seconds before the page's latest time, so a new owner continues it.
     private static func codeWaits(_ states: inout [StoredStatus], _ coder: inout Coder) {
         let latest: Int64 = states.reduce(0) { max($0, $1.since) }
         for index in states.indices where states[index].awaitsToken {

@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 import Wire
 
-/// A card as rows and exports have it. They keep a producer's end in the card, and not in the state.
+/// A card in the form of rows and exports, which record a producer's end in the card and not in the state.
 struct StoredCard: Hashable, Sendable {
     /// Raw values are on disk.
     enum Fate: UInt8, CaseIterable {

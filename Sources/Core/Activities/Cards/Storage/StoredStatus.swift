@@ -1,6 +1,6 @@
 import CarillonActivityTypes
 
-/// A record without its card, in the released states that rows, exports and the API have.
+/// A record without its card, expressed in the `StartState` values that rows, exports and the API use.
 struct StoredStatus: Hashable {
     var state: StartState
     var marks: CardMarks = []
@@ -10,7 +10,7 @@ struct StoredStatus: Hashable {
 
     var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
 
-    /// The card tells which records in `closed(.ended)` are withdrawn or revoked.
+    /// The phase as far as the state shows it. Only the card tells `withdrawn` and `revoked` from `closed(.ended)`.
     var phase: CardPhase {
         switch state {
         case .wanted: .waiting
