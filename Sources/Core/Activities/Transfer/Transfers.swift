@@ -10,6 +10,10 @@ import Codes
 package import Wire
 
 /// Serves one export or import request per turn. It responds once every shard that it used has committed its writes.
+///
+/// Responses leave in the order of their requests, and at most `heldMax` wait at a time. A request is refused instead
+/// if a shard that it used moves or is adopted again before the commit, or does not commit in time. A page that was
+/// read from replicas is the exception: it is sent at once.
 package final class Transfers {
     private typealias Commit = (shard: UInt16, batch: UInt64, adoption: UInt64)
 
@@ -23,7 +27,7 @@ package final class Transfers {
 
     private static let timeoutMilliseconds: Int64 = 6_000
     private static let heldMax: Int = 16
-    /// The registry's rows of one turn travel to the replicas in one message.
+    /// Bounds the registry's rows of one turn, because they travel to the replicas in one message.
     private static let registryBytesPerTurn: Int = 786_432
     private static let registryEffortPerTurn: Int = 4_000
 

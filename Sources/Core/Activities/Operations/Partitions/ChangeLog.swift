@@ -7,8 +7,15 @@ import Wire
 
 /// The changes of a split activity that some partition may lack. Each has a row, which is committed together with the
 /// change itself and deleted once all partitions have it.
+///
+/// These invariants hold:
+/// - The changes are sorted by position, and each new one gets a higher position than all before it.
+/// - `progress.position` is the position of the latest change, even after that change has been removed.
+/// - Positions may have gaps. A change is removed early if the next update replaces it, if a recovery drops its event,
+///   or if the log is closed.
 struct ChangeLog {
-    /// Further events are refused. Plain updates replace each other, so only a partition that is away fills the log.
+    /// At this many changes, new events are refused. Plain updates replace each other, so the log fills only while a
+    /// partition is unreachable.
     private static let countMax: Int = 512
     private static let changesPerMessage: Int = 64
     private static let bytesPerMessage: Int = 262_144
@@ -27,7 +34,7 @@ struct ChangeLog {
 
     var isFull: Bool { changes.count >= Self.countMax }
 
-    /// Returns the event that the change makes obsolete, if any.
+    /// Appends a change at the next position, and returns the event that it makes obsolete, if any.
     @discardableResult mutating func append(_ change: ActivityChange) -> EventReference? {
         let replaced: EventReference? = change.record.flatMap { dropUpdate(replacedBy: $0) }
         var change: ActivityChange = change
@@ -66,7 +73,8 @@ struct ChangeLog {
         context.buffer.write(progress, of: keyState)
     }
 
-    /// A partition would conflate the two anyway.
+    /// Removes the last change if it is a plain update that `next` replaces, since a partition would conflate the two
+    /// anyway. Returns the removed event.
     private mutating func dropUpdate(replacedBy next: EventRecord) -> EventReference? {
         guard let last = changes.last, let former = last.record, former.event == .update, next.event == .update,
             former.instance == next.instance, !former.important, !former.flags.contains(.keepsAlert),

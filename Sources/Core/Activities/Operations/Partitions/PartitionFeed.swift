@@ -11,6 +11,14 @@ import Wire
 
 /// One split activity's side of the exchange with its partitions: it sends each the changes that it lacks, and takes
 /// their reports.
+///
+/// These invariants hold:
+/// - A message leaves only after the changes in it are committed, so no partition gets a change that a crash could
+///   undo.
+/// - A change counts as confirmed only once every partition has reported its position or a later one.
+/// - A held response is sent only once its change is confirmed or, after `close`, once every partition is gone. If its
+///   deadline comes first, it is dropped without a reply.
+/// - A closed feed never reopens.
 final class PartitionFeed {
     /// A response that waits until all partitions have the change at `position`.
     private struct Held {
@@ -21,7 +29,7 @@ final class PartitionFeed {
         let deadline: Int64
     }
 
-    /// The gateway has timed the request out by then.
+    /// How long a response is held at most. By then the gateway has timed the request out.
     private static let holdMilliseconds: Int64 = 6_000
 
     let keyState: KeyState
@@ -52,7 +60,7 @@ final class PartitionFeed {
     /// In milliseconds since boot.
     var deadline: Int64 { links.filter(isAwaited).map(\.sendAt).min() ?? .max }
 
-    /// Why the activity takes no change now.
+    /// Why the activity accepts no change now; nil if it does.
     var refusal: Fault? {
         if isOver { return Fault(.shardMoves, "the activity is being forgotten") }
         return log.isFull ? Fault(.overloaded, "too many changes are waiting for the activity's partitions") : nil
@@ -75,7 +83,7 @@ final class PartitionFeed {
         releaseResponses()
     }
 
-    /// Has the partitions forget the activity.
+    /// Begins to tell the partitions to forget the activity.
     func close() {
         guard !isOver else { return }
         log.close()
@@ -87,7 +95,7 @@ final class PartitionFeed {
         return held.map { ($0.origin, $0.reply) }
     }
 
-    /// The messages leave once the changes in them are committed.
+    /// Sends a message to each partition that is due one. The messages leave once their changes are committed.
     func sendDue() {
         let now: Int64 = context.now.bootMilliseconds
         releaseResponses()
@@ -155,8 +163,10 @@ final class PartitionFeed {
         }
     }
 
+    /// The changes that repair a partition which lacks events: the starts that are not due yet, and the newest event.
+    ///
     /// A partition may have lost its rows, or have been imported with older ones, since an export reads the parts one
-    /// after the other. It gets the starts that are not due yet, and the newest event.
+    /// after the other.
     private func repairs(after report: PartitionMessage.Report) -> [ActivityChange] {
         func lacks(_ record: EventRecord?) -> Bool {
             record.flatMap { report.results[EventReference($0)] }?.standing == .absent

@@ -10,7 +10,7 @@ import Wire
 /// Joins the two sides of split activities on this node: the activities and their partitions. It passes them their
 /// messages and rows.
 package final class PartitionLayer {
-    /// Further messages of one turn are dropped, and repeated by their senders.
+    /// Messages beyond this many in one turn are dropped. Their senders repeat them.
     private static let inboxMax: Int = 4_096
 
     package let activities: SplitActivities
@@ -37,7 +37,7 @@ package final class PartitionLayer {
             ? max(now + 1, min(activities.deadline, partitions.deadline)) : now
     }
 
-    /// The message waits for the end of the turn, when the node knows whether it has a lease.
+    /// Queues a message until the end of the turn, when the node knows whether it has a lease.
     package func receive(_ bytes: [UInt8]) {
         if inbox.count < Self.inboxMax, let message = PartitionMessage(bytes) { inbox.append(message) }
     }
@@ -100,7 +100,7 @@ package final class PartitionLayer {
         activities.open(keyState, log: ChangeLog(of: keyState, SplitProgress(), [], context: context))
     }
 
-    /// Drops a part whose shard has moved. Returns the events that are owed a last receipt.
+    /// Drops a part whose shard has moved. Returns the events that still need a final receipt.
     package func unload(_ keyState: KeyState) -> [StoredEvent] {
         partitions.unload(keyState)
         return activities.unload(keyState)

@@ -1,9 +1,11 @@
 import CarillonActivityTypes
 
-/// What an activity knows of one of its partitions, and when it sends to it next. One message is under way at a time.
-/// Times are in milliseconds since boot.
+/// What an activity knows of one of its partitions, and when it sends to it next. Times are in milliseconds since boot.
+///
+/// `position` never decreases, because reports with a lower one are ignored. While a message has no response, the next
+/// one is sent only when the retry timer fires.
 struct PartitionLink {
-    /// How often counts are reported that phones' requests keep changing.
+    /// The interval between reports while only the counts change, as phones' requests make them do.
     static let countsMilliseconds: Int64 = 200
     /// The pause between two messages grows while the reports stay the same.
     private static let pauseMin: Int64 = 50
@@ -27,13 +29,14 @@ struct PartitionLink {
         (self.shard, isMissing, pauseMax) = (shard, isNew, settings.pollMilliseconds)
     }
 
-    /// Sends at once, or else as soon as the partition has responded.
+    /// Makes the next message due at once or, if one is in flight, soon after its response.
     mutating func hurry() {
         pause = Self.pauseMin
         if unanswered == 0 { sendAt = .min }
     }
 
-    /// Returns whether the message is to go through a third node. Retries take turns between both ways.
+    /// Records a sent message, and returns whether to relay it through a third node. After three messages without a
+    /// response, retries alternate between the direct and the relayed route.
     mutating func noteSent(_ feed: PartitionMessage.Feed, now: Int64) -> Bool {
         let changesWay: Bool = unanswered >= Self.retriesBeforeRelay && unanswered % 2 == 1
         unanswered += 1
@@ -43,7 +46,8 @@ struct PartitionLink {
         return (wasRelayed && !feed.changes.isEmpty) != changesWay
     }
 
-    /// `last` is the activity's latest change. Returns false for a report that is older than an earlier one.
+    /// Applies a report and schedules the next message. Returns false if the report is outdated. `last` is the position
+    /// of the activity's latest change.
     mutating func take(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
         guard new.position ?? position >= position else { return false }
         if new == report {

@@ -9,7 +9,13 @@ import CarillonRows
 import LiveActivity
 import Wire
 
-/// Serves this node's partitions: creates and forgets them, repeats their activities' changes, and reports back.
+/// Serves this node's partitions: creates and forgets them, applies their activities' changes, and reports back.
+///
+/// These invariants hold:
+/// - A partition's position never decreases, and only changes above it are applied. A repeated message therefore
+///   applies nothing twice.
+/// - Changes are applied in order. One that has to wait also holds back those after it.
+/// - A report leaves only after the shard's writes are committed, so the position that it confirms is durable.
 final class PartitionReceiver {
     /// Times are in milliseconds since boot.
     private struct Partition {
@@ -22,7 +28,7 @@ final class PartitionReceiver {
         var countsDueAt: Int64 = .min
     }
 
-    /// How long news gathers before it is reported unasked.
+    /// How long changes are batched before the partition reports them without being asked.
     private static let gatherMilliseconds: Int64 = 20
     private static let forgottenMax: Int = 1_024
 
@@ -43,9 +49,10 @@ final class PartitionReceiver {
 
     private var now: Int64 { context.now.bootMilliseconds }
     private var keys: KeyStore { inspector.events.keys }
-    /// A partition that hears nothing for this long reports anyway, so that an activity can disown it.
+    /// A partition that hears nothing for this long reports anyway, so that an activity that no longer knows it can
+    /// tell it to delete itself.
     private var silenceMilliseconds: Int64 { 4 * context.settings.partitions.pollMilliseconds }
-    /// After so long a silence, an unused partition is forgotten without its activity.
+    /// After this long without a message, an unused partition is forgotten without being told to.
     private var abandonedMilliseconds: Int64 { 40 * silenceMilliseconds }
 
     func open(_ keyState: KeyState, at position: Version) {
@@ -62,7 +69,7 @@ final class PartitionReceiver {
         if let known = keys.states[message.key], case let id = known.share?.split.id,
             id != message.splitID || feed.isOver
         {
-            // One of another split makes way only for a later one.
+            // A partition of a different split is deleted only to make room for one of a later split.
             guard id == message.splitID || id ?? .min < message.splitID && feed.split != nil else {
                 return feed.isOver || feed.split == nil ? reportMissing(message) : ()
             }
@@ -150,7 +157,7 @@ final class PartitionReceiver {
             return true
         }
         guard var event = change.event(for: keyState.key, app: app, now: context.now.wallMilliseconds) else {
-            // A start that has left here in the meantime cannot be changed any more.
+            // A start that this partition has sent in the meantime cannot be changed any more.
             _ = try? inspector.cards.schedules.apply(change.schedule(for: keyState.key))
             return true
         }

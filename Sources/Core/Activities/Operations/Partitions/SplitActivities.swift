@@ -14,7 +14,8 @@ package import Wire
 package final class SplitActivities {
     /// How often a feed that cannot send is looked at again, in milliseconds.
     private static let waitMilliseconds: Int64 = 100
-    /// A partition whose clock is ahead, or that is failing over, could send a start before it hears of a later change.
+    /// A split activity refuses to move or cancel a start that is due within this time. A partition whose clock is
+    /// ahead, or that is failing over, could send the start before it hears of the change.
     private static let marginMilliseconds: Int64 = 5_000
 
     /// In milliseconds since boot.
@@ -133,7 +134,7 @@ package final class SplitActivities {
         for (origin, reply) in responses.dropLast() { context.buffer.respondAfterWrites(keyState.shard, origin, reply) }
     }
 
-    /// Takes an activity that is old enough to be forgotten, unless a partition still needs it.
+    /// Begins to forget an activity that is old enough, unless a partition still needs it.
     func noteUnused(_ keyState: KeyState) {
         if let feed = feeds[keyState], !feed.isOver, keyState.share?.others.isInUse == false { close(feed) }
     }
@@ -167,7 +168,7 @@ package final class SplitActivities {
         if let feed = feeds[keyState] { feed.events.watchEarlierEvents(at: feed.position) }
     }
 
-    /// Drops the feed of a key whose shard has moved. Returns the events that are owed a last receipt.
+    /// Drops the feed of a key whose shard has moved. Returns the events that still need a final receipt.
     package func unload(_ keyState: KeyState) -> [StoredEvent] {
         guard let feed = feeds.removeValue(forKey: keyState) else { return [] }
         defer { for (origin, _) in feed.takeResponses() { context.outbox.refuseMoved(origin) } }

@@ -27,7 +27,8 @@ struct SplitPlanner {
         return followers + targets.recipients.count >= settings.threshold
     }
 
-    /// Nil if the activity stays whole. One that is too large already does, because nothing is ever moved.
+    /// Plans the split; nil if the activity stays whole. One that already has too many devices stays whole, because
+    /// devices never move to a partition.
     func split(of keyState: KeyState) -> AudienceSplit? {
         let (devices, starts): (Int, Int) = cards.size(of: keyState)
         let most: Int = TransferRecord.Split.residentsMax
@@ -49,7 +50,7 @@ struct SplitPlanner {
         let states: [ActivityChange] = [keyState.protected, keyState.newest].compactMap { event in
             guard let event, !event.isStart, event.record.instance == keyState.instance else { return nil }
             var record: EventRecord = event.record
-            // Devices that come later are not notified of it either.
+            // As without a split, devices that join after the event's release get no fallback for it.
             if event.isReleased { record.fields.flags.remove(.fallback) }
             return ActivityChange(.event, record)
         }
@@ -60,7 +61,8 @@ struct SplitPlanner {
         return Array(all.prefix(1)) + revocations(in: keyState) + all.dropFirst()
     }
 
-    /// A user's next device may have its home in any partition.
+    /// The changes that list the users whose cards a producer has ended. Every partition needs them, because such a
+    /// user's next device may belong to any.
     private func revocations(in keyState: KeyState) -> [ActivityChange] {
         guard context.featureLevel.supports(.partitionParity) else { return [] }
         let devices: [DeviceName] = cards.requests.revokedDevices(in: keyState)

@@ -42,7 +42,7 @@ struct SplitRowKey {
 
 /// How far one part of a split activity has come.
 struct SplitProgress {
-    /// The last change that the activity has made, or that the partition has repeated.
+    /// The last change that the activity has made, or that the partition has applied.
     var position: Version = .zero
     /// Whether the activity is being forgotten.
     var isOver: Bool = false

@@ -8,6 +8,11 @@ import CarillonRows
 /// Adds up the outcomes of a split activity's events over all parts, and gives the receipts.
 ///
 /// Nothing here is stored. A new owner asks the partitions again about the events that the activity remembers.
+///
+/// These invariants hold:
+/// - An event has at most one entry, and there are at most `PartitionMessage.questionsMax` entries.
+/// - A partition's result counts for an entry only if that partition has reached the entry's position.
+/// - Once a sum's outcome is final, it can change only to `apnsAccepted`. That sends no second receipt.
 final class SummedEvents {
     private final class Entry {
         let reference: EventReference
@@ -15,7 +20,7 @@ final class SummedEvents {
         let position: Version
         /// Set while the event's receipt is still to be given.
         var awaitingReceipt: StoredEvent?
-        /// What it means if a partition does not know the event.
+        /// The result to assume for a partition that reports the event as absent.
         var ifAbsent: EventResult = EventResult(.absent)
         var partitions: [EventResult?]
         var sum: EventResult = EventResult()
@@ -26,7 +31,7 @@ final class SummedEvents {
         }
     }
 
-    /// So many settled events are still watched, because a late device can change their status.
+    /// This many settled events are still watched, because a late device can change their status.
     private static let settledMax: Int = 2 * RecentEvents.countMax
 
     /// Oldest first.

@@ -32,7 +32,7 @@ package struct ChannelUpdater {
         cards.channelChanged(key, isRevised: isRevised)
         if wasDeleted { context.shards.noteDeletedChannel(key) }
         guard let keyState = events.keys.states[key] else { return }
-        // A new channel of this key has other followers, and begins afresh.
+        // A channel that is created again under this key will have other subscribers, so the key's state is dropped.
         guard !wasDeleted else { return retention.forget(keyState, unoffered: .failed(reason: "channel-deleted")) }
         let app = keyState.account.app
         keyState.charge(to: events.keys.channels.account(of: key, app: app))
@@ -41,7 +41,7 @@ package struct ChannelUpdater {
         if context.mutant == .newChannelLacksNothing {
             for channel in keyState.pendingSubscribers { channel.skip(upTo: keyState.lastSequence) }
         }
-        // A channel that has left the catalogue has no followers to be late for.
+        // A channel that has left the catalog has no subscribers, so its state must not count as late.
         if entry == nil { keyState.clearUnsent() }
         events.settler.review(keyState)
     }

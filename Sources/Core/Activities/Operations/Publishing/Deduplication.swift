@@ -20,8 +20,10 @@ final class Deduplication {
 
     private var now: Moment { context.now }
 
-    /// Promise 8: a repeated event ID is acknowledged and nothing is sent again. The same ID with a different
-    /// payload is refused, because acknowledging it would silently drop a new state.
+    /// Returns the response to a repeated event ID, or nil if the ID is new (guarantee 8 in Docs/Guarantees.md).
+    ///
+    /// A repeat is acknowledged and nothing is sent again. The same ID with a different payload is refused, because
+    /// acknowledging it would silently drop a new state.
     func repeated(_ event: PublishInput, _ keyState: KeyState) -> Result<Acknowledgement, Fault>? {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
@@ -42,7 +44,8 @@ final class Deduplication {
                 instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome))
     }
 
-    /// The recent events' hashes cover the timeline. A start's own record outlasts them, and covers only its payload.
+    /// Compares the event with the earlier one by hash. A hash in `RecentEvents` covers the timeline too. A start's own
+    /// record is kept longer, but its hash covers only the payload.
     private func hasSameContent(
         _ event: PublishInput, as known: RecentEvents.Entry, isOfStart: Bool, _ keyState: KeyState
     ) -> Bool {

@@ -49,7 +49,7 @@ final class PublishCheck {
                 defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds,
                 nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
             return policy.apply(to: event).flatMap { dated in
-                // The limits on a start must also hold with its date.
+                // The added stale date makes the payload larger, so a start's limits are checked again.
                 if dated.event == .start, let fault = cards.limitFault(for: dated, keyState) { return .failure(fault) }
                 return .success((dated, instance))
             }

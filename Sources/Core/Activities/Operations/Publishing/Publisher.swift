@@ -10,13 +10,19 @@ import LiveActivity
 import Wire
 
 /// Serves requests to publish, and publishes timeline entries and automatic ends.
+///
+/// These invariants hold:
+/// - An event is acknowledged only after its writes are committed. So is a repeated event, which stores nothing.
+/// - Every new event enters a key through `store`, whether it comes from a producer, a timer or a split activity.
+/// - A partition skips deduplication and `PublishCheck`, because its activity has already applied them.
 package final class Publisher {
-    /// Half as many as a turn reads requests, so that producers are served while many timers are due.
+    /// Half the number of requests that a turn reads, so that producers are served while many timers are due.
     private static let timersPerTurn: Int = 512
     private static let retryMilliseconds: Int64 = 1_000
     /// How often an idle end is checked again while no card can have begun.
     private static let idlePauseMilliseconds: Int64 = 3_600_000
-    /// For how long after an end a start may well be a late one of the instance that has ended.
+    /// A start within this time after an end may be a late one for the ended instance. Its ack then warns that it has
+    /// reopened the activity.
     private static let reopeningMilliseconds: Int64 = 600_000
 
     private let context: OwnerContext
@@ -62,7 +68,7 @@ package final class Publisher {
             }
             if event.replaces, keyState.needsEnd(now: now) {
                 _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
-                // The end stands, and the retry begins the next instance.
+                // If the event is refused now, the end remains, and the producer's retry begins the next instance.
                 if let fault = checks.reasonToWait(event, keyState, instance: instance) {
                     return context.outbox.refuse(event.origin, fault.code, fault.detail)
                 }
@@ -84,7 +90,7 @@ package final class Publisher {
     }
 
     /// Accepts an event in a partition, after its activity has checked it. Returns false if it has to wait.
-    /// `isReplaced` says that a later update or end has come too.
+    /// `isReplaced` means that the same message has a later update or end, so this one may be skipped.
     func repeatEvent(_ event: PublishInput, in keyState: KeyState, isReplaced: Bool) -> Bool {
         let instance: UInt32 = event.instance ?? keyState.instance
         if let newest = keyState.newest {
@@ -158,7 +164,7 @@ package final class Publisher {
         }
     }
 
-    /// Returns the least time until the key's timer runs out again, in milliseconds.
+    /// Publishes the key's due timeline entry. Returns the minimum delay until its timer fires again, in milliseconds.
     private func publishEntry(of keyState: KeyState) -> Int64 {
         guard checks.takesEntry(keyState), !events.timelines.awaitsRights(keyState) else {
             return Self.retryMilliseconds
@@ -169,7 +175,7 @@ package final class Publisher {
         return 0
     }
 
-    /// The same for an instance whose `end_after_idle_s` has passed.
+    /// Ends an instance whose `end_after_idle_s` has passed. Returns the same kind of delay as `publishEntry`.
     private func endIdle(_ keyState: KeyState) -> Int64 {
         guard !cards.hasScheduledStart(keyState), !cards.isCancelled(keyState) else {
             return Self.idlePauseMilliseconds

@@ -6,7 +6,7 @@ package import CarillonRows
 
 /// Gives keys and cards the turns that the budgets allow.
 package final class Releaser {
-    /// A reused buffer for the tickets that Admit releases.
+    /// A reused buffer for the tickets that `Admission` releases.
     private var released: [UInt64] = []
 
     private let context: OwnerContext
@@ -19,7 +19,8 @@ package final class Releaser {
         self.cards = cards
     }
 
-    /// Admit also pauses when too many effects wait for replication. Events keep conflating meanwhile.
+    /// Whether keys may be released now. That needs a lease, room in the lanes, a working disk, and not too many
+    /// effects waiting for replication. Events keep conflating meanwhile.
     package var mayRelease: Bool {
         context.maySend && !context.lanesAreFull && !context.buffer.storeIsFailing
             && context.buffer.backlog < context.settings.pendingOffersMax + context.settings.pendingRepliesMax

@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
-/// The `Remains` that wait to be deleted, and the pace of that. Every replica repeats each deletion, so deleting a
-/// hundred thousand rows in one turn would cost every node its lease.
+/// The queue of `Remains` that wait to be deleted, and its rate limit. Every replica repeats each deletion, so deleting
+/// a hundred thousand rows in one turn would cost every node its lease.
 struct Deletions {
     /// Most rows deleted immediately in one turn, a few milliseconds' work. Larger deletions are done in pieces.
     static let rowsPerTurn = 1_000
@@ -22,7 +22,7 @@ struct Deletions {
         open?.shard == shard || !queue.isEmpty && queue.all.contains { $0.shard == shard }
     }
 
-    /// Whether this turn may delete so many rows more. If so, they are counted.
+    /// Whether this turn may delete this many more rows at once. If so, they are charged to the turn.
     mutating func allowsAtOnce(_ rows: Int) -> Bool {
         guard rows <= rowsLeftInTurn else { return false }
         rowsLeftInTurn -= rows

@@ -5,7 +5,7 @@ import CarillonKeys
 
 /// Rows of a forgotten key, or of an earlier instance of a key, that are still to be deleted.
 package struct Remains {
-    /// Which update tokens go.
+    /// Which update tokens are deleted.
     enum Tokens {
         case none
         case instance(UInt32)
@@ -34,7 +34,7 @@ package struct Remains {
     var lastToken: Destination? {
         switch tokens {
         case .none: nil
-        // Once the key is forgotten or has moved away, its tokens are no longer for this deletion to remove.
+        // If the key has been forgotten or has moved since, this deletion must no longer remove its tokens.
         case .instance(let instance):
             keyState?.isUsed == true ? keyState?.subscribers.tokens(of: instance).last?.destination : nil
         case .all: keyState?.subscribers.lastToken?.destination

@@ -10,8 +10,15 @@ package import CarillonRows
 package import Wire
 
 /// Forgets a key when no phone can show it any more, when its channel is deleted, or on request.
+///
+/// These invariants hold:
+/// - No key is forgotten for its age while the node lacks a lease or its disk is failing.
+/// - A key with a scheduled start, a pending timeline entry or a card to renew never counts as unused.
+/// - An unused channel in the catalog is not forgotten at once. Its deletion is requested, and its key is forgotten
+///   after that.
+/// - An unused part of a split activity is only reported, through `takeUnusedParts`.
 package final class Retention {
-    /// Keys forgotten in one turn: some milliseconds' work.
+    /// The maximum number of keys that one turn checks and forgets, which takes a few milliseconds.
     private static let forgottenPerTurn = 256
 
     package let deleter: RowDeleter
@@ -58,7 +65,7 @@ package final class Retention {
     }
 
     /// The longest time between two age checks. An end or a cancellation shortens a key's life without moving its
-    /// check, so that must come within the keep time.
+    /// check, so the check must come within the keep time.
     private func checkMilliseconds(_ keyState: KeyState) -> Int64 {
         guard events.keys.isKnownChannel(keyState) else { return context.settings.activityKeepMilliseconds }
         return min(3_600_000, context.settings.endedChannelMilliseconds[keyState.account.app] ?? .max)
@@ -67,7 +74,7 @@ package final class Retention {
     /// Schedules the key's next age check.
     package func watchAge(_ keyState: KeyState) {
         keyState.markAgeWatched()
-        // Drop obsolete entries, left by names that were handed over and adopted again.
+        // Drop obsolete entries, left by keys that were handed off and adopted again.
         if aging.count > 2 * events.keys.states.count + 1024 { aging.keep { $0.item.isUsed } }
         let left: Int64? = keepMilliseconds(keyState).map { $0 - keyState.lifetime.idleMilliseconds(now: now) }
         var wait: Int64 = min(left ?? .max, checkMilliseconds(keyState))
@@ -141,8 +148,8 @@ package final class Retention {
         forget(keyState, unoffered: .superseded, response: (origin, reply))
     }
 
-    /// Forgets a key, and gives its open events their receipts. `unoffered` is the outcome of those that went to
-    /// nobody. `response` is sent once all its rows are deleted.
+    /// Forgets a key, and gives its open events their receipts. `unoffered` is the outcome of events that were never
+    /// offered to a subscriber. `response` is sent once all its rows are deleted.
     package func forget(_ keyState: KeyState, unoffered: EventOutcome, response: (origin: UInt64, reply: Reply)? = nil)
     {
         let unsettled: [StoredEvent] = keyState.share == nil ? cards.unsettledEvents(of: keyState) : []
@@ -224,7 +231,8 @@ package final class Retention {
         }
     }
 
-    /// Whether an event of the key may still wait for its replicas. It would be acknowledged when it is gone already.
+    /// Whether an event of the key may still wait for its replicas. Forgetting the key now would acknowledge an event
+    /// that no longer exists.
     private func mayAwaitReplicas(_ keyState: KeyState) -> Bool {
         keyState.lifetime.wasUsedHere && keyState.newest?.batch ?? 0 > context.shards[keyState.shard].committed
     }

@@ -11,17 +11,17 @@ import Wire
 
 /// Keeps a phone from counting as full after one of its cards has stopped (Docs/Internals/Registry.md).
 ///
-/// An end does not wake the app, so no list follows it. Each node therefore goes round the full phones and looks for
-/// stopped cards of its own activities. The registry's owner removes their `running`, which every owner then sees. The
-/// next round makes up for a lost message or a failover.
+/// An end does not wake the app, so the phone sends no new list after it. Each node therefore scans the full phones in
+/// rounds, and looks for stopped cards of its own activities. The registry's owner clears their `running` status, which
+/// every owner then sees. The next round makes up for a lost message or a failover.
 package final class FullPhones {
     private static let stepMilliseconds: Int64 = 50
     /// The pause between rounds.
     private static let pauseMilliseconds: Int64 = 1_000
-    /// A large audience's end may take longer than this to settle.
+    /// A released end counts as delivered this long after it was due, since a large audience may take longer to settle.
     private static let endMilliseconds: Int64 = 30_000
     private static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
-    /// A turn's rows travel to the replicas in one message.
+    /// Bounds the registry's rows of one turn, because they travel to the replicas in one message.
     private static let bytesPerTurn: Int = 262_144
 
     /// By how much the pause can grow on a node that has no other work.
@@ -48,7 +48,7 @@ package final class FullPhones {
     /// In milliseconds since boot.
     package var deadline: Int64 { hasWork ? nextStepAt + (isBehind ? 0 : idlePauseMilliseconds) : .max }
 
-    /// Whether the list makes its phone full, or may end that.
+    /// Whether the list must be stored, because it makes its phone full or the phone was full before.
     package func mustStore(_ list: CardList) -> Bool {
         registry.table.isFull(list.device) || registry.table.provider(of: list.device).isFull(with: list.cards)
     }
@@ -119,7 +119,8 @@ package final class FullPhones {
         return end.isSettled || end.isReleased && now.wallMilliseconds >= end.dueAtMilliseconds + Self.endMilliseconds
     }
 
-    /// An entry without a status says only that its card has arrived, so no other decision changes.
+    /// Clears the status of the stopped cards. They then count as arrived but not running, so no other decision
+    /// changes.
     private func store(_ message: StoppedCards) {
         guard context.shards.releases(Shard.registry), !context.buffer.storeIsFailing else { return }
         for entry in message.entries where registry.bytesInTurn < Self.bytesPerTurn {

@@ -14,7 +14,7 @@ struct StoppedCards {
     }
 
     static let entriesMax: Int = 256
-    /// The first byte, where a `PartitionMessage` has its version.
+    /// The first byte, which tells this message from others. It lies where a `PartitionMessage` has its version.
     private static let tag: UInt8 = 0x80
 
     private(set) var entries: [Entry] = []

@@ -14,7 +14,7 @@ import Wire
 package final class PhoneRules {
     /// Most activities without an event that one user's phones may have created on this node.
     private static let activitiesPerUserMax: Int = 200
-    /// Under a low `limits.keys`, a user gets at most this fraction of what all phones may create.
+    /// Under a low `limits.keys`, a user may create at most 1/`sharesOfKeys` of the keys that all phones may.
     private static let sharesOfKeys: Int = 20
 
     /// The activities that the phones of each user have created, by the hash of the user. Lists may be outdated.
@@ -83,7 +83,7 @@ package final class PhoneRules {
         return count ?? 0
     }
 
-    /// A report without a user would count for the start of a signed-in user's device with the same ID.
+    /// Whether a request without a user would be applied to the start of a signed-in user's device with the same ID.
     private func namesOtherStart(_ input: RegisterInput) -> Bool {
         guard input.user.isEmpty, let keyState = keys.states[input.key],
             let started = cards.queries.startedDevice(meantBy: input.deviceName, in: keyState)

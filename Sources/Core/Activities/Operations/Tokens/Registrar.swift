@@ -10,11 +10,11 @@ package import CarillonRows
 import Codes
 package import Wire
 
-/// Checks and answers requests to register update tokens.
+/// Checks and serves requests to register update tokens.
 package final class Registrar {
     private struct Refusal: Error {
         let fault: Fault
-        /// Whether waiting does not help.
+        /// Whether a fixed limit was reached, so that a retry would not help.
         let isLimit: Bool
 
         init(_ code: Code, _ detail: String, at place: String = "") {
@@ -51,9 +51,9 @@ package final class Registrar {
 
     private var now: Moment { context.now }
 
-    /// Whether the token follows a key that another producer may use and the caller may not. Each activity on a phone
-    /// has its own token, so a token never needs to change producers. Without this check, any caller that learned a
-    /// token could take the phone over.
+    /// Whether the token subscribes to a key that another producer may use and the caller may not. Each activity on a
+    /// phone has its own token, so a token never needs to change producers. Without this check, any caller that learned
+    /// a token could take the phone over.
     private func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
         let held = events.tokens.quarantine[destination]
         guard let keyState = events.tokens.active[destination]?.keyState ?? held?.keyState else { return false }
@@ -143,7 +143,7 @@ package final class Registrar {
         return registered(true, keyState, instance)
     }
 
-    /// The limits of the caller and of memory.
+    /// Checks the caller's limits and the node's memory limit.
     private func checkLimits(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?, mayBeLate: Bool)
         throws(Refusal)
     {
@@ -189,7 +189,7 @@ package final class Registrar {
         cards.noteCreator(keyState, input.producer)
         if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.keyState) }
         events.settler.removeToken(destination)
-        // The token may change hands as it leaves quarantine, or another part of its activity on this node.
+        // The token may pass to another user as it leaves quarantine, or another part of its activity on this node.
         if let former, former.keyState.key.whole == keyState.key.whole, former.loses(to: input.user) {
             cards.reports.noteSignOutEnd(of: former)
         }
@@ -249,7 +249,7 @@ package final class Registrar {
         let lacksEnd =
             last.map { $0.isEnd && known.settledThrough >= $0.originalSequence && !$0.isExpired(now: now) } ?? false
         var row = known.row
-        // A token has its latest name, so that a sign-out finds it.
+        // A token is stored under its latest user and device, so that a sign-out finds it.
         let old: DeviceName = row.deviceName(app: input.destination.app)
         let name: DeviceName = isOwn ? old.updated(by: input.deviceName) : old
         let changesHands: Bool = !old.user.isEmpty && old.user != name.user
@@ -261,7 +261,7 @@ package final class Registrar {
             return signOuts.stop(known, ends: true)
         }
         let owner = TokenOwner(keyState: keyState, instance: row.instance, user: name.user, device: name.device)
-        // The token of a card that was started under a new device ID keeps its place.
+        // If the new name already has a token, as for a card started under a new device ID, that token is not replaced.
         let yields: Bool = (hasFormerID || old.user == name.user) && events.tokens.active[owner] != nil
         let isRenamed: Bool = name != old && !yields
         guard lacksEnd || isRenamed || changesHost else { return context.buffer.write(keyState.shard, known.stored) }
@@ -309,7 +309,7 @@ package final class Registrar {
         return keyState.takesTokens(of: asked) ? asked : nil
     }
 
-    /// Ends a card whose token has come only after its run was replaced. It must have a generation, and so a label:
+    /// Ends a card whose token has arrived only after its run was replaced. It must have a generation, and so a label:
     /// otherwise its instance may just be a client's default.
     private func endIfReplaced(_ input: RegisterInput, _ keyState: KeyState) {
         let token: Destination = input.destination
@@ -339,7 +339,8 @@ package final class Registrar {
         guard !owner.device.isEmpty else { return }
         if let old = events.tokens.active[owner] {
             context.outbox.counters.tokensReplaced += 1
-            // The key is reviewed once the new token has joined, which may yet take what the old one was owed.
+            // The key is reviewed only after the new token has joined, which may still get the events that the old one
+            // lacked.
             events.tokens.remove(old.destination)
         }
         for old in events.tokens.quarantine.destinations(of: owner) { events.tokens.removeQuarantined(old) }

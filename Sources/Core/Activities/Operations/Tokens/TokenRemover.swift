@@ -7,7 +7,7 @@ import CarillonKeys
 package import CarillonRows
 import Codes
 
-/// Serves requests to unregister update tokens, with what the app says of their cards.
+/// Serves requests to unregister update tokens, and records how the app says that their cards ended.
 package final class TokenRemover {
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -81,8 +81,8 @@ package final class TokenRemover {
     }
 
     private func removeToken(_ input: RegisterInput, _ end: ActivityEnd?) -> Reply {
-        // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
-        // that activity.
+        // Leave the token alone if it now belongs to another activity: the request is late, or the caller has no right
+        // to that activity.
         let keyState = events.keys.states[input.key]
         let known = events.tokens.active[input.destination].flatMap { $0.keyState == keyState ? $0 : nil }
         let isQuarantined = events.tokens.quarantine[input.destination].map { $0.keyState == keyState } ?? false
@@ -92,7 +92,8 @@ package final class TokenRemover {
             events.settler.removeToken(input.destination)
         }
         if isQuarantined { events.tokens.removeQuarantined(input.destination) }
-        // This is how a token that has changed hands leaves its former part of a split activity on another node.
+        // A token that passes to another user is removed like this from its former part of a split activity, if that is
+        // on another node.
         if let owner, end == nil, owner.loses(to: input.user) { cards.reports.noteSignOutEnd(of: owner) }
         if let end { cards.noteEnd(end, input, owner) }
         return .unregistered(
@@ -102,6 +103,6 @@ package final class TokenRemover {
 }
 
 extension TokenOwner {
-    /// Whether the token changes hands if it is registered for that user.
+    /// Whether registering the token for `next` would take it from a different user.
     func loses(to next: [UInt8]) -> Bool { !user.isEmpty && !next.isEmpty && user != next }
 }

@@ -21,7 +21,7 @@ struct ErasureScope {
         registry.wasErased(token.deviceName(app: keyState.account.app), since: token.registeredAtMilliseconds)
     }
 
-    /// Call it for an activity in which something is covered.
+    /// Whether the activity involves only erased users. Call it only if the erasure covers something in the activity.
     func coversWhole(_ keyState: KeyState) -> Bool {
         guard keyState.share == nil, cards.erasure.coversAllStarts(of: keyState) else { return false }
         let isOnlyToken: Bool = keyState.tokenCount + tokens.quarantine.destinations(of: keyState).count == 1

@@ -10,6 +10,12 @@ package import CarillonRows
 
 /// Removes erased users from the shards that this node owns. The registry holds only hashes of their IDs, so each
 /// *pass* scans every table that names users. A pass follows every erasure and every adopted shard.
+///
+/// These invariants hold:
+/// - An activity is changed only while its shard is neither loading nor moving. A pass that has to skip one is followed
+///   by another pass.
+/// - An erasure or adoption during a pass is also followed by another pass, because it changes `revision`.
+/// - An activity is forgotten as a whole only if it involves nobody but erased users.
 package final class UserEraser {
     private enum Table {
         case tokens, quarantine, signOutEnds, signOuts
@@ -22,7 +28,7 @@ package final class UserEraser {
 
     /// A stack of the tables left in this pass. Each is scanned from its end, which concurrent changes do not disturb.
     private var pass: [(table: Table, end: Int)] = []
-    /// `revision` when the last pass began; nil if that pass had to leave something.
+    /// `revision` when the last pass began; nil if that pass had to skip a shard.
     private var scanned: Int?
     private var stepAt: Int64 = 0
 
@@ -109,7 +115,7 @@ package final class UserEraser {
         }
     }
 
-    /// Forgets the whole activity if nobody else has a part in it, and otherwise runs `removal`.
+    /// Forgets the whole activity if it involves only erased users, and otherwise runs `removal`.
     private func erase(from keyState: KeyState, removal: () -> Void) {
         guard keyState.isUsed, mayChange(keyState.shard) else { return }
         if scope.coversWhole(keyState) { retention.forget(keyState, unoffered: .superseded) } else { removal() }

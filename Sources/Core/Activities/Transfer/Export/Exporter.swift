@@ -9,8 +9,8 @@ package import Wire
 
 /// Builds one page of an export. Whatever exists unchanged throughout the export is in it at least once.
 ///
-/// Keys are visited in sorted order, which every owner agrees on. Positions within a key or the registry hold for one
-/// owner only, so after a move that key or the registry is exported again.
+/// Keys are visited in sorted order, which every owner agrees on. Positions within a key or the registry are valid for
+/// one owner only, so after a move that key or the registry is exported again.
 package struct Exporter {
     /// The automatic channels by shard.
     private typealias Links = [UInt16: [(shard: UInt16, key: Key, row: ActivityChannelRow)]]

@@ -6,7 +6,7 @@ import CarillonRows
 import LiveActivity
 import Wire
 
-/// Turns what an owner keeps into export records.
+/// Converts an owner's state into export records.
 extension TransferRecord {
     init?(_ key: Key, _ entry: ChannelEntry) {
         guard entry.takesEvents, let id = entry.channelID else { return nil }

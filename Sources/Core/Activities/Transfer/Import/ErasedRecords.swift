@@ -9,10 +9,10 @@ import Wire
 
 /// Takes out of a batch of export records what an erasure in this cluster would have removed (see `ErasureScope`).
 ///
-/// A state does not name its users, so whether it goes depends on the other lines of its activity in the batch.
+/// A state does not name its users, so whether it is removed depends on the other lines of its activity in the batch.
 struct ErasedRecords {
     private let importer: RecordImporter
-    /// The activities in which nobody but erased users has a part.
+    /// The activities that involve only erased users, and are left out entirely.
     private var whole: Set<Key> = []
 
     init(among records: some Sequence<TransferRecord>, for importer: RecordImporter) {
@@ -48,7 +48,7 @@ struct ErasedRecords {
         rest.event = anonymized(audience.event, of: audience.key)
         rest.recipients.removeAll { isErased($0.user, $0.device, since: audience.event.acceptedAt, audience.key) }
         guard rest != audience, rest.topics.isEmpty, rest.recipients.isEmpty else { return rest }
-        // The activity's start records depend on its first start, so that one stays, for nobody.
+        // The activity's start records depend on its first start, so that one is kept, expired and without recipients.
         guard importer.events.keys.states[audience.key].map(importer.cards.importer.hasAudience) != true else {
             return nil
         }

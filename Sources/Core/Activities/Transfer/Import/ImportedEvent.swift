@@ -10,7 +10,7 @@ struct ImportedEvent {
     let mayBeSent: Bool
     /// Whether the exporting cluster had lost it already.
     private let wasLost: Bool
-    /// Nil unless it was scheduled and has no outcome, or was lost.
+    /// The event as the import report lists it; nil unless it was scheduled and has no outcome, or was lost.
     let plan: PlanView?
 
     init(_ event: TransferRecord.Event, of key: Key, epoch: UInt64) throws(Fault) {
@@ -97,7 +97,7 @@ extension RecentEvents {
 }
 
 extension Array {
-    /// The value that a word of an export stands for.
+    /// Returns the element whose name is `word`, or throws an error that lists the valid names.
     func named(_ word: String, by name: (Element) -> String, field: String) throws(Fault) -> Element {
         if let found = first(where: { name($0) == word }) { return found }
         throw Fault(.badField, "`\(field)` must be one of \(map(name).joined(separator: ", "))", at: field)

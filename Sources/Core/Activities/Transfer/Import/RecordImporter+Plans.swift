@@ -5,9 +5,10 @@ import CarillonKeys
 import CarillonPrimitives
 import Wire
 
-/// Names the plans of an export that an import revives or cannot keep.
+/// Reports which *plans* of an export an import restores, and which it loses. A plan is a scheduled event or a timeline
+/// entry.
 extension RecordImporter {
-    /// Collects them for one batch.
+    /// Collects the reported plans of one batch.
     final class PlanReport {
         /// The line that is being imported.
         var line: Int = 0
@@ -27,7 +28,8 @@ extension RecordImporter {
         return timeline
     }
 
-    /// A plan that the cluster has, or has replaced, is not named. Starts are named by their audiences.
+    /// Reports the plans of a state, except those that the cluster already has or has replaced. Starts are reported
+    /// with their `audience` lines instead.
     func reportPlans(
         of state: TransferRecord.State, _ newest: ImportedEvent, _ timeline: StoredTimeline?, known: KeyState?
     ) {

@@ -25,7 +25,7 @@ extension RecordImporter {
         return true
     }
 
-    /// Refuses a line that its key would not serve.
+    /// Refuses a line whose partition has no `split` line yet, or whose device belongs to another part.
     func checkPart(of record: TransferRecord) throws(Fault) {
         guard let key = record.key, !options.isDryRun else { return }
         let (name, token): (DeviceName?, [UInt8]) = try subject(of: record)
@@ -41,7 +41,7 @@ extension RecordImporter {
         throw otherSplit(of: key)
     }
 
-    /// The device of a token, or of a start that has left.
+    /// The device that a line is about, if it is a token or a start record in any state but `ended`.
     private func subject(of record: TransferRecord) throws(Fault) -> (DeviceName?, token: [UInt8]) {
         switch record {
         case .token(let line):

@@ -44,7 +44,7 @@ extension RecordImporter {
         return true
     }
 
-    /// The time that decides whether an erasure covers `start`. A record's own time also advances by itself, for
+    /// The time that decides whether an erasure covers `start`. A record's own time can advance without the user, for
     /// example at a failover, so it counts only if the device is registered.
     func erasableTime(of start: TransferRecord.Start) -> Int64 {
         guard let app = context.appIndex[start.key.app] else { return start.since }

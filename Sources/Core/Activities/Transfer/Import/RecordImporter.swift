@@ -14,6 +14,12 @@ import Wire
 /// Adds export records to the shards that this node owns. What the cluster already has is never replaced.
 ///
 /// Each `add` returns whether the record was new, or in a dry run whether it would be.
+///
+/// These invariants hold:
+/// - A dry run changes nothing.
+/// - A key that already has an event keeps its state, and a known token or start record is skipped. An interrupted
+///   import can therefore be repeated.
+/// - An imported start is closed to new devices until its audience is opened (`ImportOptions.opensAudiences`).
 struct RecordImporter {
     let context: OwnerContext
     let registry: DeviceRegistry
@@ -74,7 +80,7 @@ struct RecordImporter {
         return Fault(.badField, detail + "; run `carillon activity forget` and import again", at: "instance")
     }
 
-    /// Whether a subscriber of the export is to be sent the state that its key has now.
+    /// Whether an imported subscriber must be sent its key's current state.
     func lacksState(of keyState: KeyState, isBehind: Bool) -> Bool {
         guard let state = keyState.current else { return isBehind && options.resumes }
         return !state.isExpired(now: now)

@@ -1,7 +1,7 @@
 package import CarillonPrimitives
 package import Wire
 
-/// What can explain an activity's cards apart from the outcome of its events.
+/// Facts beyond the outcomes of its events that help to explain why an activity's cards are missing or wrong.
 package struct KeyDiagnosis: Sendable {
     /// Some of its topics.
     package var topics: [TopicRow] = []
@@ -14,7 +14,7 @@ package struct KeyDiagnosis: Sendable {
     /// In milliseconds since 1970.
     package var staleAt: Int64?
     package var timeline: TimelineView?
-    /// Its events of priority 10 in its current hour, and `priority_10_per_hour` if that is set.
+    /// How many events of priority 10 it has had in its current hour, and `priority_10_per_hour` if that is set.
     package var priorityUse: (count: Int, limit: Int?) = (0, nil)
     /// The one provider that all its devices are known to use; nil if they may use both.
     package var provider: PushProvider?

@@ -10,9 +10,9 @@ import Codes
 import LiveActivity
 package import Wire
 
-/// Answers the queries of operators about keys.
+/// Serves operators' queries about keys.
 package final class KeyInspector {
-    /// Most keys that are looked at: an operator needs to know that it is many, not how many.
+    /// The maximum number of late keys that are counted. An operator needs to know that many are late, not how many.
     private static let lateMax = 10_000
     /// Most keys that one query scans.
     private static let lookMax = 20_000
@@ -158,8 +158,9 @@ package final class KeyInspector {
         return counts
     }
 
-    /// One page of the subscribers whose user or device holds a text, and where the next page begins (nil at the end).
-    /// Tokens in quarantine come first, then those in use, then devices that got a start and have no update token.
+    /// One page of the subscribers whose user or device contains `text`, and where the next page begins (nil at the
+    /// end). Tokens in quarantine come first, then those in use, then devices that got a start and have no update
+    /// token.
     package func subscriberPage(
         of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
@@ -236,7 +237,7 @@ package final class KeyInspector {
         return row
     }
 
-    /// Those of a split activity include its partitions'.
+    /// The number of start records with each state and reason. For a split activity, it includes the partitions.
     private func startTotals(of keyState: KeyState) -> [(state: StartState, reason: String, count: Int)] {
         cards.startTotals(of: keyState) + (keyState.share?.others.starts ?? []).map { ($0.state, $0.reason, $0.count) }
     }

@@ -49,7 +49,7 @@ package final class KeyQueries {
         if let sum = splits.result(of: event, in: keyState) {
             (response.outcome, response.tally, response.isDemoted) = (sum.outcome, sum.tally, sum.isDemoted)
         }
-        // Without a key `handle` could not tell the shard.
+        // `OwnerCore.handle` cannot check for a stuck shard if the request has no key, so it is checked here.
         guard !context.buffer.isStuck(keyState.shard) else { return context.buffer.refuseStuck(origin) }
         keys.writer.afterWrites(of: keyState, .reply(origin: origin, .status(response)))
     }

@@ -9,19 +9,19 @@ package struct KeyRow: Hashable, Sendable {
     package var key: Key
     /// The newest event; nil before the first.
     package var event: EventKind?
-    /// When that was accepted, in milliseconds since 1970.
+    /// When the newest event was accepted, in milliseconds since 1970.
     package var acceptedAtMilliseconds: Int64?
-    /// For how long its devices have lacked it, in milliseconds; nil: nothing waits.
+    /// How long its devices have lacked the newest event, in milliseconds; nil if nothing is unsent.
     package var unsentMilliseconds: Int64?
     /// Why the newest event has not reached the devices.
     package var delay: Delay?
-    /// What became of its newest state. A refusal or an expiry stays here until APNs takes a state.
+    /// What became of its newest state. A refusal or an expiry stays here until APNs accepts a state.
     package var outcome: EventOutcome?
     /// Whether its last state found no token to go to.
     package var isTokenless: Bool
-    /// Whether `outcome` holds for only some of its devices, and APNs took the state for others.
+    /// Whether `outcome` holds for only some of its devices, and APNs accepted the state for others.
     package var isPartial: Bool
-    /// Why a lane has put off its newest event; empty when none has.
+    /// Why a lane has deferred its newest event; empty when none has.
     package var deferral: String
     /// The ID of its channel, if that has lately replaced one that APNs had lost.
     package var newChannelID: [UInt8]?
@@ -38,15 +38,13 @@ package struct KeyRow: Hashable, Sendable {
     package var endsAt: Int64?
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
-    /// What a recovery or restore has dropped of its plans, the earliest first.
+    /// The scheduled events and timeline entries that a recovery or restore has dropped, the earliest first.
     package var lostPlans: [PlanView] = []
 }
 
 /// The details of a key that an operator may see.
 package struct KeyView: Sendable {
-    /// The summary that listings show.
     package var row: KeyRow
-    /// The key's newest record.
     package var record: EventRecord?
     /// The ticket that identifies the key to the lanes.
     package var ticket: UInt64

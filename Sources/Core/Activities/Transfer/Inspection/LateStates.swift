@@ -1,13 +1,13 @@
 package import CarillonActivityTypes
 package import Wire
 
-/// Names of one app whose devices have lacked the newest state for too long.
+/// A summary of one app's keys whose devices have lacked the newest state for too long.
 package struct LateStates: Hashable, Sendable {
     /// Index of the app.
     package var app: UInt16
     /// How many keys are late.
     package var keyCount = 0
-    /// How many of the late keys are channels, whose followers all lack the state.
+    /// How many of the late keys are channels, whose subscribers all lack the state.
     package var channels = 0
     /// How many destinations wait for these keys, at least one for each.
     package var destinations = 0

@@ -10,9 +10,9 @@ import Wire
 
 /// Looks up a token, user or device, for an operator who asks why a phone shows the wrong state.
 package final class PhoneLookup {
-    /// Most rows of an answer.
+    /// The maximum number of rows in a response.
     private static let phonesMax = 256
-    /// Most tokens, devices and names that a search scans. There is no index of device IDs.
+    /// Most tokens, devices and activities that a search scans. There is no index of device IDs.
     private static let phoneLookMax = 50_000
     /// Most times that a search looks for a device among an activity's starts.
     private static let probesMax: Int = 200_000
@@ -184,7 +184,7 @@ package final class PhoneLookup {
         return row
     }
 
-    /// Adds the particulars that the reason leaves open.
+    /// Builds the card's row, with the details that explain its reason.
     private func card(_ pair: Pair, _ explanation: CardExplanation, cancelledAt: Int64?) -> PhoneRow.Card {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
         var card: PhoneRow.Card = PhoneRow.Card(

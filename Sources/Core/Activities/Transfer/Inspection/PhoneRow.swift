@@ -47,7 +47,7 @@ package struct UnregisteredRow: Sendable {
     package var cancelledAt: Int64?
 }
 
-/// All that one node has found of a token, user or device.
+/// Everything that one node has found about a token, user or device.
 package struct PhoneFindings: Sendable {
     package var rows: [PhoneRow]
     package var devices: [DeviceRow]

@@ -53,7 +53,7 @@ struct StartInspector {
         }
     }
 
-    /// Compares the first of the devices that had no token for their start.
+    /// Looks for a mismatch in a sample of the devices that had no token for their start.
     func typeMismatch(in keyState: KeyState) -> TypeMismatch? {
         let types: [[UInt8]] = attributesTypes(of: keyState)
         let tokenless = cards.queries.starts(of: keyState).prefix(20 * Self.sampleMax.devices).lazy.filter {
@@ -88,7 +88,8 @@ struct StartInspector {
             || table.follows(device, anyOf: targets.topics)
     }
 
-    /// `names` says whom a start matches, and goes through its audience `comparisons` times.
+    /// Collects matches within `effortMax`. `names` returns the devices or users that a start matches, and scans the
+    /// start's audience `comparisons` times to do so.
     private func matches(
         among activities: [KeyState], comparisons: Int, names: (KeyState, CardQueries.Request) -> [DeviceName]
     ) -> [Match] {

@@ -17,7 +17,7 @@ package struct TopicRow: Sendable {
     package var followers: [DeviceName] = []
 }
 
-/// Answers the queries of operators about topics. No query depends on the number of followers.
+/// Serves operators' queries about topics. No query's cost depends on the number of followers.
 package struct TopicInspector {
     /// Most topics or activities that one query scans.
     private static let lookMax: Int = 20_000
@@ -58,7 +58,7 @@ package struct TopicInspector {
         return (rows, true)
     }
 
-    /// The topics in use of which the devices seem to follow a misspelling.
+    /// The topics in use that resemble one that the devices follow, which is then probably a misspelling.
     package func resembling(_ devices: [DeviceRow], atMost most: Int) -> [TopicRow] {
         let followed: [[UInt8]] = Array(devices.lazy.flatMap(\.profile.topics).prefix(Self.comparedMax.own))
         guard !followed.isEmpty else { return [] }

@@ -1,6 +1,6 @@
 /// A topic's name, for telling a misspelling from another topic of the same family, such as `line.u2` and `line.u5`.
 struct TopicSpelling {
-    /// One letter is all that sets shorter words apart, as in `group.a` and `group.b`.
+    /// In shorter words, one different letter is no misspelling, as in `group.a` and `group.b`.
     private static let wordBytesMin: Int = 4
 
     private let name: [UInt8]
