@@ -44,7 +44,7 @@ final class FactCollector {
         return rules.decide()
     }
 
-    /// What all devices of a start have in common, or those that no start includes.
+    /// The facts that all devices of `request` share. With nil, they are those of a device that no start includes.
     func wanted(by request: StartRequest?, in plan: StartPlan) -> Wanted {
         var wanted: Wanted = Wanted(
             policy: context.settings.cardPolicies[plan.ledger.app],
@@ -58,7 +58,7 @@ final class FactCollector {
         return wanted
     }
 
-    /// `stranger` is the standing of a device without a record that no open start includes.
+    /// Collects all facts. `stranger` is the audience status of a device that has no record and is in no start.
     func facts(of name: DeviceName, in plan: StartPlan, stranger: Wanted.Audience = .never) -> CardFacts {
         let ordinal: Int? = plan.ledger.ordinal(of: name)
         let sent: CardRecord = ordinal.map(plan.ledger.record) ?? CardRecord()
@@ -90,7 +90,7 @@ final class FactCollector {
         return facts
     }
 
-    /// Adds what the registry and the tokens say.
+    /// Completes the shared facts in `common` with the device's own, from the registry and the update tokens.
     func facts(of name: DeviceName, _ common: Wanted, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan)
         -> CardFacts
     {
@@ -174,7 +174,7 @@ final class FactCollector {
         }
     }
 
-    /// The standing of a device that has a record, and that no known start includes.
+    /// The audience status of a device that has a record, and that no known start includes.
     private func departure(of name: DeviceName, _ sent: CardRecord, from plan: StartPlan) -> Wanted.Audience {
         // The start of a single user may have been forgotten.
         guard sent.marks.contains(.ofTopic) || sent.card.flatMap({ plan.requests[$0.request] }) != nil else {
@@ -186,7 +186,7 @@ final class FactCollector {
     }
 
     private func read(_ profile: DeviceProfile, for plan: StartPlan) -> Seen {
-        // An older list may name an activity that had the same name.
+        // A list from before the first start may refer to an earlier activity of the same name.
         let isCurrent: Bool =
             profile.cardsReportedAt >= (plan.anchor?.storedEvent.record.acceptedAtMilliseconds ?? 0)
             - Self.lagMilliseconds
