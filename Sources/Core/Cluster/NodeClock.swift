@@ -10,13 +10,13 @@ struct NodeClock: Sendable {
     /// How the wall clock has changed relative to the boot clock.
     enum Change: Hashable {
         case none
-        /// The wall clock has moved a little, in milliseconds.
+        /// The wall clock has moved against the boot clock by this many milliseconds, which is too little for a jump.
         case moved(Int64)
         /// The wall clock has jumped by this many milliseconds.
         case stepped(Int64)
     }
 
-    /// Changes of the offset up to this many milliseconds are noise from reading two clocks.
+    /// A change between the wall clock and the boot clock of up to this many milliseconds is noise from reading them.
     private static let jitterMilliseconds: Int64 = 20
 
     /// The trusted time minus the boot clock, in milliseconds; nil before the first `read`.
@@ -25,14 +25,15 @@ struct NodeClock: Sendable {
     private var shown: Int64 = 0
     /// Whether a lease was granted since startup, the last clock jump and the last refusal because of this clock.
     private(set) var isProven = false
-    /// A step of the wall clock that the coordinator has not accepted yet.
+    /// The jump of the wall clock that the coordinator has not accepted yet; nil if there is none.
     private(set) var step: ClockStep?
     private let isCareless: Bool
 
     /// `isCareless` injects the fault `clockStepIgnored`: the wall clock is always trusted.
     init(isCareless: Bool) { self.isCareless = isCareless }
 
-    /// Compares the machine's clocks. Call it before `now` is used for anything else.
+    /// Takes a reading of the machine's clocks, and returns how the wall clock has moved against the boot clock. Call
+    /// it before `now` is used for anything else.
     mutating func read(_ now: Moment) -> Change {
         let before = shown
         shown = now.clockMilliseconds
@@ -52,7 +53,8 @@ struct NodeClock: Sendable {
         return .moved(move)
     }
 
-    /// Trusts the current wall clock because the coordinator granted a lease. Returns the step that this resolves.
+    /// Trusts the current wall clock, because the coordinator granted a lease. Returns the jump that is thereby
+    /// accepted, if there was one.
     mutating func prove() -> ClockStep? {
         defer { step = nil }
         if step != nil { right = shown }
@@ -60,7 +62,8 @@ struct NodeClock: Sendable {
         return step
     }
 
-    /// Records that a coordinator found the wall clock wrong, so that it does not win a tie under the next coordinator.
+    /// Clears `isProven` after a coordinator found the wall clock wrong, so that this clock does not win a tie between
+    /// disagreeing clocks under the next coordinator.
     mutating func disprove() { isProven = false }
 
     /// `now` with the trusted time in place of the machine's wall clock.
@@ -76,10 +79,10 @@ struct NodeClock: Sendable {
     }
 }
 
-/// A step of this machine's wall clock that the coordinator has not judged yet.
+/// A jump of this machine's wall clock that the coordinator has not accepted yet.
 package struct ClockStep: Hashable, Sendable {
-    /// How far the wall clock is ahead of the time before the step, in milliseconds; negative: behind.
+    /// The size of the jump, in milliseconds; negative if the clock went back.
     package var milliseconds: Int64
-    /// When it was noticed, in milliseconds since boot.
+    /// When the jump was noticed, in milliseconds since boot.
     package var noticedAtBootMilliseconds: Int64
 }

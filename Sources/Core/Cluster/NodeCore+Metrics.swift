@@ -25,28 +25,30 @@ extension NodeCore {
     /// The cluster's identity, shard seed and first voters; nil until the node belongs to a cluster.
     package var bootstrapConfig: BootstrapConfiguration? { log.bootstrapConfig }
 
-    /// What the log has built so far: members, placement, channels.
+    /// The members, placement and channels that result from the Raft log entries applied so far.
     package var state: ClusterState { log.state }
 
-    /// A summary of the contents of all shards taken over since the start.
+    /// A summary of what `OwnerCore` found in all the shards that it has loaded since the node started.
     package var adopted: RecoverySummary { run?.failover.adopted ?? RecoverySummary() }
 
-    /// A coordinator with newer software sent a snapshot or an entry that this version cannot decode.
+    /// Whether the coordinator sent a snapshot or entry that needs a newer release. The node then stops taking part.
     package var isLeftBehind: Bool { log.isLeftBehind }
 
-    /// Whether a coordinator lacks entries that this node holds as committed.
+    /// Whether the coordinator's log conflicts with entries that this node holds as committed. The node then stays out.
     package var isContradicted: Bool { log.isContradicted }
 
-    /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
+    /// When another node's log replaced this node's because `cluster recover` was run on both, in milliseconds since
+    /// boot; nil if that has not happened.
     package var gaveWayAt: Int64? { log.gaveWayAt }
 
-    /// Whether the node was removed while it was not draining. Peers report that, since its own log may end earlier.
+    /// Whether the cluster removed this node while it was not draining.
     package var isRemoved: Bool { run?.removal.isRemoved ?? false }
 
     /// Whether the cluster has removed this node, so that nothing counts on its data directory any more.
     package var hasLeft: Bool { run?.removal.hasLeft ?? false }
 
-    /// Whether the node is kept out because its directory belongs to another history, or to another process.
+    /// Whether the node is kept out of the cluster because its data has diverged from the cluster's, or its directory
+    /// is a copy of one that another process is using.
     package var isKeptWaiting: Bool { run?.directory.isKeptWaiting ?? false }
 
     /// Whether callers should be sent to this node. The result does not depend on whether peers are up, so that their
@@ -71,7 +73,7 @@ extension NodeCore {
     /// This node's ID; nil until `finishRestore`.
     package var id: NodeID? { identity?.id }
 
-    /// The present run of this node; 0 until `finishRestore`.
+    /// The generation that identifies this run of the process; 0 until `finishRestore`.
     package var generation: UInt64 { identity?.generation ?? 0 }
 
     /// This node's failure domain.
@@ -80,10 +82,10 @@ extension NodeCore {
     /// The cluster's identity; nil until there is one.
     package var cluster: NodeID? { bootstrapConfig?.cluster }
 
-    /// The members that the log names.
+    /// The enrolled members that have not been removed, sorted by member number.
     package var present: [EnrolledMember] { log.state.present }
 
-    /// Whether the log counts a node among the members.
+    /// Whether the node is enrolled and has not been removed.
     package func isPresent(_ node: NodeID) -> Bool { log.isPresent(node) }
 
     /// A shard's entry in the placement.
@@ -92,7 +94,7 @@ extension NodeCore {
     /// The longest time for which the devices of a key owned here have lacked its newest state, in milliseconds.
     package func ageOfNewestUnsent(now: Moment) -> Int64 { owner.status.ageOfNewestUnsent(now: now) }
 
-    /// The keys owned here whose newest state has been unsent for longer than this, by app.
+    /// The keys owned here whose newest state has been unsent for longer than `milliseconds`, by app.
     package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         owner.inspector.lateStates(longerThan: milliseconds, now: now)
     }
@@ -114,7 +116,7 @@ extension NodeCore {
     /// All nodes that membership knows, including this one, sorted by ID.
     package var members: [MemberRow] { membership?.rows ?? [] }
 
-    /// What membership knows of a node.
+    /// A node's description and state according to gossip; nil if the node is unknown.
     package func member(_ id: NodeID) -> MemberRow? { membership?.row(id) }
 
     /// The member with this name. If there are several, prefers one that is alive or suspect, then the latest run.
@@ -132,7 +134,7 @@ extension NodeCore {
     /// Whether this node's stored vote or log is corrupt. It then neither votes nor stands for election.
     package var isVoteDamaged: Bool { consensus?.isDamaged ?? false }
 
-    /// The nodes that stay out of the cluster because they know a newer data directory of this node than it is using.
+    /// The peers that stay out of the cluster because they know that this node runs on an old copy of its directory.
     package func witnessesOfOldDirectory(now: Moment) -> [NodeID] {
         run?.directory.witnessesOfOldDirectory(now: now) ?? []
     }
@@ -154,10 +156,10 @@ extension NodeCore {
     /// The coordinator, as far as this node knows.
     package var coordinatorID: NodeID? { log.coordinatorID }
 
-    /// Whether this node leads, and is certain that no other does. Otherwise it ignores lease requests.
+    /// Whether this node leads the Raft log and is certain that no other does. Only then does it grant leases.
     package func hasQuorum(now: Moment) -> Bool { log.hasQuorum(now: now) }
 
-    /// The coordinator's term; 0 before there is a cluster.
+    /// This node's current Raft term; 0 until it belongs to a cluster.
     package var term: UInt64 { consensus?.term ?? 0 }
 
     /// How much longer a flapping member is barred from owning shards, in milliseconds; nil if it is not barred or this
@@ -169,18 +171,18 @@ extension NodeCore {
     /// The members that vote.
     package var voters: [NodeID] { log.voters }
 
-    /// The last entry of the coordinator's log that is applied here.
+    /// The index of the last Raft log entry that is applied on this node.
     package var stateIndex: UInt64 { log.stateIndex }
 
-    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. It is void once the log
-    /// is contradicted, because a coordinator with a diverged history has given the shards to other nodes.
+    /// When this node's lease ends, in milliseconds since boot; a past time if it has none. The lease is void once
+    /// `isContradicted`, because a coordinator with a diverged history has given the shards to other nodes.
     package var leaseUntil: Int64 { run?.lease.leaseUntil ?? .min }
 
     package var consensusCounters: ConsensusCounters { consensus?.counters ?? ConsensusCounters() }
 
     // MARK: Shards
 
-    /// Whether the shard is being handed off, or has just been moved as planned.
+    /// Whether the shard is being handed off, or was moved between healthy nodes in the last 10 s.
     package func isMoving(_ shard: UInt16, now: Moment) -> Bool {
         run?.handoff.isMoving(shard, now: now.bootMilliseconds) ?? false
     }
@@ -194,7 +196,7 @@ extension NodeCore {
     /// Whether another member is in sync for a shard that is owned here.
     package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool { shards?.isInStep(shard, node) ?? false }
 
-    /// Count and hash of this node's rows of a shard; nil while it belongs to no cluster.
+    /// The count and hash of this node's rows of a shard; nil until `finishRestore`.
     package func digest(of shard: UInt16) -> ShardDigest? { shards?.digest(shard) }
 
     package var shardCounters: ShardCounters { shards?.counters ?? ShardCounters() }
@@ -204,8 +206,8 @@ extension NodeCore {
 }
 
 extension NodeCore {
-    /// Whether the node is ready for callers: it has its lease and all its shards. It may still be reading their
-    /// rows; a request then has its own shard read first.
+    /// Whether the node has its lease and has finished the failover of every shard that it owns. It may still be
+    /// loading their rows; the shard that a request needs is then loaded first.
     package func isServing(now: Moment) -> Bool {
         guard let identity, maySend(now: now), state.placement.version > 0 else { return false }
         return shards?.activeCount ?? 0 >= state.placement.entries.count { $0.owner == identity.id }

@@ -20,7 +20,8 @@ extension NodeCore {
     /// The entry of the log at an index, committed or not; nil outside of what is kept in memory.
     package func logEntry(at index: UInt64) -> LogEntry? { consensus?.log.entry(at: index) }
 
-    /// The term of the entry at an index, that of the newest snapshot's last one included; nil when it is not known.
+    /// The term of the Raft log entry at `index`; nil if it is beyond the log's end or has been compacted away. The
+    /// term of the entry just before the log's first is still known.
     package func logTerm(at index: UInt64) -> UInt64? { consensus?.log.term(at: index) }
 
     /// The newest committed set of voters and all later ones, with their log indices. Any of them may be in force after
@@ -33,7 +34,7 @@ extension NodeCore {
 
     // MARK: Lease
 
-    /// Whether this node has a lease by what its clocks show.
+    /// Whether this node's lease is valid at `now`, judged by the node's own clocks.
     package func hasLease(now: Moment) -> Bool { maySend(now: now) }
 
     // MARK: Placement
@@ -55,7 +56,7 @@ extension NodeCore {
     /// The epoch below which this node refuses a shard's changes.
     package func promised(of shard: UInt16) -> UInt64 { shards?.promised(shard) ?? 0 }
 
-    /// Whether this node keeps the shard while it opens the next epoch.
+    /// Whether this owner keeps serving the shard while it opens the shard's next epoch.
     package func isRenewing(_ shard: UInt16) -> Bool { shards?.isRenewing(shard) ?? false }
 
     /// The version up to which this node has dropped a shard's tombstones.
@@ -78,6 +79,6 @@ extension NodeCore {
 }
 
 extension NodeCore {
-    /// How many shards have rows of a kind that this program cannot keep.
+    /// The number of shards whose replica here lags, because it was sent rows of a kind unknown to this release.
     package var shardsTooNew: Int { shards?.tooNewCount ?? 0 }
 }

@@ -63,10 +63,11 @@ package final class NodeCore {
         }
     }
 
-    /// What nodes may write and send. A new cluster reaches its level before any key has a route.
+    /// The cluster's feature level, which limits the rows and messages that nodes may write and send. A new cluster
+    /// reaches its level before any request can be routed to a shard.
     package var featureLevel: FeatureLevel { owner.featureLevel }
 
-    /// Counts since the start.
+    /// Counts of cluster events since the node started.
     package var counters: NodeCounters { outbox.counters }
 
     /// The number of effects that wait for the disk or for replication.
@@ -103,15 +104,15 @@ package final class NodeCore {
     /// Sets the callers' rights. Until the first call, everything is allowed.
     package func use(_ rights: any CallerRights, now: Moment) { owner.use(rights, now: now) }
 
-    /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. The apps known so
-    /// far must come first in it, in the same order.
+    /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. `new.apps` must
+    /// begin with the apps known so far, in the same order.
     package func useApps(of new: OwnerSettings, now: Moment) {
         if case .running(let run) = lifecycle { run.inputs.useApps(of: new, now: now) }
     }
 
     // MARK: Turns
 
-    /// Whether released records still wait for the sending threads. No more are released while this is true.
+    /// Whether offers are still waiting for room in the sending threads' mailboxes. No keys are released meanwhile.
     package var lanesAreFull: Bool {
         get { owner.lanesAreFull }
         set { owner.lanesAreFull = newValue }
@@ -128,7 +129,7 @@ package final class NodeCore {
         if run.directory.isOver { lifecycle = .ended(run) }
     }
 
-    /// Takes a measurement of the process's memory, in bytes. Call it several times a second.
+    /// Records how much memory the process uses and may use, in bytes. Call it several times a second.
     package func noteMemory(used: Int, limit: Int, now: Moment) {
         let load = MemoryLoad(used: used, failoverReserve: run?.shards.failoverBytes ?? 0, limit: limit)
         memory.measure(load, now: now.bootMilliseconds)
@@ -156,7 +157,8 @@ package final class NodeCore {
         return next == .max ? nil : next
     }
 
-    /// The parts whose deadlines have passed. A part that stays among them turn after turn keeps the thread spinning.
+    /// The names of the core's parts whose deadlines have passed. One that is listed turn after turn keeps the core
+    /// thread spinning.
     package func overdueParts(now: Moment) -> [String] {
         var parts: [String] = []
         forEachDeadline { part, deadline in if deadline ?? .max <= now.bootMilliseconds { parts.append("\(part)") } }
@@ -201,8 +203,8 @@ package final class NodeCore {
     /// Where to send a request for the coordinator, such as one about channels.
     package func routeCoordinator() -> Routing { run?.router.routeCoordinator() ?? .nowhere(Fault(.noCoordinator)) }
 
-    /// The refusal of a request whose shard is not served. Without a coordinator no shard moves, so a caller is told
-    /// when there has been none for a while.
+    /// The `shardMoves` fault, with `detail`, for a request whose shard is not served. If there has been no coordinator
+    /// for 3 s, it adds that failover is blocked.
     package func unserved(_ detail: String, now: Moment) -> Fault {
         run?.router.unserved(detail, now: now) ?? Fault(.shardMoves, detail)
     }
@@ -213,7 +215,7 @@ package final class NodeCore {
         run?.links.mayBeOutdated(header, now: now) ?? true
     }
 
-    /// Whether this node knows a channel of this name that takes events.
+    /// Whether `key` names a channel that this node knows and that accepts events.
     package func hasChannel(_ key: Key) -> Bool { owner.hasChannel(key) }
 
     /// Whether this node knows a channel of the app whose events go to this APNs channel ID.

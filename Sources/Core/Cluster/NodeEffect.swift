@@ -20,7 +20,7 @@ package enum NodeEffect: Hashable, Sendable {
     /// Write these rows in one transaction and report `stored` or `storeFailed`. After a failure, the store must fail
     /// all further batches until one has `isRetry`, which contains the rows of all that failed.
     case store(batch: UInt64, writes: [StoreWrite], isRetry: Bool)
-    /// Send on the control plane, now or not at all.
+    /// Send on the control plane. A message that cannot be sent now is dropped, not queued.
     indirect case sendControl(ControlMessage, to: MeshTarget)
     /// Send on the data plane, in order. A message that does not fit the queue is dropped; the receiver detects the
     /// gap.
@@ -29,13 +29,13 @@ package enum NodeEffect: Hashable, Sendable {
     case reply(origin: UInt64, Reply)
     /// Tell the event's producer what became of it; best effort.
     indirect case receipt(Receipt)
-    /// Give the item to the lanes of these destinations. Its record is committed.
+    /// Offer the push to the lanes of these destinations. Its event record is already committed.
     indirect case offer(PushItem, [Destination])
-    /// Make the lanes drop all items with these tickets. No report is expected.
+    /// Make the lanes drop every `PushItem` that has one of these tickets, without reporting on them.
     case withdraw(tickets: [UInt64])
-    /// Sending to APNs is allowed while this lease is valid. An expired one stops sending at once.
+    /// Replace the lease under which pushes may be sent. Passing an expired one stops sending at once.
     case lease(SendingLease)
-    /// Ask APNs to manage channels.
+    /// Perform a channel operation at APNs. `intent` identifies the request in the `NodeInput.channel` that answers it.
     indirect case manage(intent: UInt64, app: UInt16, ChannelOperation)
     /// Log this notice.
     indirect case notice(Notice)

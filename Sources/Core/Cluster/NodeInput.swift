@@ -11,7 +11,7 @@ package enum NodeInput: Sendable {
     indirect case control(ControlMessage, MeshHeader)
     /// A replication message on the data plane, whose sender has been authenticated.
     indirect case replication(ReplicationMessage, MeshHeader)
-    /// Phones' routine lists of cards, from this node's callers or another's.
+    /// The lists of their current cards that phones send routinely, received by this node or forwarded by another.
     case cardLists([CardList])
     /// All batches up to this one are durable.
     case stored(batch: UInt64)
@@ -19,8 +19,8 @@ package enum NodeInput: Sendable {
     case storeFailed(batch: UInt64, DiskState = .failing)
     /// Reports from lanes. All reports from one call of a lane table come in one input.
     case report([LaneReport])
-    /// A request about channels that `routeCoordinator` said is to be handled here, or what APNs said to a `manage`
-    /// effect.
+    /// A request about channels that `routeCoordinator` routed to this node, or APNs' response to a
+    /// `NodeEffect.manage`.
     indirect case channel(ChannelInput)
     /// An operator accepts the loss of the missing replicas of these shards; nil means all stuck shards. For the
     /// coordinator only; see `routeCoordinator`.
@@ -31,7 +31,7 @@ package enum NodeInput: Sendable {
     indirect case placement(origin: UInt64, PlacementRequest)
     /// The node is about to stop, and must hand off its shards. With `isFinal`, it leaves the cluster permanently.
     case drain(isFinal: Bool)
-    /// The sending loops report a change in whether APNs is reachable.
+    /// The sending threads report a change in whether APNs is reachable.
     case reach(Reach)
     /// Time has passed.
     case tick

@@ -1,5 +1,5 @@
-/// Measures how long this node's disk takes to save a ballot. A vote counts only once both candidate and voter have
-/// saved it, so without extra time every election on slow disks would time out.
+/// Measures how long this node's disk takes to save its Raft term and vote (the `Ballot`). A vote counts only once both
+/// candidate and voter have saved it, so without extra time every election on slow disks would time out.
 struct BallotPace: Hashable, Sendable {
     /// A save that takes no longer than this fits into the usual election time-out.
     private static let fastMilliseconds: Int64 = 200

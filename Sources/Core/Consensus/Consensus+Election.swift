@@ -25,7 +25,8 @@ extension Consensus {
         mayStand && !isDamaged && ballot.term < Self.termMax && mayVote(me)
     }
 
-    /// Starts an election, or a trial that asks whether this node would win without raising the term.
+    /// Starts an election, or with `isTrial` a pre-vote, which asks whether this node would win without raising the
+    /// term. `isTransfer` means that the leader has asked this node to take over.
     func campaign(isTrial: Bool, isTransfer: Bool, _ now: Int64) {
         electionDeadline = now + drawElection()
         // Start no new trial while this node's vote is still being saved: that election has not failed yet.

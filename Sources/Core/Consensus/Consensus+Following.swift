@@ -36,8 +36,8 @@ extension Consensus {
         acknowledge(append, verified, from)
     }
 
-    /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A stale leader is told the
-    /// current term.
+    /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A leader of an earlier term is
+    /// told the current one.
     func hear(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
         guard term >= ballot.term else {
             counters.outdated += 1
@@ -83,7 +83,8 @@ extension Consensus {
         sendInTerm(response, to: from)
     }
 
-    /// Stores the new entries. Stops and returns false at one that lowers the term.
+    /// Adds the leader's entries to the log, replacing any that conflict. Stops and returns false at an entry whose
+    /// term is below that of the entry before it.
     private func store(_ entries: [LogEntry]) -> Bool {
         for entry in entries {
             if let term = log.term(at: entry.index) {
@@ -98,7 +99,8 @@ extension Consensus {
         return true
     }
 
-    /// Responds to a heartbeat at once with the durable index, and to new entries once they are durable.
+    /// Commits what the leader has committed, and acknowledges the log up to `verified`. New entries are acknowledged
+    /// once they are durable. A heartbeat is acknowledged at once, but only up to the durable index.
     private func acknowledge(_ append: Append, _ verified: UInt64, _ from: NodeID) {
         let matched = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
         commit(to: min(append.committed, matched))

@@ -102,7 +102,7 @@ extension Consensus {
         }
     }
 
-    /// Sends an empty append at the member's next index, so that lost entries are detected.
+    /// Sends a member a heartbeat: an empty append at its next index, so that lost entries are detected.
     private func beat(_ member: NodeID, _ now: Int64) {
         guard var peer = peers[member] else { return }
         if peer.mode != .snapshot, log.term(at: peer.next - 1) == nil {
@@ -156,7 +156,8 @@ extension Consensus {
         peers[member] = peer
     }
 
-    /// Sends a new commit index to an up-to-date member. Other members get it with their next entries.
+    /// Sends a heartbeat with the new commit index to a member that has no entries in flight. Other members get the
+    /// index with their next entries.
     private func inform(_ member: NodeID, _ now: Int64) {
         guard let peer = peers[member], peer.mode == .streaming, peer.inflight.isEmpty else { return }
         if peer.committedSent < committed { beat(member, now) }

@@ -5,12 +5,15 @@ package import Wire
 extension Consensus {
     /// The shortest plausible time between two elections, in milliseconds.
     private static let electionMillisecondsMin: UInt64 = 100
-    /// A jump of this many terms is always accepted, so that a clock stuck at 1970 does not shut its node out.
+    /// A term up to this far above the current one is always accepted, so that a node whose clock is stuck at 1970 can
+    /// still follow.
     private static let termLeapMax: UInt64 = 1_000
-    /// A jump of this many log entries is always accepted, for the same reason.
+    /// A log index up to this far beyond the local log is always accepted, so that a node whose clock is stuck at 1970
+    /// can still follow.
     private static let indexLeapMax: UInt64 = 1 << 32
 
-    /// Whether back-to-back elections since 1970 could have reached this term, or it is close to the current one.
+    /// Whether a term is plausible: back-to-back elections since 1970 could have reached it, or it is at most
+    /// `termLeapMax` above the current one.
     package func canBe(term: UInt64, wallMilliseconds: Int64) -> Bool {
         let counted = UInt64(max(0, wallMilliseconds)) / Self.electionMillisecondsMin
         return term <= max(counted, ballot.term + Self.termLeapMax)

@@ -3,7 +3,7 @@ import Wire
 
 /// Saves the ballot and the log, and tracks how much of them is durable.
 extension Consensus {
-    /// Emits all pending writes as one transaction, with the next mark.
+    /// Emits all pending writes as one `save` effect, whose mark (sequence number) is the new `lastMark`.
     func flush() {
         guard !writes.isEmpty else { return }
         lastMark += 1
@@ -40,7 +40,8 @@ extension Consensus {
         saveBallot()
     }
 
-    /// A generous estimate of the terms that pass between two backups taken on the same night.
+    /// How many terms a node skips after a restore from backup: a generous estimate of the terms that pass between two
+    /// backups taken on the same night.
     private static var forgottenTerms: UInt64 { 64 }
 
     /// Skips terms after a restore from backup, since this node may have voted in them. Call it before `start`.
@@ -67,7 +68,7 @@ extension Consensus {
         }
     }
 
-    /// Removes the entries from `index` on, to make way for another leader's.
+    /// Removes the log entries from `index` on, because they conflict with the current leader's.
     func cut(from index: UInt64) {
         precondition(index > committed, "committed entry \(index) would be truncated")
         counters.truncated += log.lastIndex - index + 1
@@ -100,15 +101,15 @@ extension Consensus {
         mend(with: log.term(at: index) ?? 0)
     }
 
-    /// Marks a damaged log as repaired once an entry of a later term is committed. Every committed entry that this node
-    /// had acknowledged precedes that entry.
+    /// Lets a node with a damaged log vote again if `term`, that of a newly committed entry, is above
+    /// `ballot.damagedTerm`. Every committed entry that this node had acknowledged precedes that entry.
     func mend(with term: UInt64) {
         guard ballot.damagedTerm != 0, ballot.damagedTerm != Ballot.lost, term > ballot.damagedTerm else { return }
         ballot.damagedTerm = 0
         saveBallot()
     }
 
-    /// Reads the sets of voters above `index` from the log.
+    /// Appends the voter sets of the log entries above `index` to `configurations`.
     func findConfigurations(above index: UInt64) {
         var position = max(index, log.baseIndex)
         while let entry = log.entry(at: position + 1) {

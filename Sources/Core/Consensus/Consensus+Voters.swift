@@ -20,8 +20,9 @@ extension Consensus {
         return true
     }
 
-    /// The majorities of consecutive sets are sure to overlap only if the sets differ by at most one voter and the
-    /// first is committed. The leader must also have committed an entry in its own term (Ongaro, raft-dev, 2015).
+    /// Whether the voters may safely change to `set` now. The majorities of consecutive sets are sure to overlap only
+    /// if the sets differ by at most one voter and the first is committed. The leader must also have committed an entry
+    /// in its own term (Ongaro, raft-dev, 2015), and a new voter must have caught up.
     private func isSingleStep(to set: VoterSet) -> Bool {
         let now = Set(configuration.voters)
         let then = Set(set.voters)

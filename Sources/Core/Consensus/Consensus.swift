@@ -27,7 +27,6 @@ package final class Consensus {
     static let indexMax: UInt64 = 1 << 62
 
     let settings: ConsensusSettings
-    /// This node.
     package let me: NodeID
 
     var ballot: Ballot
@@ -52,11 +51,11 @@ package final class Consensus {
 
     // Saving.
     var writes: [StoreWrite] = []
-    /// The mark of the latest save that was requested. Marks number the saves consecutively.
+    /// The mark of the latest `save` effect. A *mark* is a save's sequence number.
     var lastMark: UInt64 = 0
-    /// The mark of the latest save that is durable.
+    /// The mark (sequence number) of the latest save that is durable.
     var savedMark: UInt64 = 0
-    /// The mark of the save that contains the newest ballot.
+    /// The mark (sequence number) of the save that contains the current term and vote.
     var ballotMark: UInt64 = 0
     /// The index up to which the current log is durable.
     var durable: UInt64
@@ -81,7 +80,7 @@ package final class Consensus {
 
     // Leading.
     var peers: [NodeID: ConsensusPeer] = [:]
-    /// The members that this leader sends to, in order: the keys of `peers`.
+    /// The members that this leader replicates to: the keys of `peers`, sorted by ID.
     var others: [NodeID] = []
     var leaderSince: Int64 = 0
     /// The index of the first entry of this leader's term.
@@ -102,7 +101,7 @@ package final class Consensus {
         var isAsked = false
     }
 
-    /// Pieces of a snapshot that have arrived.
+    /// A snapshot that is being received from the leader, with the bytes that have arrived so far.
     struct IncomingSnapshot: Hashable, Sendable {
         var sender: NodeID
         var term: UInt64
@@ -219,9 +218,8 @@ package final class Consensus {
 
     // MARK: Queries
 
-    /// The current term.
     package var term: UInt64 { ballot.term }
-    /// Index of the last entry that came out as `apply` or was part of `install`; always equal to `committed`.
+    /// The index of the last entry emitted in an `apply` or `install` effect. It always equals `committed`.
     package var applied: UInt64 { committed }
     /// Index of the last entry, committed or not.
     package var lastIndex: UInt64 { log.lastIndex }
@@ -239,8 +237,8 @@ package final class Consensus {
     /// When `tick` is due, in milliseconds since boot.
     package var nextDeadline: Int64 { role == .leader ? heartbeatAt : electionDeadline }
 
-    /// Whether this node is certainly the only leader: a majority responded to a heartbeat sent less than the shortest
-    /// election time-out ago, and none of them votes for another node within that time.
+    /// Whether this node is certainly the only leader. That holds if a majority responded to a heartbeat sent within
+    /// `leaseMilliseconds`, because a voter refuses other candidates for at least that long after a heartbeat.
     package func hasQuorum(now: Int64) -> Bool {
         guard role == .leader, succession?.isAsked != true else { return false }
         return hasHeardMajority(since: max(quorumSuspendedAt, now - settings.leaseMilliseconds) + 1, now)
@@ -283,7 +281,7 @@ package final class Consensus {
 
     var configuration: VoterSet { configurations[configurations.count - 1].set }
 
-    /// The number of voters in a quorum.
+    /// The number of voters that make a majority.
     var majority: Int {
         let count = configuration.voters.count
         return settings.mutant == .majorityTooSmall ? max(1, count / 2) : count / 2 + 1
@@ -296,7 +294,7 @@ package final class Consensus {
 }
 
 extension ConsensusMessage {
-    /// Every message belongs to a term.
+    /// The Raft term that the message carries.
     var term: UInt64 {
         switch self {
         case .voteRequest(let term, _, _, _, _), .vote(let term, _, _), .append(let term, _, _, _, _, _),

@@ -2,13 +2,13 @@
 package struct ConsensusCounters: Hashable, Sendable {
     /// Elections in which this node was a candidate; trials are not counted.
     package var elections: UInt64 = 0
-    /// Elections that it won.
+    /// Elections that this node won.
     package var electionsWon: UInt64 = 0
-    /// Times it resigned because too few voters responded.
+    /// Times that this node resigned as leader because too few voters responded.
     package var quorumsLost: UInt64 = 0
-    /// Votes given to others.
+    /// Votes that this node granted to other candidates.
     package var votesGiven: UInt64 = 0
-    /// Requests for a vote that came while a leader was known.
+    /// Vote requests that were refused because this node leads, or had just started or heard from a leader.
     package var votesIgnored: UInt64 = 0
     /// Commands that this node appended as leader.
     package var proposed: UInt64 = 0
@@ -26,11 +26,11 @@ package struct ConsensusCounters: Hashable, Sendable {
     package var snapshotsInstalled: UInt64 = 0
     /// Snapshots that were refused for their size.
     package var snapshotsOverflown: UInt64 = 0
-    /// Messages that no correct member sends.
+    /// Messages that were ignored because they break the protocol.
     package var illegal: UInt64 = 0
     /// Responses from nodes that this node does not track as a voter or learner.
     package var fromStrangers: UInt64 = 0
-    /// Messages of terms that are over.
+    /// Messages that were ignored because their term, election or snapshot transfer was over.
     package var outdated: UInt64 = 0
 
     /// Creates counters at zero.

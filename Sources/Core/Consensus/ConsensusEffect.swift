@@ -5,10 +5,10 @@ package import Wire
 package enum ConsensusEffect: Hashable, Sendable {
     /// Write these rows in one transaction, after all earlier saves. Call `saved(mark:now:)` once they are durable.
     case save(writes: [StoreWrite], mark: UInt64)
-    /// Send on the control plane. With `isAfterSave`, wait until all earlier saves are durable: the message vouches for
-    /// them.
+    /// Send on the control plane. With `isAfterSave`, first wait until all earlier saves are durable, because the
+    /// message tells the receiver that they are.
     case send(ConsensusMessage, to: NodeID, isAfterSave: Bool)
-    /// The entry is committed. Comes in order and once per run.
+    /// Apply this committed entry. Entries are emitted in log order, each at most once per run of the process.
     case apply(LogEntry)
     /// Replace the applied state with this one, which includes all entries up to `index`.
     case install(state: [UInt8], index: UInt64)

@@ -22,7 +22,7 @@ package struct ConsensusLog: Hashable, Sendable {
     package var lastTerm: UInt64 { entries.last?.term ?? baseTerm }
     var count: Int { entries.count }
 
-    /// Nil when `index` is before the base or after the last entry.
+    /// The term of the entry at `index`; nil if `index` is below `baseIndex` or above `lastIndex`.
     package func term(at index: UInt64) -> UInt64? {
         if index == baseIndex { return baseTerm }
         return entry(at: index)?.term
@@ -48,7 +48,7 @@ package struct ConsensusLog: Hashable, Sendable {
         entries.removeSubrange(keep...)
     }
 
-    /// Forgets everything up to `index`, which becomes the base.
+    /// Drops the entries up to and including `index`, which becomes `baseIndex`.
     mutating func dropFirst(upTo index: UInt64) {
         guard index > baseIndex, let term = term(at: index) else { return }
         let count = Int(index - baseIndex)

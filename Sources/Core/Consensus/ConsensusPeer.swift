@@ -21,13 +21,13 @@ struct ConsensusPeer: Hashable, Sendable {
     var matched: UInt64 = 0
     /// The index of the next entry to send.
     var next: UInt64
-    /// Whether a probe is in flight.
+    /// Whether an append is awaiting its response in `probing` mode.
     var isProbed = false
     /// The last index of each unacknowledged message with entries.
     var inflight: [UInt64] = []
     /// The highest commit index that was sent to the member.
     var committedSent: UInt64 = 0
-    /// When the newest heartbeat that it has acknowledged was *sent*; nil if there is none in this term.
+    /// When the leader sent the newest append that the member has responded to; nil if there is none in this term.
     var heardAt: Int64?
     /// The snapshot that is being sent. It stays the same when a newer one is made meanwhile.
     var snapshot: ConsensusSnapshot?
@@ -58,10 +58,11 @@ struct ConsensusPeer: Hashable, Sendable {
         }
     }
 
-    /// Probes again after a rejected append; the logs may match up to `hint`. That append was sent at `round`.
+    /// Returns to probing after the member rejected an append. `hint` is the index up to which the logs may match, and
+    /// `round` the time at which that append was sent.
     ///
-    /// A hint below `matched` is usually stale. But a member that has restarted does not know how far its log was
-    /// confirmed, or has lost its last entries with its disk; so a hint in the response to the latest append counts.
+    /// A hint below `matched` is usually stale, and is ignored unless it answers the latest append. It may then be
+    /// true, because a restarted member does not know how far its log was confirmed, or has lost its last entries.
     mutating func rejected(hint: UInt64, round: Int64) {
         guard hint >= matched || round >= heardAt ?? round else { return }
         matched = min(matched, hint)

@@ -102,18 +102,19 @@ package enum ConsensusRows {
 
 /// The term and vote, which must survive a restart.
 struct Ballot: Hashable, Sendable {
-    /// The `damagedTerm` of a node that has lost its ballot. It never votes again under this identity.
+    /// The value of `damagedTerm` on a node whose stored term and vote were lost. That node ID never votes again.
     static let lost = UInt64.max
 
     var term: UInt64 = 0
     /// The candidate that this node voted for in `term`.
     var vote: NodeID?
-    /// Nonzero when entries that this node had acknowledged may be missing. The node then does not vote until an entry
-    /// of a higher term is committed here.
+    /// The term in which the stored log was found damaged, or 0 if the log is intact. Entries that this node had
+    /// acknowledged may be missing, so it does not vote until an entry of a higher term is committed here.
     var damagedTerm: UInt64 = 0
 }
 
-/// The applied state at (`index`, `term`) and the voters there.
+/// A Raft snapshot: the state after applying the log up to `index`, with that entry's term and the voters at that
+/// point.
 package struct ConsensusSnapshot: Hashable, Sendable {
     var index: UInt64
     var term: UInt64

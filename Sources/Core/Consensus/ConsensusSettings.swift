@@ -7,34 +7,34 @@ package struct ConsensusSettings: Hashable, Sendable {
     package var electionMilliseconds: ClosedRange<Int64> = 600...1200
     /// Time between two heartbeats of the coordinator; well below the shortest election time-out.
     package var heartbeatMilliseconds: Int64 = 150
-    /// Most entries of one message.
+    /// The most log entries in one append message.
     package var entriesPerMessage = 256
-    /// Most payload bytes of one message; one entry always fits.
+    /// The most payload bytes in one append message. A single larger entry is still sent.
     package var entryBytesMax = 256 << 10
-    /// Most unacknowledged messages with entries for one member.
+    /// The most append messages with entries that may be unacknowledged by one member.
     package var inflightMessagesMax = 16
-    /// Bytes of one piece of a snapshot.
+    /// The most bytes of a snapshot that are sent in one message.
     package var snapshotPieceBytes = 65_536
     /// Largest snapshot that is accepted from a coordinator, in bytes.
     package var snapshotBytesMax = 64 << 20
-    /// Entries that may wait to be committed; `propose` refuses more.
+    /// The most uncommitted entries in the leader's log; `propose` refuses more.
     package var logEntriesMax = 1_024
-    /// Payload bytes that may wait to be committed; `propose` refuses more.
+    /// The most payload bytes of uncommitted entries in the leader's log; `propose` refuses more.
     package var logBytesMax = 16 << 20
-    /// Compacted entries kept in memory, so that a member that is a little behind needs no snapshot.
+    /// The most compacted entries that stay in memory, so that a member that is a little behind needs no snapshot.
     package var keptEntriesMax = 256
-    /// Most payload bytes of those entries.
+    /// The most payload bytes of compacted entries that stay in memory.
     package var keptBytesMax = 1 << 20
     /// How far behind the end of the log a learner may be to become a voter, in entries.
     package var inStepEntries: UInt64 = 64
     /// A fault to be found by the simulation; nil in every real node.
     package var mutant: Mutant?
 
-    /// The defaults.
+    /// Creates the default settings.
     package init() {}
 
-    /// How long no other leader can be elected after the sending of a heartbeat that a majority acknowledged: the
-    /// shortest election time-out, less a tenth for clock drift.
+    /// How long after sending a heartbeat that a majority acknowledged the leader can be sure that no other is elected.
+    /// It is the shortest election time-out, less a tenth for clock drift.
     var leaseMilliseconds: Int64 { electionMilliseconds.lowerBound * 9 / 10 }
 
     /// The longest round trip at which the coordinator keeps its quorum without gaps, and so can grant leases. Each

@@ -49,7 +49,7 @@ package struct StoredLog: Hashable, Sendable {
         var ballot: Ballot
         package var snapshot: ConsensusSnapshot?
         package var log: ConsensusLog
-        /// Deletions of entries that follow the damage or are covered by the snapshot.
+        /// The writes that delete the stored entries which follow the damage or are covered by the snapshot.
         var dropped: [StoreWrite]
         var fault: Fault?
     }
@@ -112,7 +112,8 @@ extension StoredLog {
 }
 
 extension StoredLog.Found {
-    /// The writes that replace the whole log with one snapshot, which is `terms` terms and `entries` entries ahead.
+    /// The writes that replace the whole log with one snapshot of `state` and `voters`. The snapshot's term is `terms`
+    /// above the current one, and its index `entries` beyond the end of the log.
     package func replacement(skippingTerms terms: UInt64, entries: UInt64, voters: VoterSet, state: [UInt8])
         -> [StoreWrite]
     {

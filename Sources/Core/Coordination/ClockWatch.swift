@@ -8,18 +8,20 @@ struct ClockWatch: Sendable {
         /// Too few clocks are known to say what is right.
         case unknown
         case right
-        /// The clock is this many milliseconds ahead of the median, or behind it if negative.
+        /// The clock is too far from the median: this many milliseconds ahead, or behind if negative.
         case off(Int64)
     }
 
-    /// How long a clock counts after it was last seen, in milliseconds.
+    /// How long a member's clock is remembered after its last lease request, in milliseconds.
     private static let memoryMilliseconds: Int64 = 10_000
 
-    /// How long to wait for more clocks when unproven clocks disagree without a majority, in milliseconds.
+    /// How long to wait for more clocks before guessing, in milliseconds, when the known ones disagree, no group of
+    /// them has a majority, and none has had a lease.
     private static let timeoutMilliseconds: Int64 = 5_000
 
-    /// The largest disagreement that is then settled by a guess, in milliseconds. A wrong guess about a larger one
-    /// would leave timestamps far ahead, so no node gets a lease until another clock is known or one is corrected.
+    /// The widest spread of clocks at which the right time is guessed after `timeoutMilliseconds`. A wrong guess about
+    /// a wider one would leave timestamps far ahead, so no node gets a lease until another clock is known or one is
+    /// fixed.
     private static let guessMillisecondsMax: Int64 = 60_000
 
     /// Reported times are clamped to this, so that sums cannot overflow.
@@ -72,9 +74,11 @@ struct ClockWatch: Sendable {
         return isOff ? .off(clock.offset) : .right
     }
 
-    /// The median of the largest group of clocks that agree. Ties go to the group with more proven clocks, then to the
-    /// one with this node's clock. If that group has neither a proven clock nor a majority, the result is nil until
-    /// `timeoutMilliseconds` have passed, and for good if they are far apart.
+    /// The median of the largest group of clocks that agree, as wall time minus this node's boot clock. Ties go to the
+    /// group with more proven clocks (those that have had a lease), then to the one with this node's clock.
+    ///
+    /// If that group has neither a proven clock nor a majority, the result is nil until `timeoutMilliseconds` have
+    /// passed. It stays nil while the clocks are more than `guessMillisecondsMax` apart.
     private func median(now: Int64) -> Int64? {
         let sorted = clocks.sorted { $0.value.milliseconds < $1.value.milliseconds }
         var best = (first: 0, count: 0, proven: 0, isOwn: false)
@@ -105,7 +109,7 @@ struct ClockWatch: Sendable {
         firstSeenAt.map { now - $0 > Self.timeoutMilliseconds } ?? false
     }
 
-    /// What is known of a member's clock; nil when it has not asked lately.
+    /// The latest verdict on a member's clock; nil if it has not asked for a lease within `memoryMilliseconds`.
     func clock(of node: NodeID, now: Int64) -> MemberClock? {
         guard let clock = clocks[node], now - clock.seenAt <= Self.memoryMilliseconds else { return nil }
         return MemberClock(offsetMilliseconds: clock.offset, offForMilliseconds: clock.offSince.map { now - $0 })
@@ -114,8 +118,8 @@ struct ClockWatch: Sendable {
 
 /// What the coordinator knows of a member's wall clock.
 package struct MemberClock: Hashable, Sendable {
-    /// How far it is ahead of the median of the members' clocks, in milliseconds; negative: behind.
+    /// How far the clock is ahead of the median of the members' clocks, in milliseconds; negative if it is behind.
     package var offsetMilliseconds: Int64
-    /// For how long it has been too far off for a lease, in milliseconds; nil when it is right.
+    /// How long the clock has been too far off for a lease, in milliseconds; nil while it is close enough.
     package var offForMilliseconds: Int64?
 }

@@ -3,7 +3,8 @@ package import Wire
 
 /// A change of the cluster state: what the entries of the coordinator's log hold.
 package enum ClusterCommand: Hashable, Sendable {
-    /// A new member; it gets the next number. Nothing happens when it is known already.
+    /// Adds a member and assigns it a member number. Ignored if its ID is known, its name is taken or the cluster is
+    /// full.
     case enrol(Member)
     /// Removes a member permanently.
     case remove(NodeID)
@@ -15,13 +16,14 @@ package enum ClusterCommand: Hashable, Sendable {
     case place([PlacedShard])
     /// Clears `former` for these shards, because their owners serve these epochs.
     case confirm([Progress.ShardEpoch])
-    /// A row of the catalogue of channels; nil deletes it.
+    /// Sets a row of the channel catalogue, or deletes it if `value` is nil.
     case channel(key: [UInt8], value: [UInt8]?)
-    /// Every member has this level. It is stored as the entry's version, so an older node stops serving.
+    /// Raises the cluster's feature level, once every member supports it. The level is stored as the log entry's first
+    /// byte, so a node that is too old for it stops serving.
     case upgrade(FeatureLevel)
-    /// An admin drains or resumes a member, or sets its weight. Only after `upgrade`.
+    /// An admin drains or resumes a member, or sets its weight. Ignored below the level of `placementCommands`.
     case override(NodeID, MemberOverride)
-    /// An admin pauses or resumes rebalancing. Only after `upgrade`.
+    /// An admin pauses (true) or resumes (false) rebalancing. Ignored below the level of `placementCommands`.
     case pause(Bool)
 
     /// Most commands in one log entry.
@@ -107,13 +109,13 @@ package enum ClusterCommand: Hashable, Sendable {
         return Coder.decode(payload) { code(&commands, &$0) } ? commands : nil
     }
 
-    /// Whether a newer program has written the payload. A merely malformed one is skipped by all nodes alike, and
-    /// must not stop them.
+    /// Whether the payload needs a feature level that this release does not know. A payload that is merely malformed
+    /// does not count: all nodes skip it alike, and it must not stop them.
     package static func isNewer(_ payload: [UInt8]) -> Bool {
         payload.first.map { $0 > FeatureLevel.newest.rawValue } ?? false
     }
 
-    /// The level that a node needs to apply the entry. A malformed entry needs none.
+    /// The feature level that a node needs to apply the entry; `.oldest` for a malformed entry.
     package static func level(of entry: LogEntry) -> FeatureLevel {
         guard entry.kind == .command, entry.payload.first != FeatureLevel.oldest.rawValue else { return .oldest }
         return level(of: decode(entry.payload) ?? [])
@@ -123,7 +125,8 @@ package enum ClusterCommand: Hashable, Sendable {
         commands.reduce(.oldest) { max($0, $1.requiredLevel) }
     }
 
-    /// A new command needs a new level, or older nodes would skip its entry as malformed.
+    /// The feature level that a node needs to decode this command. Give a new command a new level, or older nodes would
+    /// skip its entry as malformed.
     private var requiredLevel: FeatureLevel {
         switch self {
         case .enrol, .remove, .generation, .describe, .place, .confirm, .channel: .release02

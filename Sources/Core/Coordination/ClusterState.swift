@@ -13,23 +13,24 @@ package struct ClusterState: Hashable, Sendable {
     package static let membersMax = 1024
     /// Most removed members that are remembered; the earliest are forgotten first.
     package static let removedMax = 1024
-    /// Most rows of the catalogue.
+    /// The most rows in the channel catalogue.
     package static let channelsMax = 200_000
-    /// Most bytes that the rows of the catalogue take, so that the state always fits into a snapshot of the log.
+    /// The most bytes in the channel catalogue's rows, so that the state always fits into a Raft snapshot.
     package static let channelBytesMax = 48 << 20
 
     /// All enrolled members, including up to `removedMax` removed ones.
     package private(set) var members: [NodeID: EnrolledMember] = [:]
     /// The owner and replicas of each shard.
     package private(set) var placement = Placement()
-    /// The rows of the catalogue, by the bytes of their key.
+    /// The rows of the channel catalogue, by the bytes of their key.
     package private(set) var channels: [[UInt8]: [UInt8]] = [:]
     /// The number of named channels. The catalogue also has rows for former channels and for apps.
     package var channelCount: Int { channels.keys.count { $0.first == Key.layoutVersion } }
     private var channelBytes = 0
-    /// The number of the next member.
+    /// The `EnrolledMember.number` that the next new member gets.
     package private(set) var nextNumber: UInt16 = 1
-    /// What nodes may write and send. It is also the version of the stored form.
+    /// The cluster's feature level, which limits the rows and messages that nodes may write and send. It is also the
+    /// first byte of the encoded state.
     package private(set) var featureLevel: FeatureLevel = .oldest
     /// Whether an admin has paused the moves that only improve the balance or drain a member.
     package private(set) var isPaused: Bool = false
@@ -37,7 +38,7 @@ package struct ClusterState: Hashable, Sendable {
     /// The state before the first command.
     package init() {}
 
-    /// The members that were not removed, by their number.
+    /// The members that were not removed, sorted by member number.
     package var present: [EnrolledMember] {
         members.values.filter { !$0.isRemoved }.sorted { $0.number < $1.number }
     }
@@ -128,7 +129,7 @@ package struct ClusterState: Hashable, Sendable {
         if !placed.isEmpty { changes.append(.placed(shards: placed.map(\.shard))) }
     }
 
-    /// Whether a node, removed or not, is a replica of the shard already: it may stay one until it is replaced.
+    /// Whether `node` is already a replica of the shard. Even a removed member may stay one until it is replaced.
     private func isHeld(_ shard: UInt16, by node: NodeID) -> Bool {
         placement[shard].replicas.contains(node)
     }
@@ -148,7 +149,8 @@ package struct ClusterState: Hashable, Sendable {
 
     // MARK: After a lost majority
 
-    /// Makes every shard wait for the lost nodes, which may have had newer data, until an operator accepts the loss.
+    /// Makes every placed shard wait until an operator accepts the loss of the nodes that may have had newer data. It
+    /// adds the placeholder `ShardEntry.lost` to each shard's former replicas, and raises its epoch by `epochs`.
     package mutating func awaitLostReplicas(skipping epochs: UInt64) {
         if members[ShardEntry.lost] == nil {
             let member = Member(
@@ -165,7 +167,8 @@ package struct ClusterState: Hashable, Sendable {
         }
     }
 
-    /// Whether this state and `other` come from recoveries of two different disks, and this one is ahead.
+    /// Whether this state and `other` come from running `cluster recover` on two different nodes, and this one has the
+    /// higher epochs.
     package func wasRecovered(besides other: ClusterState) -> Bool {
         guard members[ShardEntry.lost] != nil, other.members[ShardEntry.lost] != nil else { return false }
         return (0...Shard.registry).allSatisfy { shard in
@@ -203,7 +206,7 @@ package struct ClusterState: Hashable, Sendable {
         }
     }
 
-    /// The state with its dictionaries as lists.
+    /// The state as it is encoded in a snapshot, with sorted lists in place of dictionaries.
     private struct Stored {
         var level: FeatureLevel = .oldest
         var nextNumber: UInt16 = 0
@@ -240,14 +243,14 @@ package enum ClusterChange: Hashable, Sendable {
     case enrolled(NodeID)
     /// A member is gone for good.
     case removed(NodeID)
-    /// A member's attributes changed.
+    /// A member's description of itself, such as its addresses or health, has changed.
     case described(NodeID)
-    /// A member runs in a new generation.
+    /// A member has restarted with this generation.
     case generation(NodeID, UInt64)
-    /// Entries of the placement changed.
+    /// The placement entries of these shards changed.
     case placed(shards: [UInt16])
-    /// Entries have no `former` any more.
+    /// The former replicas of these shards were cleared, because their owners serve the current epochs.
     case confirmed(shards: [UInt16])
-    /// A row of the catalogue; nil: deleted.
+    /// A row of the channel catalogue was set, or deleted if `value` is nil.
     case channel(key: [UInt8], value: [UInt8]?)
 }

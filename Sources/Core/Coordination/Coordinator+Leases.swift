@@ -7,7 +7,7 @@ extension Coordinator {
     /// The shortest interval between two notices about the same member's clock, in milliseconds.
     private static let clockNoticeMilliseconds: Int64 = 60_000
 
-    /// How long a clock is off before it is reported, in milliseconds.
+    /// How long a member's clock must stay wrong before that is logged, in milliseconds.
     private static let clockUncertaintyMilliseconds: Int64 = 500
 
     /// Responds to a node's lease request.
@@ -57,7 +57,8 @@ extension Coordinator {
         clocks.note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)
     }
 
-    /// Whether no later run of the node is known. A new run proves the previous one over, so the old lease is dropped.
+    /// Whether `member` is the latest known run of its node. If so, also drops any lease of an earlier run, since the
+    /// new run proves that one to be over.
     private func isLatestRun(of member: Member, _ known: EnrolledMember) -> Bool {
         guard settings.mutant != .leaseNotBoundToGeneration else { return true }
         let generation = member.incarnation.generation

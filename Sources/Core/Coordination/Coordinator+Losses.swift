@@ -8,13 +8,13 @@ struct AcceptedLoss: Hashable, Sendable {
     let until: Int64
     /// The shard's epoch when the loss was accepted.
     let epoch: UInt64
-    /// The members that were reported to the operator as missing.
+    /// The shard's `StuckShard.missing` nodes when the loss was accepted. The acceptance covers only these.
     let missing: [NodeID]
 }
 
 /// Finds stuck shards, and reopens them when an operator accepts the loss of their missing replicas.
 extension Coordinator {
-    /// How long an acceptance is valid, in milliseconds.
+    /// How long an operator's acceptance of data loss stays in effect, in milliseconds.
     static let acceptedMilliseconds: Int64 = 60_000
 
     /// The shards that no node can serve now, in ascending order. Many are stuck for a few seconds while nodes start or
@@ -62,12 +62,14 @@ extension Coordinator {
         return stuck
     }
 
-    /// Replaces a step that waits for missing replicas, if an operator has accepted their loss.
+    /// Returns the step that reopens a stuck shard if an operator has accepted its loss, and otherwise `step`. Drops an
+    /// acceptance that has expired or no longer applies.
     func stepOfLoss(
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ judge: ShardJudge
     ) -> ShardStep {
         guard let word = accepted[shard] else { return step }
-        // An acceptance survives one restart of the owner. Once it leads to a new entry, that entry records it.
+        // An acceptance survives one restart of the owner, which raises the epoch by one. It ends once it has led to a
+        // new entry, which records the loss in `former`.
         let isCurrent = entry.epoch == word.epoch || entry.epoch == word.epoch + 1 && !entry.isAfterLoss
         guard judge.situation.now < word.until, isCurrent, !facts.isActive || step == .closed,
             judge.stuck(shard, entry, facts).missing.allSatisfy(word.missing.contains)
@@ -104,8 +106,8 @@ extension ShardJudge {
         entry.replicas + entry.formerNodes.filter { !entry.replicas.contains($0) }
     }
 
-    /// The step that reopens the shard without its missing replicas. Nil when no surviving holder of its data may act
-    /// (which must be fixed first), or when no member at all can take the shard.
+    /// The step that reopens the shard without its missing replicas. Nil if nodes with its data survive but none that
+    /// could own it can get a lease, or if none survives and no other member can take the shard.
     func withoutMissing(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> ShardStep? {
         let living = holders(entry).filter { situation.has($0, .living) }
         let able = living.filter { situation.has($0, .mayAct) }
@@ -116,7 +118,8 @@ extension ShardJudge {
         }
         let best = (canWrite ? able.filter(entry.replicas.contains) : able).min { rank($0) < rank($1) }
         let learners = entry.learners.filter { situation.has($0, .living) && !living.contains($0) }
-        // An incomplete table is no source for others, so it is kept only if its own node takes over.
+        // The learner to promote if no replica survives. Its table may be incomplete, and no other node would fetch
+        // such a table, so its rows are kept only if it becomes the owner itself.
         let heir = learners.filter { situation.has($0, .mayAct) }.min { rank($0) < rank($1) }
         let survivors = living + learners
         let bestSurvivor = living.isEmpty ? heir : best

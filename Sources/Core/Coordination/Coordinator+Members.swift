@@ -59,8 +59,8 @@ extension Coordinator {
         situation.state.placement.entries.contains { $0.replicas.contains(node) || $0.former.contains(node) }
     }
 
-    /// Upgrades the cluster once all members, including those that are down or joining, speak the new protocol. The
-    /// command goes first, so a new cluster is upgraded before it has a shard to serve.
+    /// Raises the feature level to the highest that all members support, including those that are down or joining. The
+    /// command goes first in `commands`, so a new cluster is upgraded before it has a shard to serve.
     func reconcileVersion(_ situation: Situation, into commands: inout [ClusterCommand]) {
         guard situation.state.featureLevel < .newest else { return }
         let members = situation.present.map(\.member) + asks.values.map(\.member)
@@ -71,8 +71,8 @@ extension Coordinator {
 
     // MARK: Voters
 
-    /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops stand-ins. All
-    /// other members are learners.
+    /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops voters that
+    /// only stood in for configured ones. All other members are learners.
     func reconcileVoters(_ situation: Situation, _ voters: VoterSet, _ bootstrapConfig: BootstrapConfiguration) {
         let next = nextVoters(situation, voters, bootstrapConfig)
         let learners = situation.present.map(\.member.id).filter { !next.contains($0) }
@@ -107,7 +107,8 @@ extension Coordinator {
         return now.count < bootstrapConfig.voters.count || makesOdd || replaces ? missing.first : nil
     }
 
-    /// An unwanted voter that may be dropped: one that has long been dead, or any if that makes the count odd.
+    /// A voter that is not in `wanted` and may be dropped, or nil: one that has long been dead, or any other if
+    /// dropping it leaves an odd number. `now` is the current voters.
     private func spareVoter(_ now: [NodeID], _ wanted: [NodeID], _ situation: Situation) -> NodeID? {
         let spare = now.filter { !wanted.contains($0) && $0 != me }
         if let lost = spare.first(where: { watch.isGivenUp($0, now: situation.now) }) { return lost }
@@ -115,8 +116,8 @@ extension Coordinator {
         return spare.first { !situation.isAlive($0) } ?? spare.first
     }
 
-    /// Whether a voter is no longer a member. One that the bootstrap configuration names and that has not enrolled yet
-    /// is only late, unless another node has its name.
+    /// Whether a voter is no longer a member, or is leaving and holds no shards. A bootstrap voter that has not
+    /// enrolled yet is only late, unless another node has its name.
     private func isGone(_ voter: NodeID, _ situation: Situation, _ bootstrapConfig: BootstrapConfiguration) -> Bool {
         if let member = situation.state.members[voter] {
             return member.isRemoved || member.leaves && !holdsShards(voter, situation)
@@ -125,14 +126,14 @@ extension Coordinator {
         return situation.state.member(named: name) != nil
     }
 
-    /// Only a learner may become a voter: consensus refuses any other node.
+    /// Whether `node` may become a voter: it is a Raft learner, as `Consensus` requires, and has or can get a lease.
     private func mayVote(_ node: NodeID, _ situation: Situation, _ voters: VoterSet) -> Bool {
         voters.learners.contains(node) && situation.has(node, .mayAct)
     }
 
-    /// The members named as voters by the configuration, or else by the bootstrap configuration, whatever their IDs are
-    /// now. Other members stand in for missing ones, up to the bootstrap configuration's number of voters; current
-    /// voters are preferred.
+    /// The members that should vote: those that the configuration names, or else the bootstrap configuration, whatever
+    /// their IDs are now. Other members stand in for missing ones, up to the number of bootstrap voters, and current
+    /// voters are preferred for that.
     private func wantedVoters(_ situation: Situation, _ voters: VoterSet, _ bootstrapConfig: BootstrapConfiguration)
         -> [NodeID]
     {

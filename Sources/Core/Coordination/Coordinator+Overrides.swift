@@ -5,7 +5,8 @@ package import Wire
 
 /// Validates admins' changes of the placement, and reports on the moves that follow.
 extension Coordinator {
-    /// The commands that carry out a request; none if it changes nothing. Throws if its moves could not finish.
+    /// The commands that carry out an admin's request; none if it changes nothing. Throws if it names an unknown
+    /// member, or would empty a node whose shards cannot be moved elsewhere now.
     package func commands(
         for request: PlacementRequest, state: ClusterState, view: [MemberRow], now: Moment
     ) throws(Fault) -> [ClusterCommand] {
@@ -44,7 +45,7 @@ extension Coordinator {
         return commands
     }
 
-    /// Why the other members could not hold all replicas; nil if they can.
+    /// Why the members other than `nodes` could not hold all replicas, as text for the admin; nil if they could.
     private func shortage(without nodes: [NodeID], _ situation: Situation) -> String? {
         let needed = max(1, replicaCount(situation))
         let others = situation.present.filter { $0.takesShards && !nodes.contains($0.member.id) }
@@ -64,7 +65,7 @@ extension Coordinator {
 
     // MARK: Progress
 
-    /// Compares the placement with the plan for `state`, which need not be committed.
+    /// Reports how far the placement in `state` is from its plan. For a dry run, `state` may be uncommitted.
     package func report(state: ClusterState, view: [MemberRow], voters: [NodeID], now: Moment) -> PlacementReport {
         let situation = situation(state, view, now.bootMilliseconds)
         let (next, replicas) = (nextCandidates(situation), replicaCount(situation))

@@ -60,7 +60,8 @@ extension Coordinator {
             candidates: candidates, replicas: planReplicas, isPaused: situation.state.isPaused)
     }
 
-    /// Whether a shard follows the plan despite a pause, because a replica is missing, lost or leaving for good.
+    /// Whether a shard must move even while rebalancing is paused, because it has the wrong number of replicas, or one
+    /// is lost or leaving for good.
     private func needsRepair(_ entry: ShardEntry, _ situation: Situation) -> Bool {
         entry.replicas.count != planReplicas
             || entry.replicas.contains { node in
@@ -68,8 +69,8 @@ extension Coordinator {
             }
     }
 
-    /// Whether the last scan's result for a shard still holds: neither its entry nor the members have changed, and its
-    /// owner has not released it.
+    /// Whether this scan can skip a shard because the last result still holds: it needed no change, or is waiting for a
+    /// move while no more moves are allowed. A shard that its owner has released is never skipped.
     private func skips(_ index: Int, _ entry: ShardEntry, _ round: inout Round) -> Bool {
         guard accepted.isEmpty, !facts.rows[index].isReleased else { return false }
         if memory.isCalm(index, epoch: entry.epoch) { return true }
@@ -84,7 +85,8 @@ extension Coordinator {
         let movesMax: Int
         let isBraked: Bool
         var hasRoom: Bool { !isBraked && underway < movesMax }
-        /// Handoff counts, by whether the owner is hindered. Routine ones may take seconds, and must not delay those.
+        /// The number of handoffs in this scan, by whether the owner cannot serve (true) or can (false). Each has its
+        /// own limit, because routine handoffs may take seconds and must not delay urgent ones.
         var handoffs: [Bool: Int] = [:]
         var closed = 0
         var isQuiet = true
@@ -107,11 +109,11 @@ extension Coordinator {
             return
         case .wait: break
         case .place where !entry.former.isEmpty && pending.hasProposedConfirm(shard, epoch: entry.epoch):
-            // The confirmation makes the former replicas discard their rows. An entry behind it in the log that still
-            // named them would wait for those rows forever.
+            // A confirmation of this epoch was already proposed, and makes the former replicas discard their rows. A
+            // later entry that still named them would wait for those rows forever, so only confirm for now.
             take(.confirm, shard, entry, situation, into: &round)
         case .place(let next, let isMove):
-            // A shard with a living learner already counts as a move, so it must not wait for a second slot.
+            // A shard with a living learner already counts towards `movesMax`, so it must not be counted again.
             if isMove, round.isBraked || !situation.isMoving(entry) {
                 guard round.hasRoom else {
                     memory.noteDeferred(Int(shard), epoch: entry.epoch)
@@ -131,7 +133,8 @@ extension Coordinator {
             let isHindered = hindered[owner] != nil
             guard round.handoffs[isHindered, default: 0] < settings.handoffsMax else { break }
             round.handoffs[isHindered, default: 0] += 1
-            // The request may predate the owner's problem, so the shorter of the two durations counts.
+            // Withhold the owner's lease only if it has both ignored the request and been unable to serve for
+            // `deafMilliseconds`. The request may predate its problem.
             let asked = facts.ask(ownerOf: shard, now: now)
             if let since = hindered[owner], min(asked, now - since) >= settings.deafMilliseconds {
                 round.deaf.insert(owner)
@@ -146,7 +149,8 @@ extension Coordinator {
         round.isQuiet = false
     }
 
-    /// The number of shards being copied to a living learner. The registry's learners are permanent and do not count.
+    /// The number of shards being copied to a living learner. The device registry is not counted, because its learners
+    /// are permanent.
     private func underway(_ situation: Situation) -> Int {
         situation.state.placement.entries.dropLast().count(where: situation.isMoving)
     }

@@ -15,20 +15,20 @@ package import Wire
 ///   lease has certainly expired. No lease counts as expired before `formerLeasesEnd`.
 /// - The coordinator never changes the cluster state itself. It proposes commands, and repeats them if they are lost.
 package final class Coordinator {
-    /// Room for remembered lease requests of non-members, on top of `ClusterState.membersMax`.
+    /// How many lease requests `asks` may hold beyond `ClusterState.membersMax`, to leave room for joining nodes.
     static let strangersMax = 256
 
-    /// A lease as the coordinator counts it.
+    /// The coordinator's record of a lease that it has granted.
     struct Lease: Hashable, Sendable {
         var generation: UInt64
-        /// In milliseconds since boot.
+        /// When the coordinator treats the lease as expired, in milliseconds since boot.
         var until: Int64
     }
 
     /// The latest lease request of a node.
     struct Ask: Hashable, Sendable {
         var member: Member
-        /// In milliseconds since boot.
+        /// When the request arrived, in milliseconds since boot.
         var received: Int64
         /// The lease was refused because of the node's clock, or is being withheld.
         var isRefused = false
@@ -56,7 +56,7 @@ package final class Coordinator {
     var hindered: [NodeID: Int64] = [:]
     /// Members that cannot serve and ignore handoff requests. They get no lease until other members own their shards.
     var withheld: Set<NodeID> = []
-    /// Shards of which an operator accepts the loss.
+    /// The operators' acceptances of data loss that are still in effect, by shard.
     var accepted: [UInt16: AcceptedLoss] = [:]
 
     package internal(set) var candidates: [PlacementPlan.Candidate] = []
@@ -74,8 +74,8 @@ package final class Coordinator {
     /// The effects that `takeEffects` has not returned yet.
     package internal(set) var effects: [CoordinatorEffect] = []
 
-    /// A coordinator that does nothing until `begin`. `shardSeed` is the bootstrap configuration's and breaks ties of
-    /// the plan.
+    /// Creates a coordinator that does nothing until `begin`. `shardSeed` comes from the bootstrap configuration, and
+    /// breaks ties between members in the placement plan.
     package init(settings: CoordinatorSettings, me: NodeID, shardSeed: (UInt64, UInt64)) {
         self.settings = settings
         self.me = me
@@ -146,11 +146,11 @@ package final class Coordinator {
         clocks.clock(of: node, now: now.bootMilliseconds)
     }
 
-    /// Whether so many members look dead at once that no data moves.
+    /// Whether moves of replicas are suspended because more than a third of the members died at about the same time.
     package func isBraked(at now: Moment) -> Bool { watch.isBraked(now: now.bootMilliseconds) }
 
-    /// How much longer a living member may own no shards because it flaps or its lease keeps lapsing, in milliseconds.
-    /// Nil when it may own shards, or has come back only once.
+    /// How much longer a living member may own no shards because it keeps going down or losing its lease, in
+    /// milliseconds. Nil if it may own shards, or has come back only once.
     package func flapPenalty(of node: NodeID, now: Moment) -> Int64? {
         guard watch.isFlapping(node) else { return nil }
         return watch.settles(node, now: now.bootMilliseconds).map { $0 - now.bootMilliseconds }

@@ -3,7 +3,7 @@ package import Wire
 
 /// An action that `Coordinator` asks for. Any effect may be dropped, because the coordinator repeats its decisions.
 package enum CoordinatorEffect: Hashable, Sendable {
-    /// Put these commands into one entry of the log; they fit into one.
+    /// Append these commands to the Raft log as one entry. They are sure to fit.
     case propose([ClusterCommand])
     /// Change the voters and learners, by at most one voter. Promoting a learner that is behind must be refused; the
     /// coordinator will propose it again.

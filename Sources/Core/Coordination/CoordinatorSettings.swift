@@ -6,23 +6,27 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var leaseMilliseconds: Int64
     /// How long a new coordinator waits on top of a full lease, since its predecessor may have granted one that late.
     package var electionMarginMilliseconds: Int64 = 200
-    /// A clock further off the median than this gets no lease.
+    /// How far a member's clock may be from the median before it is refused a lease.
     package var clockOffMaxMilliseconds: Int64 = 2000
     /// The interval between reconciliations of members, voters and shards.
     package var reconcileMilliseconds: Int64 = 100
-    /// How long a proposal or a request is believed to be under way before it is made again.
+    /// How long the coordinator waits for a proposal or handoff request to take effect before it repeats it.
     package var proposalMilliseconds: Int64 = 1000
-    /// How long a member is dead before its replicas are rebuilt elsewhere; doubled with every flap.
+    /// How long a member must be dead before its replicas are rebuilt elsewhere. Each recent flap (a return from being
+    /// dead) doubles it.
     package var rebalanceAfterMilliseconds: Int64
-    /// How long a member that came back is alive before it owns again; doubled with every further flap.
+    /// How long a member that was dead must be alive again before it may own shards. Each further return within
+    /// `flapMilliseconds` doubles it.
     package var promoteAfterMilliseconds: Int64 = 10_000
-    /// The limit to which the two waits above can double, and how long a flap is remembered.
+    /// How long a member's flap (a return from being dead) is remembered. It also caps the doubling of
+    /// `rebalanceAfterMilliseconds` and `promoteAfterMilliseconds`.
     package var flapMilliseconds: Int64 = 600_000
-    /// More than a third of the members dying within this long stops all moves of data.
+    /// Moves of replicas are suspended if at least two members, and more than a third of all, die within this time.
     package var brakeWindowMilliseconds: Int64 = 10_000
-    /// How long moves then stay stopped.
+    /// How long moves of replicas stay suspended after a mass failure, unless all members return sooner.
     package var brakeMilliseconds: Int64 = 300_000
-    /// How long an owner may take for its failover before the entry may be changed for other reasons than its loss.
+    /// How long a new owner gets to finish its failover undisturbed. After that the shard's learners may be changed,
+    /// which restarts the failover, and the shard may be reported as stuck.
     package var failoverMilliseconds: Int64 = 5000
     /// How long an owner's report that it is waiting for a read quorum is valid. The owner repeats it every second.
     package var waitingMilliseconds: Int64 = 3000
@@ -35,7 +39,7 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var movesMax = 64
     /// Most shards in a planned handoff at a time. Owners that cannot serve have a separate allowance of this size.
     package var handoffsMax = 128
-    /// Shards that are placed at all; nil: every one. For the simulation, which has few keys and no time for four
+    /// The only shards to place; nil places all. The simulation sets it, because it has few keys and no time for four
     /// thousand empty shards.
     package var placedOnly: Set<UInt16>?
     /// Names of the members that should vote, from this node's configuration. When empty, the bootstrap voters apply.

@@ -4,19 +4,22 @@ package import Wire
 package struct EnrolledMember: Hashable, Sendable {
     /// A small number unique to this member. Numbers are reused only after all 65,534 have been assigned.
     package var number: UInt16
-    /// The run of the node that its shards' epochs belong to. Only this run is granted leases.
+    /// The generation of the member's current run, as the log records it. Only that run is granted leases.
     package var generation: UInt64
     /// The member's latest description of itself. Use `generation`, not the incarnation in here, for its current run.
     package var member: Member
     /// Whether the member was removed for good. Its identity never comes back.
     package var isRemoved: Bool
-    /// Snapshots store this apart from the other fields, which 0.2 reads too.
+    /// An admin's drain or weight for the member. Snapshots store it apart from the other fields, so that release 0.2
+    /// can still read those.
     package var override: MemberOverride = MemberOverride()
 
-    /// The weight that applies unless the member is drained.
+    /// The member's weight in the placement: 0 if it is leaving, else an admin's override or the configured weight.
+    /// Draining does not change it; see `takesShards`.
     package var weight: UInt16 { member.isLeaving ? 0 : override.weight ?? member.weight }
 
-    /// The latest generation and mark that the member's data directory is known to have had. See `DirectoryCheck`.
+    /// The newest mark that the log has for the member's data directory. A *mark* is a generation and a counter that
+    /// the node keeps advancing, so that an old copy of the directory can be recognised. See `DirectoryCheck`.
     package var mark: Incarnation {
         max(Incarnation(generation: generation), member.directoryMark)
     }
@@ -26,7 +29,7 @@ package struct EnrolledMember: Hashable, Sendable {
     /// Whether the member wants to leave permanently. Its replicas are rebuilt elsewhere, and then it is removed.
     package var leaves: Bool { !isRemoved && member.isLeaving }
 
-    /// The stored form.
+    /// Encodes or decodes every field but `override`, for a snapshot.
     mutating func code(_ coder: inout Coder) {
         coder.field(&number)
         coder.field(&generation)
@@ -43,7 +46,7 @@ package struct EnrolledMember: Hashable, Sendable {
 }
 
 extension Member {
-    /// The form in the coordinator's log; the counter of the incarnation is not in it.
+    /// Encodes or decodes the member for the Raft log and its snapshots, without the incarnation's counter.
     mutating func codeStored(_ coder: inout Coder) {
         id.code(&coder)
         coder.field(&incarnation.generation)
@@ -58,7 +61,8 @@ extension Member {
         coder.field(&mark)
     }
 
-    /// The generation and mark that the member reports for its data directory.
+    /// The mark that the member reports for its data directory: its generation and the counter `mark`. See
+    /// `DirectoryCheck`.
     package var directoryMark: Incarnation { Incarnation(generation: incarnation.generation, counter: mark) }
 
     /// Whether the two descriptions differ in anything but the incarnation.

@@ -6,7 +6,7 @@ package struct LeaseSettings: Hashable, Sendable {
     package var heartbeatMilliseconds: Int64
     /// A margin for clock drift that a member subtracts from its lease, in addition to 5 % of the lease.
     package var marginMilliseconds: Int64
-    /// How long an unanswered request is believed to be under way before another node is asked.
+    /// How long beyond one heartbeat the coordinator may stay silent before the voters are asked in turn instead.
     package var timeoutMilliseconds: Int64
 
     package init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, timeoutMilliseconds: Int64 = 450)
@@ -19,7 +19,7 @@ package struct LeaseSettings: Hashable, Sendable {
 
 /// An action or event that `LeaseClient` passes to its caller.
 package enum LeaseEffect: Hashable, Sendable {
-    /// Send it on the control plane, or to this node's own coordinator when it is addressed to this node itself.
+    /// Send the message on the control plane, or deliver it locally if it is addressed to this node.
     case send(CoordinationMessage, to: NodeID)
     /// The lease was renewed until this time, in milliseconds since boot.
     case renewed(until: Int64)
@@ -36,7 +36,7 @@ package enum LeaseEffect: Hashable, Sendable {
 package final class LeaseClient {
     /// Most outstanding requests whose responses are still accepted.
     private static let requestsMax = 16
-    /// The longest lease that a configuration can ask for, in milliseconds.
+    /// The longest lease that can be configured, in milliseconds. A longer grant is cut to this.
     private static let lengthMax: Int64 = 60_000
 
     private struct Request: Hashable {
@@ -65,15 +65,16 @@ package final class LeaseClient {
 
     /// The length of the latest lease that was granted, in milliseconds.
     private var length: Int64 = 0
-    /// When the leases of an earlier coordinator that granted longer ones are over.
+    /// When any longer leases that were granted before `length` last shrank have expired, in milliseconds since boot.
     private var longerUntil = Int64.min
 
-    /// When to ask again while being enrolled, in milliseconds; doubles up to the heartbeat.
+    /// The wait before asking again after a `notEnrolled` or `tooEarly` refusal, in milliseconds. It doubles each time,
+    /// up to `heartbeatMilliseconds`.
     private var enrolmentPause: Int64 = 20
 
     /// When the lease ends, in milliseconds since boot; a past time when there is none.
     package private(set) var until = Int64.min
-    /// The shares of cluster ceilings that come with the lease.
+    /// This node's shares of the cluster-wide rate limits, which are granted with the lease.
     package var shares: HeldShares = HeldShares()
     /// The node that is believed to be the coordinator.
     package private(set) var coordinator: NodeID?
@@ -93,7 +94,7 @@ package final class LeaseClient {
         return effects
     }
 
-    /// Whether the node may act at that moment, in milliseconds since boot.
+    /// Whether the lease is valid at `now`, in milliseconds since boot.
     package func isHeld(at now: Int64) -> Bool { now < until }
 
     /// How long the leases of other members may still last, in milliseconds, judging by those that this node has got.
@@ -209,7 +210,7 @@ package final class LeaseClient {
         }
     }
 
-    /// Removes an outstanding request and returns when it was sent.
+    /// Removes the outstanding request with this number to `node`, and returns when it was sent; nil if there is none.
     private func take(_ number: UInt64, from node: NodeID) -> Int64? {
         guard let index = requests.firstIndex(where: { $0.number == number && $0.node == node }) else { return nil }
         return requests.remove(at: index).sent

@@ -3,7 +3,7 @@ import Wire
 /// What an admin has set for a member. It takes precedence over the member's configuration and survives restarts.
 package struct MemberOverride: Hashable, Sendable {
     package var isDrained: Bool = false
-    /// Nil: the configured weight applies.
+    /// The weight that an admin has set; nil if the configured weight applies.
     package var weight: UInt16?
 
     var isEmpty: Bool { !isDrained && weight == nil }

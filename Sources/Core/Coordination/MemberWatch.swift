@@ -15,7 +15,7 @@ struct MemberWatch: Sendable {
     }
 
     private static let flapsMax = 16
-    /// Lease lapses that carry no penalty, because a single long stall is not flapping.
+    /// How many lapses of a member's lease carry no penalty. A single long stall is not flapping.
     private static let lapsesFree = 1
 
     private struct Row {
@@ -29,16 +29,16 @@ struct MemberWatch: Sendable {
         var flaps: [Int64] = []
         /// The member's lease lapsed while it was alive, and has not been renewed yet.
         var isWithoutLease = false
-        /// The times at which it regained a lease after such a lapse.
+        /// The recent times at which the member regained a lease that had lapsed while it was alive.
         var lapses: [Int64] = []
     }
 
     private let settings: CoordinatorSettings
     private var rows: [NodeID: Row] = [:]
     private var brakeUntil = Int64.min
-    /// Until this time lapses are not held against members, because this node may have been unable to grant leases.
+    /// Until this time, expired leases do not count as flapping, because this node may have been unable to grant any.
     private var excusedUntil = Int64.min
-    /// Members that have begun to flap since `takeFlapping`.
+    /// The members that were penalised for another lapse of their lease since the last `takeFlapping`.
     private var flapping: [NodeID] = []
 
     init(settings: CoordinatorSettings) { self.settings = settings }
@@ -81,7 +81,8 @@ struct MemberWatch: Sendable {
         }
     }
 
-    /// Counts lease lapses of living members. A dead member's return already counts as a flap.
+    /// Records in `row` when a living member loses its lease and regains it. A dead member is skipped, because its
+    /// return already counts as a flap.
     private mutating func watchLease(_ member: Sighting, _ row: inout Row, now: Int64) {
         if !member.isAlive {
             row.isWithoutLease = false
@@ -145,7 +146,7 @@ struct MemberWatch: Sendable {
         return time
     }
 
-    /// Members whose lease has lapsed again since the last call.
+    /// Returns and clears the members that were penalised for another lapse of their lease since the last call.
     mutating func takeFlapping() -> [NodeID] {
         defer { flapping = [] }
         return flapping

@@ -23,7 +23,7 @@ struct PendingProposals: Sendable {
         timeout = settings.mutant == .edgeTriggered ? Int64.max / 2 : settings.proposalMilliseconds
     }
 
-    /// Whether to propose this now, because it is not already pending. If so, it becomes pending.
+    /// Returns true and marks `subject` as pending, unless it was proposed within `proposalMilliseconds`.
     mutating func start(_ subject: Subject, now: Int64) -> Bool {
         if let until = subjects[subject], now < until { return false }
         if subjects.count > 4096 { subjects = subjects.filter { $0.value > now } }
@@ -31,12 +31,12 @@ struct PendingProposals: Sendable {
         return true
     }
 
-    /// Whether to propose an entry of this epoch now.
+    /// Returns true and marks the shard's entry for `epoch` as pending, unless it was proposed recently.
     mutating func startPlace(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
         Self.start(&places[Int(shard)], epoch, now, timeout)
     }
 
-    /// Whether to propose that this epoch is confirmed now.
+    /// Returns true and marks the confirmation of the shard's `epoch` as pending, unless it was proposed recently.
     mutating func startConfirm(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
         Self.start(&confirms[Int(shard)], epoch, now, timeout)
     }
@@ -44,7 +44,7 @@ struct PendingProposals: Sendable {
     /// Whether a confirmation of this epoch was proposed, however long ago.
     func hasProposedConfirm(_ shard: UInt16, epoch: UInt64) -> Bool { confirms[Int(shard)].epoch == epoch }
 
-    /// Whether to ask the owner of this epoch for a handoff now.
+    /// Returns true and marks a handoff request for the shard's `epoch` as pending, unless one was sent recently.
     mutating func startHandoff(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
         Self.start(&handoffs[Int(shard)], epoch, now, timeout)
     }

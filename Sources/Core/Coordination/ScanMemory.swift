@@ -18,10 +18,10 @@ struct ScanMemory: Sendable {
     private var isPaused: Bool = false
     /// For each shard, the epoch at which it needed no change; 0 if unknown.
     private var calm = [UInt64](repeating: 0, count: Placement.entryCount)
-    /// For each shard, the epoch at which it needed new replicas but no further move was allowed.
+    /// For each shard, the epoch at which it needed new replicas while no more moves were allowed; 0 if unknown.
     private var deferred = [UInt64](repeating: 0, count: Placement.entryCount)
 
-    /// Clears the cache when the members, the number of replicas or the pause have changed.
+    /// Clears the cache if the members or the number of replicas have changed, or rebalancing was paused or resumed.
     mutating func follow(_ key: ScanKey) {
         guard
             key.abilities != abilities || key.candidates != candidates || key.replicas != replicas

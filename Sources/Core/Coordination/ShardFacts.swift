@@ -5,7 +5,7 @@ import Wire
 struct ShardFacts: Sendable {
     struct Row: Hashable, Sendable {
         var epoch: UInt64 = 0
-        /// When this coordinator saw the epoch first, in milliseconds since boot.
+        /// When this coordinator first saw the shard in `epoch`, in milliseconds since boot.
         var since = Int64.min
         var isActive = false
         var isReleased = false
@@ -21,7 +21,7 @@ struct ShardFacts: Sendable {
     private(set) var version: UInt64 = 0
     private var placementVersion = UInt64.max
 
-    /// Drops the reports about past epochs.
+    /// Resets the row of each shard whose epoch has changed in `placement`.
     mutating func follow(_ placement: Placement, now: Int64) {
         guard placement.version != placementVersion else { return }
         placementVersion = placement.version

@@ -5,11 +5,11 @@ import Wire
 enum ShardStep: Hashable {
     /// The shard needs no change.
     case none
-    /// Something is under way, or has to be waited for.
+    /// The shard needs a change, but must wait, for example for a lease to expire or a learner to catch up.
     case wait
     /// No node can serve the shard, because too few of its replicas are alive.
     case closed
-    /// The shard gets a new entry. `isMove` says that data begins to move.
+    /// The shard gets this new entry. `isMove` says that it starts copying data to a node, which `movesMax` limits.
     case place(ShardEntry, isMove: Bool)
     /// The shard's former replicas can be forgotten.
     case confirm
@@ -28,7 +28,7 @@ struct ShardJudge {
     /// How many shards each member owns, including those assigned during this scan.
     var owned: [NodeID: Int]
 
-    /// The next step of a shard. `goal` is the plan's.
+    /// Decides a shard's next step. `goal` is its replicas in the `PlacementPlan`, the owner first.
     mutating func step(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, goal: [NodeID]) -> ShardStep {
         guard let owner = entry.owner else { return first(shard, entry, goal) }
         let wanted = wanted(entry, goal)
@@ -48,7 +48,8 @@ struct ShardJudge {
 
     private func mayAct(_ node: NodeID) -> Bool { situation.has(node, .mayAct) }
 
-    /// Places a shard for the first time. There are no replicas to read.
+    /// The step for a shard that was never placed: it gets the replicas in `goal`, once there are enough, all of them
+    /// are alive and the first can get a lease.
     private func first(_ shard: UInt16, _ entry: ShardEntry, _ goal: [NodeID]) -> ShardStep {
         guard goal.count == replicas, living(goal) == goal.count, let owner = goal.first, mayAct(owner) else {
             return .wait
@@ -59,13 +60,14 @@ struct ShardJudge {
             isMove: false)
     }
 
-    /// The registry's learners, which are all other members. A member that is left out for even one epoch discards its
-    /// table, and misses tokens that are unregistered while it has starts in flight.
+    /// The device registry's learners: all members that are not among its `replicas`. A member that is left out for
+    /// even one epoch discards its table, and misses tokens that are unregistered while it has starts in flight.
     func listeners(_ replicas: [NodeID]) -> [NodeID] {
         situation.present.map(\.member.id).filter { !replicas.contains($0) }.sorted()
     }
 
-    /// The plan's replicas, topped up with current ones (dead, but they may return) when the plan has too few.
+    /// The replicas that the shard should have: `goal`, topped up with current ones if the plan has too few. Those may
+    /// be dead, but could return.
     private func wanted(_ entry: ShardEntry, _ goal: [NodeID]) -> [NodeID] {
         guard goal.count < replicas else { return goal }
         let kept = entry.replicas.filter { !goal.contains($0) && situation.has($0, .takesShards) }
@@ -98,7 +100,8 @@ struct ShardJudge {
             isMove: false)
     }
 
-    /// Whether a member can serve as soon as it has a lease, and is not being refused one.
+    /// Whether a member could take over a shard as soon as it has a lease: it is alive, is not being refused one, and
+    /// is neither draining nor unable to serve.
     private func returns(_ node: NodeID) -> Bool {
         situation.has(node, .living) && !situation.has(node, .barred) && !givesUp(node)
     }
@@ -106,8 +109,8 @@ struct ShardJudge {
     private func successor(
         _ able: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> NodeID? {
-        // Prefer nodes that are neither draining nor unable to serve, and then any node over the previous owner. The
-        // planned owner wins unless it has just released the shard, or is unfit while another is fit.
+        // The planned owner wins, unless it has just released the shard, or is draining or unable to serve while
+        // another replica is not. Otherwise prefer a healthy node, then any node over the previous owner.
         if let planned = wanted.first, able.contains(planned), !givesUp(planned) || able.allSatisfy(givesUp),
             !facts.isReleased || planned != entry.owner
         {
@@ -122,7 +125,7 @@ struct ShardJudge {
         return able.min { rank($0) < rank($1) }
     }
 
-    /// Whether the living nodes form a read quorum, which together has every committed change.
+    /// Whether enough of `nodes` are alive to form a read quorum, which together has every committed change.
     private func isReadable(_ nodes: [NodeID]) -> Bool {
         living(nodes) >= ShardEntry.readsNeeded(of: nodes.count)
     }
@@ -154,8 +157,9 @@ struct ShardJudge {
         }
     }
 
-    /// Replaces the permanently lost one of two replicas, without which no write can commit. The owner has every
-    /// committed change, so the new replica need not catch up first.
+    /// For a shard with two replicas, the step that replaces the one that is permanently lost; nil in any other case.
+    /// No write can commit until then. The owner has every committed change, so the new replica need not catch up
+    /// first.
     private func rescue(_ shard: UInt16, _ entry: ShardEntry, _ wanted: [NodeID]) -> ShardStep? {
         guard entry.replicas.count == 2, let owner = entry.owner, !wanted.isEmpty,
             entry.former.isEmpty || entry.former.contains(owner) && entry.formerReadsNeeded == 1,
@@ -184,7 +188,7 @@ struct ShardJudge {
         if situation.has(owner, .draining), entry.replicas.contains(where: { isWilling($0) }) { return .handoff }
         let learners = isRegistry ? listeners(entry.replicas) : missing
         guard isSame(learners, entry.learners) else {
-            // A move ends only when all its learners have caught up.
+            // Add learners only if every living one can store the shard: a move ends only when all have caught up.
             let mayBegin = missing.allSatisfy { situation.canLearn($0) || !situation.isAlive($0) }
             let able = learners.filter { entry.learners.contains($0) || isRegistry || mayBegin && mayAct($0) }
             return learn(entry, facts, able, isRegistry: isRegistry)
@@ -218,8 +222,8 @@ struct ShardJudge {
 
     private func givesUp(_ node: NodeID) -> Bool { situation.has(node, .draining) || situation.has(node, .hindered) }
 
-    /// Changes the learners, but not during a failover, which the new epoch would restart. The registry is small and
-    /// needed everywhere, so it is exempt from the limit on moves.
+    /// The step that sets the shard's learners. It waits while a failover is running and not overdue, because the new
+    /// epoch would restart that. The device registry is needed everywhere, so it is exempt from the limit on moves.
     private func learn(
         _ entry: ShardEntry, _ facts: ShardFacts.Row, _ learners: [NodeID], isRegistry: Bool
     ) -> ShardStep {

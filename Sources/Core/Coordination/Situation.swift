@@ -26,7 +26,7 @@ struct Situation {
         static let barred = Ability(rawValue: 256)
         /// The member's disk or data port is failing, so it cannot hold replicas either.
         static let takesNoReplicas = Ability(rawValue: 512)
-        /// The member's replicas count towards a quorum.
+        /// The member is alive and was not removed, so its replicas count towards a quorum.
         static let living: Ability = [.alive, .present]
     }
 
@@ -35,18 +35,18 @@ struct Situation {
     /// The members that were not removed, sorted by member number.
     let present: [EnrolledMember]
     let abilities: [NodeID: Ability]
-    /// Every lease of an earlier coordinator is over.
+    /// Whether every lease that an earlier coordinator granted has certainly expired.
     let isPastWait: Bool
 
     func has(_ node: NodeID, _ ability: Ability) -> Bool { abilities[node]?.contains(ability) ?? false }
 
     func isAlive(_ node: NodeID) -> Bool { has(node, .alive) }
 
-    /// Whether a member can be expected to catch up with a shard. One whose disk is full would occupy one of the
-    /// `movesMax` slots forever.
+    /// Whether a member is alive and can store replicas, and so can catch up as a learner. One whose disk is full would
+    /// occupy one of the `movesMax` slots forever.
     func canLearn(_ node: NodeID) -> Bool { isAlive(node) && !has(node, .takesNoReplicas) }
 
-    /// Whether a shard is being transferred to a living learner, and none of its living learners is unable to store it.
+    /// Whether the shard has a living learner, and all of its living learners can store it.
     func isMoving(_ entry: ShardEntry) -> Bool {
         entry.learners.contains(where: isAlive) && entry.learners.allSatisfy { canLearn($0) || !isAlive($0) }
     }
@@ -102,7 +102,8 @@ extension Coordinator {
         return ability
     }
 
-    /// Marks members as draining that have been unable to serve for the grace period, if another member can take over.
+    /// Adds `draining` to members that have been unable to serve for `hinderedGraceMilliseconds`, provided that another
+    /// member can take over their shards.
     private func relieveHindered(_ abilities: inout [NodeID: Situation.Ability], _ now: Int64) {
         guard !hindered.isEmpty else { return }
         let hasSuccessor = abilities.contains { node, ability in

@@ -23,7 +23,7 @@ package enum Checksum {
     private static func update(_ start: UInt32, _ bytes: ArraySlice<UInt8>) -> UInt32 {
         tables.withUnsafeBufferPointer { tables in
             bytes.withUnsafeBytes { bytes in
-                /// What the four bytes of a word contribute if `later` more bytes follow them.
+                /// The contribution of a word's four bytes to the checksum, if `later` more bytes follow them.
                 func sum(_ word: UInt32, later: Int) -> UInt32 {
                     let first =
                         tables[(later + 3) << 8 | Int(word & 0xff)] ^ tables[(later + 2) << 8 | Int(word >> 8 & 0xff)]
@@ -36,7 +36,7 @@ package enum Checksum {
                 var value = start
                 var place = 0
                 while place + 16 <= bytes.count {
-                    // Only the first word depends on the round before, so the processor can look the others up early.
+                    // Only the first word depends on the previous iteration, so the CPU can look up the others early.
                     let rest = sum(word(place + 4), later: 8) ^ sum(word(place + 8), later: 4)
                     value = rest ^ sum(word(place + 12), later: 0) ^ sum(word(place) ^ value, later: 12)
                     place += 16

@@ -1,6 +1,6 @@
 package import Wire
 
-/// Stored values that end with a checksum.
+/// Encodes and decodes stored values that end with a checksum.
 extension Coder {
     private static let checksumBytes = 4
 
@@ -17,7 +17,8 @@ extension Coder {
         return bytes
     }
 
-    /// Reads `fields` from the bytes before the checksum. Returns false if they or the checksum are wrong.
+    /// Verifies the trailing checksum over `key` and the other bytes, and then decodes those bytes with `fields`.
+    /// Returns false if the checksum is wrong or decoding fails.
     package static func decode(_ bytes: [UInt8], sealedWith key: [UInt8], _ fields: (inout Coder) -> Void) -> Bool {
         guard bytes.count > checksumBytes else { return false }
         let body = bytes.dropLast(checksumBytes)

@@ -12,7 +12,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     package static let oldest: FeatureLevel = allCases[0]
     package static let newest: FeatureLevel = allCases[allCases.count - 1]
 
-    /// The highest level of a member that speaks this minor version of the mesh protocol.
+    /// The highest feature level of a member that speaks this minor version of the mesh protocol.
     package init(meshMinor: UInt8) { self = Self.allCases.last { $0.meshMinor <= meshMinor } ?? .oldest }
 
     private var meshMinor: UInt8 {
@@ -30,24 +30,27 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
 }
 
 extension FeatureLevel {
-    /// Something that an older member would refuse, drop or misread.
+    /// A feature that is off until the cluster reaches its `level`, because a member running an older release would
+    /// refuse, drop or misread its rows or messages.
     package enum Feature: Sendable {
-        /// FCM tokens, and the subscribers that their starts register.
+        /// Android devices: their FCM tokens, and the subscriptions that a start creates for those tokens.
         case android
         /// Starts with topics, several recipients or localized alerts, and the rows of start requests.
         case audiences
-        /// The records of cards, and their renewal.
+        /// Keeping a record of each card on a device, and renewing cards before the eight-hour limit.
         case cards
-        /// Statuses in lists of cards, muting, ending and restarting single cards, and former names of devices.
+        /// Statuses in a phone's list of its cards; muting, ending or restarting a single card; a device's former
+        /// names.
         case cardControl
         case channelAdoption
-        /// Profiles, topics, sign-outs and erasure.
+        /// Device profiles, the topics that devices follow, sign-outs and the erasure of users.
         case deviceProfiles
         /// Reloading a node's configuration through another node.
         case forwardedReload
-        /// Holding starts back from a phone with five cards. Older members do not say when it has room again.
+        /// Holding starts back from a phone that already shows five cards. An older member would not report when the
+        /// phone has room again.
         case fullPhones
-        /// Erasing the names that a user's phones had as guests.
+        /// Erasing a user also erases the names under which that user's phones were registered as guests.
         case guestErasure
         case lifecycleFields
         /// An immediate end after a scheduled one, in a split activity. An older partition would ignore it.
@@ -56,14 +59,14 @@ extension FeatureLevel {
         case partitions
         /// Searching all parts of a split activity for a token, and telling new partitions of ended users.
         case partitionParity
-        /// Draining, weights and pausing by command.
+        /// The admin commands that drain a node, set its weight or pause rebalancing.
         case placementCommands
         /// The higher defaults of the `limits` settings.
         case raisedLimits
         /// Starts with `replace`.
         case replacingStarts
         case timelines
-        /// Asking every node whether a sign-out finds update tokens there.
+        /// When a sign-out matches no registered device, asking every node whether it holds update tokens for it.
         case signOutSearch
         case tokenEnvironments
         /// Export and import.
@@ -71,7 +74,7 @@ extension FeatureLevel {
         /// Pages of start records that say when each wait for an update token began.
         case waitTimes
 
-        /// The first level that has the feature.
+        /// The lowest feature level that supports the feature.
         package var level: FeatureLevel {
             switch self {
             case .audiences, .cards, .channelAdoption, .deviceProfiles, .forwardedReload, .lifecycleFields,

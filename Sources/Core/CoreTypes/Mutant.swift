@@ -1,45 +1,45 @@
-/// Known faults that can be switched on at run time, one at a time, to show that the simulation finds them. Nothing but
-/// the simulation sets one.
+/// Deliberate bugs that can be switched on at run time, one at a time, to show that the simulation finds them. Each
+/// case describes the wrong behaviour. Only the simulation sets one.
 package enum Mutant: String, CaseIterable, Sendable {
     // MARK: Consensus
 
     /// A vote is not written to disk.
     case voteNotPersisted
-    /// A candidate with a shorter log gets the vote.
+    /// A candidate gets a vote although its log is behind the voter's.
     case ignoreLogFreshness
     /// Half of the voters count as a majority.
     case majorityTooSmall
-    /// A follower acknowledges entries beyond the ones it has compared.
+    /// A follower acknowledges its whole log, including entries that it has not compared with the leader's.
     case staleTailAcknowledged
-    /// A conflicting tail is cut in memory and not on disk.
+    /// Log entries that conflict with the leader's are removed from memory, but not from disk.
     case truncateNotSaved
     /// Entries of earlier terms are committed by counting replicas, and a term begins without an entry of its own.
     case commitEarlierTermWithoutNoOp
     /// A follower acknowledges entries before they are durable.
     case ackBeforeSave
-    /// A second candidate of the same term gets the vote as well.
+    /// A voter grants its vote to a second candidate in the same term.
     case doubleVote
-    /// A snapshot leaves a conflicting tail behind it.
+    /// Installing a snapshot keeps the later log entries even if they conflict with it.
     case snapshotKeepsConflictingTail
-    /// Voters change although the last change is not committed.
+    /// The voters are changed without the safety checks, such as that the previous change is committed.
     case singleStepRuleDropped
 
     // MARK: Membership
 
-    /// A new run of a member that looks alive is not noticed.
+    /// The restart of a member is not noticed while its previous run still looks alive.
     case newRunIgnored
 
     // MARK: Coordinator
 
-    /// A new coordinator reassigns at once.
+    /// A new coordinator reassigns shards without waiting for its predecessor's leases to expire.
     case noLeaseWaitAfterElection
     /// A lease is not bound to the node's generation.
     case leaseNotBoundToGeneration
-    /// Shards are reassigned while their owner's lease runs.
+    /// Shards are reassigned before their owner's lease has expired.
     case reassignWithoutLeaseEnd
-    /// The coordinator does not repeat a decision that was lost.
+    /// The coordinator does not repeat a proposal or handoff request that was lost.
     case edgeTriggered
-    /// A change of replicas forgets the former ones at once.
+    /// A change of a shard's replicas does not record the former replicas in `ShardEntry.former`.
     case formerNotKept
     /// A learner becomes a replica before it is in sync.
     case swapInUnsyncedLearner
@@ -49,13 +49,13 @@ package enum Mutant: String, CaseIterable, Sendable {
     case clockRuleDropped
     /// A node trusts its wall clock although the clock has just jumped.
     case clockStepIgnored
-    /// Replicas are chosen without looking at zones.
+    /// Replicas are placed without regard to the nodes' zones.
     case zonesIgnored
     /// The replicas on a member that has just died are rebuilt elsewhere at once.
     case givenUpAtOnce
     /// Placement is planned as if no node had replicas yet.
     case planFromNothing
-    /// After a lost response, another system's channel is mistaken for the one that was being created.
+    /// After APNs' response to creating a channel is lost, a channel that another system created is adopted instead.
     case foreignChannelAdopted
 
     // MARK: Shards
@@ -66,13 +66,13 @@ package enum Mutant: String, CaseIterable, Sendable {
     case twoCopiesAreEnough
     /// A new owner does not read the other replicas.
     case noQuorumRead
-    /// Replicas accept changes from epochs below their promise.
+    /// A replica accepts changes from an epoch below the one that it has promised.
     case noEpochFence
-    /// A promise is not written to disk.
+    /// A replica does not write the epoch that it has promised to disk.
     case promiseNotPersisted
-    /// A replica responds to an outdated request with the epoch in its log, without having promised that epoch.
+    /// A replica answers an outdated promise request with the shard's current epoch, without having promised it.
     case epochNamedUnpromised
-    /// A new owner takes the lowest watermark it reads.
+    /// A new owner continues from the least advanced replica that it has read, instead of the most advanced.
     case lowestWatermarkWins
     /// A new owner acts before the first change of its epoch is on a write quorum.
     case epochNotOpened
@@ -80,9 +80,9 @@ package enum Mutant: String, CaseIterable, Sendable {
     case copiedBeforeStored
     /// A replica accepts a change although it lacks earlier ones.
     case gapAccepted
-    /// Changes that were never committed stay in a replica's table.
+    /// A replica whose history has diverged is sent only newer rows, and so keeps changes that were never committed.
     case divergentTailKept
-    /// Tombstones are dropped at once.
+    /// A deleted row leaves no tombstone, so a lagging replica can miss the deletion.
     case tombstonesDroppedEarly
     /// A new owner does not read the former replicas.
     case formerNotRead
@@ -91,16 +91,17 @@ package enum Mutant: String, CaseIterable, Sendable {
 
     // MARK: Owner and node
 
-    /// A node goes on with an old copy of its data directory.
+    /// A node keeps running although a peer has shown its data directory to be an old copy.
     case oldDirectoryTrusted
-    /// Rows that waited for a slow disk are flagged as a retry although earlier batches may still fail.
+    /// A batch is flagged as the retry of failed writes although earlier batches may still fail, so it can lack their
+    /// rows.
     case retryLacksRows
     /// A node does not report that its disk is failing.
     case sickDiskHidden
     /// A node does not report that it cannot replicate.
     case strandingHidden
 
-    /// Sending goes on without a lease.
+    /// A node keeps sending pushes without a lease.
     case sendWithoutLease
     /// A new owner resends nothing after a failover.
     case noReassertion
@@ -116,19 +117,19 @@ package enum Mutant: String, CaseIterable, Sendable {
     case lostAnswersGivenUp
     /// Events are acknowledged before they are on a write quorum.
     case ackBeforeCommit
-    /// Records go to lanes before they are on a write quorum.
+    /// Event records are offered to the lanes before they are on a write quorum.
     case sendBeforeCommit
     /// An ended key accepts updates.
     case endNotFinal
     /// An event with a repeated ID is treated as a new event.
     case repeatsForgotten
-    /// A shard that moved away goes on being sent from here.
+    /// The lanes of a shard's former owner keep sending its pushes.
     case lanesKeepMovedShards
     /// A start that was under way when its shard moved is sent again.
     case startSentAgain
-    /// A node that takes over the registry begins with an empty one.
+    /// A node that takes over the device registry begins with an empty one.
     case registryForgotten
-    /// A node that does not own the registry ignores its changes.
+    /// A node that does not own the device registry ignores the registry's changes.
     case registryNotHeard
 
     /// A removed update token stays on disk.
@@ -141,33 +142,33 @@ package enum Mutant: String, CaseIterable, Sendable {
     case importantNotHeld
     /// A subscriber whose lane gave an offer back counts as having the record.
     case givenBackForgotten
-    /// A channel that replaces a lost one counts as having the key's state.
+    /// A channel that replaces a lost one is not sent the key's current state.
     case newChannelLacksNothing
-    /// An alert that was passed on goes to all tokens, including those that have already had it.
+    /// An alert that a handoff passed on to the new owner goes to all tokens, including those that already had it.
     case passedOnAlertRingsForAll
     /// Lanes are not told when an event expires.
     case expiryNotPassedOn
-    /// A pool is not told that a connection fails its requests.
+    /// A connection pool is not told that the requests on one of its connections fail.
     case sickConnectionKept
-    /// A start that APNs has deferred is not taken back for the next owner.
+    /// At a handoff, a start that APNs has deferred is not recalled for the next owner to send.
     case startNotPutBack
-    /// An owner that keeps a shard restarts it in the next epoch, which loses the starts that it was sending.
+    /// An owner that keeps a shard into its next epoch reloads the shard, which loses the starts that it was sending.
     case nextEpochRestarts
     /// An event that a later one has replaced gets no receipt.
     case receiptWithheld
-    /// An event that a later one has replaced is reported as such, even if APNs has accepted it.
+    /// An event that a later one has replaced is reported as `superseded`, even if APNs has accepted it.
     case receiptUntrue
-    /// Replaced events whose outcome was lost with their owner never get one.
+    /// A replaced event whose outcome was lost with its owner never gets an outcome.
     case lostEventsStayOpen
     /// A new owner assumes that a plain update without an outcome was never sent.
     case formerSendsDenied
-    /// An event for two keys is acknowledged as soon as the channel's half is on a write quorum.
+    /// An event for both a channel and an activity is acknowledged once the channel's half alone is committed.
     case secondHalfNotAwaited
     /// A start whose response was lost is followed by its fallback alert.
     case fallbackAfterLostAnswer
-    /// A node that has reached its limit on keys creates more.
+    /// A node keeps creating keys after it has reached its limit on keys.
     case namesBeyondLimit
-    /// An event does not count as a use of its key.
+    /// An event does not count as a use of its key, so a key that still gets events can be forgotten.
     case eventIsNoUse
 
     // MARK: Gateway

@@ -2,18 +2,19 @@ package import Wire
 
 /// The placement of one shard: its epoch, owner, replicas and learners.
 package struct ShardEntry: Hashable, Sendable {
-    /// Most replicas, and most former replicas, accepted when decoding an entry.
+    /// The most nodes that `replicas` or `former` may list. A longer list is refused when an entry is decoded.
     package static let replicasMax = 8
 
-    /// Increases when the entry is replaced and when the owner restarts, but not when `former` is cleared. 0 means that
-    /// the shard was never placed.
+    /// Numbers the shard's successive placements; 0 means that it was never placed. It increases when the entry is
+    /// replaced and when the owner restarts, but not when `former` is cleared.
     package var epoch: UInt64
     /// The replicas, the owner first; empty until the shard is placed.
     package var replicas: [NodeID]
-    /// Members that receive the changes but count for no quorum: future replicas, or readers of the registry.
+    /// Members that receive the shard's changes but count towards no quorum: future replicas or, for the device
+    /// registry, every member that is not a replica.
     package var learners: [NodeID]
-    /// The replicas before the set changed, until the owner confirms `epoch`; empty when there is nothing to confirm.
-    /// After an accepted loss it is `givenUp` and the survivors.
+    /// The previous replicas, which a new owner must also read. Empty once the owner has confirmed that it serves
+    /// `epoch`. After an accepted loss, it holds the placeholder `givenUp` and the surviving nodes.
     package var former: [NodeID]
 
     package init(epoch: UInt64 = 0, replicas: [NodeID] = [], learners: [NodeID] = [], former: [NodeID] = []) {
@@ -42,14 +43,16 @@ package struct ShardEntry: Hashable, Sendable {
 
     // MARK: Lost replicas
 
-    /// A placeholder in `former` for the nodes that were lost with a majority of the voters. It never responds.
+    /// A placeholder in `former` for the nodes that were gone when `carillon cluster recover` ran. It never responds,
+    /// so the shard stays closed until an operator accepts the loss.
     package static let lost = NodeID(high: .max, low: .max)
     /// A placeholder in `former` for the replicas whose loss an operator has accepted. A new owner does not wait for
     /// it.
     package static let givenUp = NodeID(high: .max, low: .max - 1)
 
-    /// Whether the shard may lack committed changes, and its owner has yet to confirm that the surviving records have
-    /// expired. It accepts no requests until then, because another failover would expire their records too.
+    /// Whether an operator has accepted a loss of replicas, and the owner has not yet confirmed that it has expired the
+    /// surviving event records. The shard accepts no requests until then, because another failover would expire the new
+    /// requests' records too.
     package var isAfterLoss: Bool { former.contains(Self.givenUp) }
 
     /// The nodes in `former`, without the `givenUp` placeholder.
@@ -62,7 +65,7 @@ package struct ShardEntry: Hashable, Sendable {
             ? formerNodes.count : Self.readsNeeded(of: former.count)
     }
 
-    /// Makes `former` a placeholder and as many of the nodes as fit.
+    /// Sets `former` to `placeholder` followed by `nodes`, cut off at `replicasMax` elements.
     package mutating func setFormer(_ placeholder: NodeID, and nodes: [NodeID]) {
         former = [placeholder] + nodes.filter { $0 != placeholder }.prefix(ShardEntry.replicasMax - 1)
     }

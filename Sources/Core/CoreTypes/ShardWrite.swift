@@ -4,7 +4,7 @@ package import Wire
 package struct ShardWrite: Hashable, Sendable {
     /// The new row; a tombstone deletes the old one.
     package var content: RowContent
-    /// The shard's number, from 0 to 4096.
+    /// The shard's number: 0…4095 for keys, or `Shard.registry` (4096) for the device registry.
     package var shard: UInt16
 
     package init(shard: UInt16, _ content: RowContent) {

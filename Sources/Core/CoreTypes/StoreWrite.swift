@@ -7,7 +7,7 @@ package struct StoreWrite: Hashable, Sendable {
     /// The new value; nil deletes the row.
     package let value: [UInt8]?
 
-    /// Makes a write; nil deletes.
+    /// Creates a write. A nil `value` deletes the row.
     package init(kind: StoredKind, key: [UInt8], value: [UInt8]?) {
         self.kind = kind
         self.key = key

@@ -1,26 +1,26 @@
-/// What a stored row holds. Raw values are on disk: never renumber, never use again.
+/// The kind of a stored row. The raw values are written to disk, so never renumber or reuse one.
 package enum StoredKind: UInt8, Sendable, CaseIterable {
-    /// The newest record of a key, with hashes of its last 16 event IDs. Row key: `Key.nameBytes`.
+    /// A key's newest event record, with hashes of the key's last 16 event IDs. Row key: `Key.nameBytes`.
     case record = 1
-    /// The protected record, which is kept beside the newest. Row key: `Key.nameBytes`.
+    /// A key's `protected` event record, which is kept beside the newest one. Row key: `Key.nameBytes`.
     case beside = 2
     /// The event up to which a key's alerts may have been sent to APNs. Row key: `Key.nameBytes`.
     case intent = 3
     /// Outcomes of a key's last events, stored apart from the record so that settling rewrites no payload.
     /// Row key: `Key.nameBytes`.
     case settlement = 4
-    /// A registered token. Row key: `TokenRow.key`.
+    /// An update token that is registered for an activity. Row key: `TokenRow.key`.
     case token = 5
     /// A channel of the catalogue. Row key: `Key.nameBytes`.
     case channel = 6
-    /// Marks a token that has not had the state since it registered, or holds an `UnalertedRow` or a quarantined
-    /// token's `RejectionRecord`. Row key: `TokenRow.key`.
+    /// Marks an update token that has not been sent the key's state since it registered. The row may instead hold an
+    /// `UnalertedRow`, or the `RejectionRecord` of a quarantined token. Row key: `TokenRow.key`.
     case behind = 8
     /// A push-to-start or ordinary token of a device. Row key: `DeviceRows.tokenKey`.
     case deviceToken = 9
     /// The start of an activity on a device. Row key: `DeviceStartRows.startKey`.
     case start = 10
-    /// When a device had its last starts. Row key: `DeviceStartRows.timesKey`.
+    /// The times of a device's most recent starts. Row key: `DeviceStartRows.timesKey`.
     case startTimes = 11
     /// A start request or a page of start records. Row key: `StartRowKey`.
     case startPlan = 12
@@ -43,13 +43,14 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case node = 32
     /// The cluster's `BootstrapConfiguration`: its identity, shard seed and first voters.
     case charter = 33
-    /// Term and vote of consensus.
+    /// This node's Raft term and vote (`Ballot`).
     case consensus = 34
     /// An entry of the coordinator's log. Row key: its index, big-endian.
     case logEntry = 35
     /// The snapshot of the cluster state from which the log continues.
     case logSnapshot = 36
-    /// Promise, watermark and base of a shard's table. Row key: its number, big-endian.
+    /// The promised epoch, watermark and validity of this node's replica of a shard. Row key: the shard's number,
+    /// big-endian.
     case shardState = 37
 
     /// Whether rows of this kind belong to a shard's table, and are therefore replicated.
@@ -60,7 +61,7 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
         self == .deviceToken || self == .deviceProfile || self == .signOut || self == .erasure
     }
 
-    /// The kind of a row of a shard's table; nil if this program knows no such kind.
+    /// The kind with this raw value; nil if there is none, or if its rows do not belong to a shard's table.
     package init?(inShardTable number: UInt8) {
         guard let kind = Self(rawValue: number), kind.isInShardTable else { return nil }
         self = kind

@@ -3,14 +3,14 @@ package import Wire
 /// A process that claims the name of a living member. Usually it is that member after a restart. If the member still
 /// responds, two processes run under one name: a disk was cloned, or a supervisor started a second container.
 package struct DuplicateNode: Hashable, Sendable {
-    /// The process that came later, as it describes itself.
+    /// The duplicate process's own description of itself.
     package let member: Member
     /// The control address of the process that remains the member.
     package internal(set) var control: String
     /// Whether both processes are alive: the member responded to a ping sent after the duplicate appeared.
     package internal(set) var isProven = false
 
-    /// When it was heard first and last, in milliseconds since boot.
+    /// When the duplicate was first heard from, in milliseconds since boot. `heardAt` is when it last was.
     let since: Int64
     var heardAt: Int64
     /// When to ping the member again, or to repeat the refusal to a proven duplicate.

@@ -2,36 +2,38 @@ package import CarillonCoreTypes
 
 /// Settings for probes, suspicion and gossip. The initializer clamps values that are out of range.
 package struct GossipSettings: Hashable, Sendable {
-    /// One member is probed in each such interval, in milliseconds. It is multiplied by (health + 1).
+    /// The interval in which one member is probed, in milliseconds. It is multiplied by `Membership.health` + 1.
     package var probeMilliseconds: Int64
-    /// How long to wait for a direct ack before probing indirectly, in milliseconds. It is multiplied by (health + 1).
+    /// How long to wait for a direct ack before probing indirectly, in milliseconds. It is multiplied by
+    /// `Membership.health` + 1.
     package var timeoutMilliseconds: Int64
     /// How many members are asked to probe indirectly.
     package var indirectProbes: Int
-    /// The shortest suspicion is `factor × max(1, log10 members) × probe`.
+    /// Scales the shortest time that a suspect gets before it is declared dead, which is `suspicionFactor × max(1,
+    /// log10 members) × probeMilliseconds`.
     package var suspicionFactor: Int
     /// The longest suspicion as a multiple of the shortest. It applies while no other member confirms the suspicion.
     package var suspicionMaxFactor: Int
-    /// Confirmations by others that bring a suspicion down to 1.3 times the shortest.
+    /// How many other members must confirm a suspicion to cut its time-out to 1.3 times the shortest.
     package var confirmations: Int
-    /// Interval of gossip outside of probes, in milliseconds; only while there is news.
+    /// The interval between rounds of gossip while there are updates to spread, in milliseconds.
     package var gossipMilliseconds: Int64
     /// How many members receive each round of gossip.
     package var gossipPeers: Int
-    /// Interval in which one dead member and one seed are probed, in milliseconds, for ever.
+    /// The interval at which one dead member and one absent seed are probed, in milliseconds. Probing never stops.
     package var deadProbeMilliseconds: Int64
     /// Interval in which seeds are contacted while no other member is known to be alive, in milliseconds.
     package var aloneMilliseconds: Int64
-    /// Seeds that are asked at once at the start and while alone.
+    /// How many named seeds are sent a join request at once while this node knows no living peer.
     package var joinSeeds: Int
     /// Interval between full table exchanges with one member, in milliseconds. It grows logarithmically with the size
     /// of the cluster beyond 32 members.
     package var exchangeMilliseconds: Int64
-    /// Highest value of the local health.
+    /// The upper limit of `Membership.health`, the score that lengthens probe time-outs when this node seems at fault.
     package var healthMax: Int
-    /// The most rows in the table, including this node's.
+    /// The most rows in the membership table, including this node's.
     package var membersMax: Int
-    /// Most pings under way on behalf of others.
+    /// The most indirect probes that this node runs for other members at a time.
     package var relaysMax: Int
     /// A fault that the simulation must find; nil outside of it.
     package var mutant: Mutant?

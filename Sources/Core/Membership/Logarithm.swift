@@ -14,7 +14,6 @@ enum Logarithm {
         return 2 * sum + Double(value.exponent) * 0.693_147_180_559_945_3
     }
 
-    /// Logarithm to the base of ten.
     static func decimal(_ value: Double) -> Double { natural(value) / 2.302_585_092_994_045_7 }
 
     /// The smallest `digits` with 10^digits >= `value`, at least 0.

@@ -8,21 +8,24 @@ package import Wire
 extension Membership {
     /// How long the member has to respond before its later run is accepted, in milliseconds.
     private static var responseMilliseconds: Int64 { 500 }
-    /// The intervals between pings to the member, and between refusals sent to a duplicate.
+    /// The interval between pings to a member whose name a duplicate claims, in milliseconds. `tellMilliseconds` is the
+    /// interval between refusals sent to a proven duplicate.
     private static var askMilliseconds: Int64 { 150 }
     private static var tellMilliseconds: Int64 { 500 }
     /// A duplicate that is silent for this long is forgotten.
     private static var forgetMilliseconds: Int64 { 5_000 }
     /// How long a member is gone before its duplicate may take its place.
     private static var successionMilliseconds: Int64 { 30_000 }
-    /// How long messages from an earlier run must keep arriving before that run counts as alive.
+    /// How long messages from a member's earlier run must keep arriving before that run counts as a duplicate.
     private static var earlierMilliseconds: Int64 { 1_500 }
     private static var duplicatesMax: Int { 16 }
 
     /// Processes proven to be running under the name of a living member.
     package var provenDuplicates: [DuplicateNode] { duplicates.filter(\.isProven) }
 
-    /// Whether a later run that asks to join has to wait. A run learnt of through gossip was checked where it joined.
+    /// Whether to ignore, for now, a join by a later run of the member in row `index`, because the earlier run may
+    /// still be alive. The first such join starts pinging the earlier run. A run learnt of through gossip needs no such
+    /// check, because the node that it joined through has made it.
     func mustWait(_ member: Member, _ index: Int, now: Moment) -> Bool {
         let known = table[index]
         guard member.incarnation.generation > known.member.incarnation.generation else { return false }
@@ -46,9 +49,9 @@ extension Membership {
         return time < duplicates[place].freeAt
     }
 
-    /// Whether responding to this `join` could let a duplicate displace the real member. A freshly started node would
-    /// accept whichever process it hears from first. So a duplicate ignores joins from other nodes, and a fresh node
-    /// ignores a duplicate's join until it knows the real member or `successionMilliseconds` have passed.
+    /// Whether to ignore a join because responding could let a duplicate displace the real member. A freshly started
+    /// node would accept whichever process it hears from first. So a duplicate ignores joins from other nodes, and a
+    /// fresh node ignores a duplicate's join until it knows the real member or `successionMilliseconds` have passed.
     func mayPassOverMember(_ joining: Member, now: Moment) -> Bool {
         guard joining.isDuplicate else { return isDuplicate }
         guard joining.name != me.name, table.named(joining.name) == nil else { return false }
@@ -58,7 +61,8 @@ extension Membership {
     /// Stops tracking a run as a duplicate once it is accepted as the member.
     func forgetDuplicate(_ member: Member) { duplicates.removeAll { $0.member.isSameRun(as: member) } }
 
-    /// Records a possible duplicate and pings the member to see whether it is still alive. False when the list is full.
+    /// Records `member` as a possible duplicate of the member in row `index`, and pings that one to see whether it is
+    /// still alive. Returns false if `duplicatesMax` others are tracked already.
     @discardableResult
     func note(duplicate member: Member, of index: Int, now: Moment) -> Bool {
         let time = now.bootMilliseconds
@@ -92,7 +96,8 @@ extension Membership {
         }
     }
 
-    /// Marks a duplicate as proven, logs both addresses and schedules the refusal to the duplicate.
+    /// Marks `duplicates[place]` as proven, logs its address and the real member's (`control`), and schedules a refusal
+    /// to the duplicate.
     private func prove(_ place: Int, beside control: String, now: Moment) {
         duplicates[place].isProven = true
         duplicates[place].control = control
@@ -166,12 +171,14 @@ extension Membership {
         duplicates.reduce(.max) { min($0, $1.due, $1.heardAt + Self.forgetMilliseconds) }
     }
 
-    /// Whether this run is a possible or proven duplicate, whose other traffic is ignored.
+    /// Whether that run of `node` is a possible or proven duplicate. Its consensus, coordination and replication
+    /// messages are then ignored.
     package func isWaiting(_ node: NodeID, generation: UInt64) -> Bool {
         duplicates.contains { $0.member.id == node && $0.member.incarnation.generation == generation }
     }
 
-    /// Gives members more time to respond after this node was stalled.
+    /// Postpones the verdict on each unproven duplicate, because this node was stalled and may not have read the real
+    /// member's response yet.
     func prolongDuplicates(by milliseconds: Int64) {
         for place in duplicates.indices where !duplicates[place].isProven {
             let duplicate = duplicates[place]

@@ -8,7 +8,7 @@ extension Membership {
     func mayTell(of peer: Peer) -> Bool { cluster != .none || peer.cluster == .none }
 
     /// The gossip to attach to a message: first any verdict against `receiver` itself (Lifeguard's buddy system), then
-    /// the updates that were sent least often.
+    /// the updates that were sent least often. `ownFirst` puts this node's own update ahead of those.
     func gossip(for receiver: NodeID, now: Moment, ownFirst: Bool = false) -> Gossip {
         var updates: [MemberUpdate] = []
         if let index = table.index(of: receiver) {
@@ -66,7 +66,7 @@ extension Membership {
         isLeaving ? .verdict(.left, node: me.id, incarnation: me.incarnation, by: me.id) : .alive(me)
     }
 
-    /// All rows that `mayTell` allows this node to share.
+    /// The rows to send in a full table exchange: this node's own, and those that `mayTell` allows.
     var exchangeRows: [MemberRow] {
         rows.filter { row in
             guard row.member.id != me.id, let index = table.index(of: row.member.id) else { return true }
@@ -109,8 +109,8 @@ extension Membership {
         return hasRefuted
     }
 
-    /// Whether an incarnation reported for another node is plausible. One frame with a future generation or a huge
-    /// counter would otherwise shut the real node out. A node's report about itself is always accepted.
+    /// Whether an incarnation that the sender reports for `node` is plausible. One frame with a future generation or a
+    /// huge counter would otherwise shut the real node out. A node's report about itself is always accepted.
     private func canBe(_ incarnation: Incarnation, of node: NodeID, from header: MeshHeader, now: Moment) -> Bool {
         guard node != header.sender else { return true }
         let known = node == me.id ? me.incarnation : table.index(of: node).map { table[$0].incarnation }
@@ -122,19 +122,21 @@ extension Membership {
         return false
     }
 
-    /// Whether a run of this generation may have begun by now, with a clock that is ahead by less than a day.
+    /// Whether a generation, which is the time at which a run began, is plausible: at most a day ahead of this node's
+    /// clock or of its own generation.
     package func canHaveBegun(_ generation: UInt64, now: Moment) -> Bool {
         let latest = max(UInt64(max(0, now.wallMilliseconds)), me.incarnation.generation)
         return generation <= latest + Self.clockLeadMax
     }
 
-    /// How far ahead a clock may be, in milliseconds. It covers a clock set to the wrong time zone.
+    /// How far another node's clock may be ahead, in milliseconds. It covers a clock set to the wrong time zone.
     private static var clockLeadMax: UInt64 { 24 * 3_600_000 }
     /// The limit for incarnation counters reported by third parties: half the range, so that the node can always refute
     /// with a higher one.
     private static var counterToldMax: UInt32 { 1 << 31 }
 
-    /// A cluster member accepts gossip from a node without a cluster identity only about the sender or the receiver.
+    /// Whether to accept the sender's gossip about `node`. If this node belongs to a cluster and the sender to none,
+    /// only gossip about these two nodes is accepted.
     private func mayTake(newsOf node: NodeID, from header: MeshHeader) -> Bool {
         header.cluster != .none || knownCluster == .none || node == header.sender || node == me.id
     }

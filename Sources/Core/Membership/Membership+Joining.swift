@@ -2,7 +2,7 @@ import CarillonCoreTypes
 import CarillonPrimitives
 import Wire
 
-/// A member's index in the table, and whether its row is new.
+/// A member's index in the membership table, and whether its row was just added.
 enum Place: Hashable, Sendable {
     case known(Int)
     case added(Int)
@@ -10,7 +10,8 @@ enum Place: Hashable, Sendable {
 
 /// Decides which nodes get a row in the membership table.
 extension Membership {
-    /// Finds or adds the row of a living member; nil when the member is rejected.
+    /// Finds or adds the table row of a member that `teller` reports as alive. Returns nil if the member is malformed
+    /// or removed, its name is taken, `mayCome` refuses it, or the table is full.
     func place(for member: Member, cluster: NodeID, from teller: NodeID, now: Moment) -> Place? {
         guard isWellFormed(member) else {
             counters.malformed += 1
@@ -78,7 +79,7 @@ extension Membership {
             && member.producers.utf8.count <= Member.endpointBytesMax
     }
 
-    /// Another alive or suspect member with the same name, which may be this node.
+    /// Another alive or suspect node that bears the name of `member`, possibly this node; nil if there is none.
     func bearer(of member: Member) -> Member? {
         if member.name == me.name, member.id != me.id { return me }
         guard let other = table.named(member.name, except: member.id), other.isPresent else { return nil }
@@ -105,8 +106,8 @@ extension Membership {
         effects.append(reason == .nameTaken ? .sendAside(refusal, to: member) : .send(refusal, to: member))
     }
 
-    /// Makes room in a full table by evicting a dead member whose name has a new holder. A node that announces itself
-    /// may also evict an unenrolled one that is known only from gossip.
+    /// Returns whether the table has room for another row. A full table evicts a dead member whose name has a new
+    /// holder. If the newcomer announced itself (`isOwnWord`), an unenrolled node known only from gossip may go too.
     private func makeRoom(forOwnWord isOwnWord: Bool) -> Bool {
         guard table.count + 1 >= settings.membersMax else { return true }
         let replaced = table.peers.firstIndex { peer in

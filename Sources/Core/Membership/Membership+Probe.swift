@@ -50,7 +50,7 @@ extension Membership {
         return present[(position + Int(probeTurn % Int64(present.count))) % present.count]
     }
 
-    /// Sends a ping and remembers when.
+    /// Pings the peer in row `index`, records the time, and returns the ping's sequence number.
     @discardableResult
     func sendPing(to index: Int, now: Moment) -> UInt32 {
         sequence &+= 1
@@ -134,7 +134,8 @@ extension Membership {
         probe = current
     }
 
-    /// Probes `node` for another member.
+    /// Pings `node` on behalf of `origin`. Sends `origin` a nack instead if `node` is unknown or too many such pings
+    /// are under way.
     func relay(_ number: UInt32, to node: NodeID, for origin: Member, now: Moment) {
         guard let index = table.index(of: node), relays.count < settings.relaysMax else {
             if table.index(of: node) != nil { counters.overflow += 1 }
@@ -162,8 +163,8 @@ extension Membership {
         }
     }
 
-    /// Shifts all offsets when this node's clock moves. Peers are measured one at a time, so those measured before a
-    /// step would otherwise seem to disagree with those measured after it.
+    /// Corrects the peers' measured clock offsets when this node's wall clock moves. Peers are measured one at a time,
+    /// so those measured before a step would otherwise seem to disagree with those measured after it.
     func followOwnClock(_ now: Moment) {
         let clock = min(max(0, now.wallMilliseconds), Self.wallMost) &- now.bootMilliseconds
         let step = clock &- ownClock
@@ -186,6 +187,6 @@ extension Membership {
         }
     }
 
-    /// The year 9999: clocks beyond it are nonsense, and sums of them might overflow.
+    /// The end of the year 9999, in milliseconds since 1970. Later wall times are not used, since sums might overflow.
     static var wallMost: Int64 { 253_402_300_799_999 }
 }

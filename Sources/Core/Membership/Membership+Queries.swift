@@ -10,7 +10,7 @@ extension Membership {
         return rows
     }
 
-    /// What is known of one node.
+    /// The row of a node, which may be this one; nil if the node is unknown.
     package func row(_ id: NodeID) -> MemberRow? {
         if id == me.id { return ownRow }
         return table.index(of: id).map { table[$0].row }

@@ -32,8 +32,9 @@ extension Membership {
         }
     }
 
-    /// Responds to a frame addressed to an earlier generation of this node with the current description. Refusals and
-    /// such corrections get no response, or two nodes could respond to each other for ever.
+    /// Responds to a frame that was addressed to another generation of this node with `wrongGeneration`, which
+    /// describes the current run. `refused` and `wrongGeneration` get no response, or two nodes could respond to each
+    /// other for ever.
     package func wronglyAddressed(_ message: ControlMessage, _ header: MeshHeader) {
         counters.wrongGenerations += 1
         switch message {
@@ -44,7 +45,8 @@ extension Membership {
         effects.append(.send(.wrongGeneration(me), to: table[index].member))
     }
 
-    /// Whether to process a message other than a join or a refusal.
+    /// Whether to process a message other than a join or a refusal. It must be addressed to this node, and not come
+    /// from another cluster, a removed node or a superseded run.
     private func allows(_ header: MeshHeader) -> Bool {
         guard header.target == me.id else {
             counters.misaddressed += 1
@@ -152,7 +154,7 @@ extension Membership {
         bind(to: header.cluster)
         if let index = table.index(of: member.id), mustWait(member, index, now: now) { return }
         takeAlive(member, cluster: header.cluster, from: header.sender, now: now)
-        // Not in the table: its name was taken, or there is no room.
+        // The joiner has no row if its name was taken or the table is full.
         guard let index = table.index(of: member.id) else { return }
         // Ask for the joiner's table only if its run was already known: a new run has nothing to add.
         let isNewRun = known != member.incarnation.generation

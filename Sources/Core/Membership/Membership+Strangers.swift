@@ -18,17 +18,19 @@ extension Membership {
     /// Whether `setEnrolled` has been called.
     package var knowsEnrolled: Bool { enrolled != nil }
 
-    /// Records a node as alive that has described itself to the coordinator, or that the log has just enrolled.
+    /// Adds a node as alive without waiting for gossip, because it has asked for a lease or the log has enrolled it.
     package func meet(_ member: Member, cluster: NodeID, now: Moment) {
         guard member.id != me.id else { return }
         takeAlive(member, cluster: cluster, from: member.id, now: now)
         recount()
     }
 
-    /// Whether a report from `teller` is enough to add `node` to the table.
+    /// Whether a report from `teller` is enough to add `node` to the table: the node speaks for itself, it is enrolled,
+    /// or the enrolled members are not known yet.
     func mayCome(_ node: NodeID, by teller: NodeID) -> Bool { teller == node || enrolled?.contains(node) ?? true }
 
-    /// Drops dead strangers, which announce themselves again if they are alive. Enrolled members are probed for ever.
+    /// Drops the dead or departed nodes that are not enrolled. They announce themselves again if they are alive.
+    /// Enrolled members stay in the table and are probed for ever.
     func forgetDeadStrangers() { forgetStrangers(except: \.isPresent) }
 
     private func forgetStrangers(except isKept: (Peer) -> Bool) {

@@ -4,7 +4,7 @@ import Wire
 
 /// Runs the periodic work: probes, gossip, table exchanges and joins through seeds.
 extension Membership {
-    /// Does what is due. Calls that come too early do nothing.
+    /// Runs the probes, gossip and other timers that are due. Call it at `nextDeadline`; calling it early is harmless.
     package func tick(now: Moment) {
         let time = now.bootMilliseconds
         if hasStarted { noticeStandstill(time) } else { start(time) }
@@ -94,7 +94,8 @@ extension Membership {
         exchangeDue = min(exchangeDue, soonest + random.below(settings.aloneMilliseconds))
     }
 
-    /// Grows by one base interval each time the number of members doubles beyond 32.
+    /// The time between full table exchanges: `exchangeMilliseconds`, plus as much again for each doubling of the
+    /// members beyond 32.
     private var exchangeInterval: Int64 {
         var scale: Int64 = 1
         var members = 32

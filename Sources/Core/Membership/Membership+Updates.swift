@@ -58,8 +58,10 @@ extension Membership {
         return false
     }
 
-    /// Applies a row of another node's table. For a known run, dead is downgraded to suspect so that the member can
-    /// refute it. That is how the halves of a partitioned cluster reunite.
+    /// Applies a row of another node's table. Returns true if it is a verdict about this node that must be refuted.
+    ///
+    /// For a known run, dead is downgraded to suspect so that the member can refute it. That is how the halves of a
+    /// partitioned cluster reunite.
     func take(_ row: MemberRow, _ header: MeshHeader, now: Moment) -> Bool {
         let member = row.member
         if row.state == .alive {
@@ -107,7 +109,8 @@ extension Membership {
 
     private func isMember(_ id: NodeID) -> Bool { id == me.id || table.index(of: id) != nil }
 
-    /// Refutes a verdict about this run of this node. Verdicts about other runs are ignored.
+    /// Refutes a verdict about this node by raising its incarnation counter. Returns true if the sender must be told,
+    /// and false if the verdict is about another run or this node is leaving.
     private func refute(_ verdict: Accusation) -> Bool {
         guard verdict.incarnation.generation == me.incarnation.generation else {
             counters.wrongGenerations += 1

@@ -20,9 +20,10 @@ package final class Membership {
     let settings: GossipSettings
     let clusterName: String
     let seeds: [Seed]
-    /// This node, as it describes itself.
+    /// This node's own description, as it is gossiped to peers.
     package internal(set) var me: Member
-    /// Local health, from 0 (healthy) to `healthMax`. A higher value makes probes wait longer.
+    /// Lifeguard's local health score, from 0 (healthy) to `healthMax`. It rises when this node seems to be the one at
+    /// fault, and makes probes wait longer.
     package internal(set) var health = 0
     /// Event counts since the node started.
     package internal(set) var counters = MembershipCounters()
@@ -42,7 +43,7 @@ package final class Membership {
     var stateIndex: UInt64 = 0
 
     var table = PeerTable()
-    /// How many times this node's latest update was gossiped; nil once that is enough.
+    /// How many times this node's latest update was gossiped; nil once it needs no more gossiping.
     var ownTold: Int? = 0
 
     var sequence: UInt32 = 0
@@ -69,12 +70,13 @@ package final class Membership {
     var seedDue: Int64 = 0
     var seedDelay: Int64
     var exchangeDue: Int64 = 0
-    /// When the last full exchange began.
+    /// When this node last began a periodic exchange of its whole table, in milliseconds since boot.
     var exchangedAt: Int64 = 0
-    /// A member that came back without a restart. The partition that hid it may have hidden others too.
+    /// The peer for the next table exchange: one that came back from dead without a restart. The network partition that
+    /// hid it may have hidden other members too.
     var reunited: NodeID?
 
-    /// What `nextDeadline` was after the last call, or the time of that call when it had passed already.
+    /// When the next `tick` is expected, in milliseconds since boot. A much later call means that this node stalled.
     var announcedDeadline: Int64 = 0
 
     // Derived from the table by `recount`, after each call that changed it.
@@ -162,7 +164,7 @@ extension Membership {
         table.removeAll { $0.cluster != .none && $0.cluster != identity }
     }
 
-    /// Only the node itself raises its counter.
+    /// Raises this node's incarnation counter above `counter` and its current value, and queues that for gossip.
     func raiseCounter(above counter: UInt32) {
         let highest = max(counter, me.incarnation.counter)
         me.incarnation.counter = highest == .max ? highest : highest + 1
@@ -174,7 +176,7 @@ extension Membership {
         health = min(max(0, health + change), settings.healthMax)
     }
 
-    /// Up to `count` different peers that fulfil `condition`, at random.
+    /// The table indices of up to `count` different peers that satisfy `condition`, chosen at random.
     func choose(_ count: Int, where condition: (Peer) -> Bool) -> [Int] {
         var candidates = table.indices.filter { condition(table[$0]) }
         let chosen = min(count, candidates.count)

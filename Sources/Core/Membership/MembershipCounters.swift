@@ -4,11 +4,11 @@ package struct MembershipCounters: Hashable, Sendable {
     package var probes: UInt64 = 0
     /// Probes that were acknowledged in time, directly or through others.
     package var acks: UInt64 = 0
-    /// Probes for which others were asked.
+    /// Probes that got no direct ack in time, so that other members were asked to probe too.
     package var indirect: UInt64 = 0
     /// Probes that got no ack.
     package var failures: UInt64 = 0
-    /// Acks of probes that were over; they only refresh the round-trip time.
+    /// Acks that arrived outside a running probe, and so only updated the round-trip time and clock offset.
     package var staleAcks: UInt64 = 0
     /// Members that became suspect here.
     package var suspicions: UInt64 = 0
@@ -36,11 +36,11 @@ package struct MembershipCounters: Hashable, Sendable {
     package var fromRemoved: UInt64 = 0
     /// Messages of nodes whose address is not known, so that they got no response.
     package var unknownSenders: UInt64 = 0
-    /// Updates that no honest member can have made.
+    /// Messages and gossip updates that were ignored because their contents were invalid or implausible.
     package var malformed: UInt64 = 0
     /// Third-party reports that were ignored because the log has not enrolled the node.
     package var hearsay: UInt64 = 0
-    /// Rows and relays for which there was no room.
+    /// Rows and requests for indirect probes that were dropped because `membersMax` or `relaysMax` was reached.
     package var overflow: UInt64 = 0
     /// Times that this node was stalled and extended its deadlines.
     package var stalls: UInt64 = 0

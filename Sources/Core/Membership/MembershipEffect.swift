@@ -9,7 +9,7 @@ package enum MembershipEffect: Hashable, Sendable {
     case sendToSeed(name: String, control: String, MembershipMessage)
     /// Send to a process that uses another member's name, without disturbing the connection to that member.
     case sendAside(MembershipMessage, to: Member)
-    /// A row is new (`before` is nil), changed its state, or describes itself anew.
+    /// A member was added to the table (`before` is nil), or its state or description changed.
     case changed(MemberRow, before: MemberState?)
     /// Log this notice. Every change of a member's state produces one.
     case notice(ClusterNotice)

@@ -4,16 +4,16 @@ import Wire
 struct Peer: Hashable, Sendable {
     /// The peer's latest description of itself.
     var member: Member
-    /// Counter of the incarnation that `state` is about; not below the description's.
+    /// The incarnation counter that `state` applies to. It is at least the counter in `member`.
     var counter: UInt32
     var state: MemberState
-    /// The cluster that it was seen in; `.none` while it has no cluster identity.
+    /// The ID of the cluster that the peer was seen in; `.none` while it was seen in none.
     var cluster: NodeID
-    /// The node that issued the last verdict.
+    /// The node that issued the latest verdict about the peer.
     var accuser: NodeID
-    /// Set exactly while `state` is suspect.
+    /// The timer after which a suspect peer is declared dead; nil unless `state` is suspect.
     var suspicion: Suspicion?
-    /// How many times the latest change was gossiped; nil once that is enough.
+    /// How many times the peer's latest change was gossiped; nil once it needs no more gossiping.
     var told: Int? = 0
     /// The peer has sent a message to this run of this node, so it knows our address.
     var knowsUs = false
@@ -54,7 +54,7 @@ struct Peer: Hashable, Sendable {
         if cluster != .none { self.cluster = cluster }
     }
 
-    /// Changes the state, drops any suspicion, and makes the change news to pass on.
+    /// Changes the state, drops any suspicion, and queues the change for gossip.
     mutating func enter(_ state: MemberState, by accuser: NodeID) {
         self.state = state
         self.accuser = accuser
@@ -62,7 +62,7 @@ struct Peer: Hashable, Sendable {
         suspicion = nil
     }
 
-    /// Adds an accuser to the suspicion. A confirmation that counts is news to pass on.
+    /// Adds an accuser to the suspicion. If that counts as a confirmation, the verdict is queued for gossip again.
     mutating func confirmSuspicion(by accuser: NodeID) {
         guard suspicion?.confirm(by: accuser) == true else { return }
         self.accuser = accuser
@@ -83,29 +83,29 @@ struct Peer: Hashable, Sendable {
         knowsUs = false
     }
 
-    /// Judges the peer's clock by its difference from the median, in milliseconds. Returns true if it has just gone
-    /// off. A clock that is off must come closer before it counts as right again, so that notices do not flap.
+    /// Updates `isClockOff` from the peer's distance from the median clock, in milliseconds. Returns true if the clock
+    /// has just become wrong. That takes over 1 s, and ends only within 0.5 s, so that notices do not flap.
     mutating func judgeClock(difference: Int64) -> Bool {
         let wasOff = isClockOff
         isClockOff = abs(difference) > (wasOff ? 500 : 1_000)
         return isClockOff && !wasOff
     }
 
-    /// The row as a piece of gossip.
+    /// The gossip update that announces the peer's current state.
     var update: MemberUpdate {
         state == .alive ? .alive(member) : .verdict(state, node: id, incarnation: incarnation, by: accuser)
     }
 }
 
-/// One comparison of clocks.
+/// One measurement of a peer's wall clock against this node's.
 struct ClockSample: Hashable, Sendable {
     /// The peer's clock minus ours, in milliseconds.
     var offset: Int64
-    /// The error of `offset` is at most half of this.
+    /// The round trip of the ping that measured `offset`, in milliseconds. The error of `offset` is at most half of it.
     var roundTrip: Int64
 }
 
 extension MemberState {
-    /// Of two statements about one incarnation, the one with the higher rank wins.
+    /// The state's precedence in gossip: of two statements about one incarnation, the one with the higher rank wins.
     var rank: UInt8 { rawValue }
 }

@@ -17,7 +17,7 @@ struct PeerTable: Hashable, Sendable {
         return position < peers.count && peers[position].id == id ? position : nil
     }
 
-    /// Adds a peer whose ID is not there yet.
+    /// Adds a peer whose ID is not in the table yet, and returns its index.
     @discardableResult
     mutating func insert(_ peer: Peer) -> Int {
         let position = position(of: peer.id)

@@ -1,6 +1,6 @@
 import Wire
 
-/// The probe of the current interval.
+/// The failure-detection probe of one peer: a direct ping, then indirect pings through other members if needed.
 struct Probe: Hashable, Sendable {
     var sequence: UInt32
     var node: NodeID
@@ -8,7 +8,7 @@ struct Probe: Hashable, Sendable {
     var incarnation: Incarnation
     /// When indirect probes start, in milliseconds since boot; nil once they have.
     var askDeadline: Int64?
-    /// When the interval is over.
+    /// When the probe ends, in milliseconds since boot. Without a response by then, the peer becomes suspect.
     var end: Int64
     /// The members that were asked to probe indirectly.
     var relays: [NodeID] = []
@@ -16,7 +16,7 @@ struct Probe: Hashable, Sendable {
     var nacks: [NodeID] = []
     var hasResponse = false
 
-    /// When its next step is due.
+    /// When the probe's next step is due: starting the indirect pings, or ending.
     var deadline: Int64 { hasResponse ? end : askDeadline ?? end }
 }
 
@@ -28,7 +28,7 @@ struct Relay: Hashable, Sendable {
     /// The member that asked for the ping.
     var origin: NodeID
     var originSequence: UInt32
-    /// When `nack` is due; nil when it was sent.
+    /// When to send `origin` a nack if the target has not responded, in milliseconds since boot; nil once it is sent.
     var nackDeadline: Int64?
     /// When the relay expires.
     var end: Int64

@@ -1,4 +1,4 @@
-/// An address of the configuration where a node of the cluster may be found.
+/// A configured address at which a node of the cluster may be found.
 package struct Seed: Hashable, Sendable {
     /// The node's configured name, which its certificate must carry. Empty if any node may respond.
     package var name: String

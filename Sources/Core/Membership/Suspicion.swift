@@ -6,7 +6,8 @@ import Wire
 /// Min is a little longer in clusters large enough for confirmations. A member that sometimes stalls for 4 s is then
 /// declared dead a fortieth as often, at the cost of 0.9 s slower detection (`Deploy/bench.sh membership`).
 struct Suspicion: Hashable, Sendable {
-    /// With confirmations, the shortest suspicion is this percentage of `factor × log10 members × probe`.
+    /// In a cluster large enough for confirmations, the shortest suspicion is this percentage of the base time-out,
+    /// `suspicionFactor × max(1, log10 members) × probeMilliseconds`.
     private static let confirmedPercent: Int64 = 130
 
     private var start: Int64
@@ -22,7 +23,7 @@ struct Suspicion: Hashable, Sendable {
         start = now
         let scale = max(1, Logarithm.decimal(Double(max(1, members))))
         let least = Int64(Double(settings.suspicionFactor) * scale * Double(settings.probeMilliseconds))
-        // With too few others to confirm, waiting for them would only delay.
+        // In a cluster with too few members to confirm the suspicion, do not wait for confirmations.
         wanted = members - 2 < settings.confirmations ? 0 : settings.confirmations
         shortest = wanted == 0 ? least : least * Self.confirmedPercent / 100
         longest = wanted == 0 ? least : max(shortest, least * Int64(settings.suspicionMaxFactor))

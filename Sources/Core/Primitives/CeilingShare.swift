@@ -1,8 +1,9 @@
-/// A node's part of an app's `cluster_per_second`, or of its Firebase project's quota.
+/// The part of a ceiling that one node may use. A *ceiling* is a cluster-wide rate limit: an app's
+/// `cluster_per_second`, or the quota of its Firebase project.
 package struct CeilingShare: Hashable, Sendable {
-    /// The index of the app.
+    /// The app's index in the list of configured apps.
     package let app: UInt16
-    /// The ceiling of the whole cluster.
+    /// The requests per second that all nodes together may send.
     package let clusterPerSecond: Double
     /// The part that this node may use, from 0 to 1.
     package let fraction: Double

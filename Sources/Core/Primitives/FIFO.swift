@@ -1,4 +1,5 @@
-/// A queue that does not move its elements on every removal. Inlinable, because several modules use it for every event.
+/// A first-in, first-out queue that does not move its elements on every removal. It is inlinable, because several
+/// modules use it for every event.
 public struct FIFO<Element> {
     @usableFromInline var items: [Element] = []
     @usableFromInline var head = 0
@@ -26,7 +27,7 @@ public struct FIFO<Element> {
         guard head < items.count else { return nil }
         let element = items[head]
         head += 1
-        // Compacting once half is used up costs each element one move on average.
+        // Removed elements stay in `items` until they are half of it, so compacting costs one move each on average.
         if head == items.count {
             items.removeAll(keepingCapacity: items.count < 4096)
             head = 0

@@ -8,15 +8,16 @@ package struct Gathering: Sendable {
     private enum Phase {
         /// Messages are read as they arrive, and their rate is measured.
         case measuring
-        /// Batching is on trial. The rate is compared with `rate`, which was measured without it, in messages a second.
+        /// Batching is on trial: the message rate is compared with `rate`, the messages per second before batching.
         case trying(rate: Int64)
-        /// Batching stays on until the time `until`, or until the rate leaves the range from half to twice `rate`.
+        /// Batching passed its trial. It stays on until the time `until`, unless the message rate falls below half of
+        /// `rate` or rises above twice `rate`.
         case keeping(rate: Int64, until: Int64)
     }
 
-    /// How long a result is trusted, in milliseconds.
+    /// How long batching stays on after a successful trial before the rate is measured again, in milliseconds.
     private static let keepMilliseconds: Int64 = 10_000
-    /// The pause after a failed trial, which doubles with each further one.
+    /// The shortest and longest pause after a failed trial of batching, in milliseconds. Each failure doubles it.
     private static let pauses: ClosedRange<Int64> = 500...32_000
     /// A turn with at least this many messages is already a good batch, so no delay follows it.
     private static let manyMessages: Int64 = 128
@@ -31,11 +32,11 @@ package struct Gathering: Sendable {
     package private(set) var until = Int64.min
 
     private var phase = Phase.measuring
-    /// When the phase began, and the messages and the turns with messages since.
+    /// When `phase` began, in milliseconds since boot. `messages` and `turns` count from then.
     private var since: Int64 = 0
     private var messages: Int64 = 0
     private var turns: Int64 = 0
-    /// The messages in the first half of the time that a rate is measured.
+    /// How many messages were read in the first half of `measureMilliseconds`.
     private var earlyMessages: Int64 = 0
     /// Whether the last measurement was discarded because most of its messages came in its second half.
     private var wasRising = false
@@ -47,7 +48,8 @@ package struct Gathering: Sendable {
         (self.milliseconds, self.measureMilliseconds) = (milliseconds, measureMilliseconds)
     }
 
-    /// Records how many messages a turn has read, and whether none are left. `now` is in milliseconds since boot.
+    /// Records that a turn has read `count` messages, and may delay the next read by setting `until`. `isAll` says that
+    /// no message was left unread. `now` is in milliseconds since boot.
     package mutating func took(_ count: Int, isAll: Bool, now: Int64) {
         guard count > 0, milliseconds > 0 else { return }
         messages += Int64(count)
@@ -60,7 +62,7 @@ package struct Gathering: Sendable {
         switch phase {
         case .measuring:
             guard isMeasured else { return }
-            // Gathering must at least halve the turns to be worth its delay.
+            // Batching must at least halve the number of turns to be worth its delay.
             let isWorthIt = turns * milliseconds >= 2 * elapsed && rate * milliseconds < Self.manyMessages * 1000
             // A producer that has only just started would be measured too low, so its trial would pass even if batching
             // slowed it. Never discard two measurements in a row, since a stream may be periodic.

@@ -10,7 +10,7 @@ public struct HashIndex: Sendable {
         @inlinable var isEmpty: Bool { position < 0 }
     }
 
-    /// At least a quarter of the slots are empty, so every search ends.
+    /// The hash table. At least a quarter of its slots are empty, so every search ends.
     @usableFromInline var slots: [Slot] = []
     /// The number of positions in the index.
     public private(set) var count = 0
@@ -30,7 +30,7 @@ public struct HashIndex: Sendable {
         place(Slot(hash: hash, position: Int32(truncatingIfNeeded: position)))
     }
 
-    /// Records that an element has moved.
+    /// Records that the element with this hash has moved from position `old` to `new` in the caller's array.
     public mutating func move(hash: UInt32, from old: Int, to new: Int) {
         guard let slot = slot(hash: hash, where: { $0 == old }) else { return }
         slots[slot].position = Int32(truncatingIfNeeded: new)

@@ -10,7 +10,7 @@ public struct LargeMap<Key: Hashable, Value> {
     @inlinable static var pageSize: Int { 4_096 }
 
     @usableFromInline var index = HashIndex()
-    /// All but the last are full, and none is empty.
+    /// The entries, in pages of `pageSize`. Every page but the last is full, and none is empty.
     @usableFromInline var pages: [[Entry]] = []
     @usableFromInline var size: Int = 0
 
@@ -26,7 +26,8 @@ public struct LargeMap<Key: Hashable, Value> {
     /// The value for a key. There is no setter, since it would copy array values on every change; use `change`.
     @inlinable public subscript(key: Key) -> Value? { position(of: key).map { entry(at: $0).value } }
 
-    /// Finds a key through a `probe` that has the same hash, for keys that cannot be constructed just for a lookup.
+    /// Returns the stored key that hashes like `probe` and satisfies `matches`, or nil. Use it where a `Key` cannot be
+    /// constructed just for a lookup.
     @inlinable public func key(like probe: some Hashable, where matches: (Key) -> Bool) -> Key? {
         guard !isEmpty else { return nil }
         return index.position(hash: Self.hash(probe)) { matches(entry(at: $0).key) }.map { entry(at: $0).key }
@@ -43,20 +44,20 @@ public struct LargeMap<Key: Hashable, Value> {
     /// All entries, by position.
     @inlinable public var all: some Sequence<Entry> { pages.joined() }
 
-    /// The entries at the lowest positions.
+    /// The first `most` entries, by position.
     @inlinable public func prefix(_ most: Int) -> some Sequence<Entry> { all.prefix(most) }
 
-    /// The entries at the highest positions, the last one first.
+    /// The last `most` entries, in descending order of position.
     @inlinable public func last(_ most: Int) -> some Sequence<Entry> {
         (0..<count).suffix(most).reversed().lazy.map(entry)
     }
 
-    /// All entries, or at most `most` of them that are evenly spread.
+    /// At most `most` entries, at evenly spaced positions.
     @inlinable public func sample(_ most: Int) -> some Sequence<Entry> {
         stride(from: 0, to: count, by: max(1, (count + most - 1) / most)).lazy.map(entry)
     }
 
-    /// Returns the value that was replaced.
+    /// Sets the value for a key. Returns the value that it replaces, or nil if the key is new.
     @discardableResult
     @inlinable public mutating func updateValue(_ value: Value, forKey key: Key) -> Value? {
         let hash = Self.hash(key)
@@ -68,14 +69,14 @@ public struct LargeMap<Key: Hashable, Value> {
         return nil
     }
 
-    /// Changes a value in place. Returns nil if the key has none.
+    /// Lets `body` change the key's value in place, and returns its result. Returns nil if the key is absent.
     @discardableResult
     @inlinable public mutating func change<Result>(_ key: Key, _ body: (inout Value) -> Result?) -> Result? {
         guard let position = position(of: key) else { return nil }
         return body(&pages[position / Self.pageSize][position % Self.pageSize].value)
     }
 
-    /// Changes a value in place, after adding `initial` if the key has none.
+    /// Lets `body` change the key's value in place, and returns its result. An absent key is first set to `initial`.
     @inlinable public mutating func change<Result>(
         _ key: Key, from initial: @autoclosure () -> Value, _ body: (inout Value) -> Result
     ) -> Result {
@@ -105,14 +106,15 @@ public struct LargeMap<Key: Hashable, Value> {
         return old
     }
 
-    /// Skips hashing when the map is empty, because every event looks into many maps that usually are.
+    /// The position of the key's entry, or nil. An empty map skips hashing, because every event is looked up in many
+    /// maps that are usually empty.
     @inlinable func position(of key: Key) -> Int? { isEmpty ? nil : position(of: key, hash: Self.hash(key)) }
 
     @inlinable func position(of key: Key, hash: UInt32) -> Int? {
         index.position(hash: hash) { entry(at: $0).key == key }
     }
 
-    /// The hash is seeded per process, so that producers cannot make keys collide.
+    /// The key's hash for `index`. It is seeded per process, so that producers cannot make keys collide.
     @inlinable static func hash(_ key: some Hashable) -> UInt32 { UInt32(truncatingIfNeeded: key.hashValue) }
 }
 

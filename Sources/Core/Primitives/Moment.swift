@@ -1,4 +1,5 @@
-/// One reading of both clocks, taken by the shell and passed in: the pure modules have no clock of their own.
+/// One reading of the wall clock and the boot clock. A shell takes it and passes it in, because pure modules have no
+/// clock of their own.
 public struct Moment: Hashable, Sendable {
     /// Milliseconds since 1970 (UTC); may step in either direction. For timestamps, expiry and `not_before_ms` only.
     public var wallMilliseconds: Int64
@@ -26,15 +27,15 @@ public struct Moment: Hashable, Sendable {
 
 /// Bounds for untrusted times from a producer, a disk or another node, which may be any number.
 extension Moment {
-    /// The last millisecond of the year 9999. It is small enough that adding a duration cannot overflow, and that it is
-    /// still a valid date everywhere.
+    /// The last millisecond of the year 9999, counted from 1970: the upper bound for untrusted times. Adding a duration
+    /// to it cannot overflow, and it is still a valid date everywhere.
     public static let lastMilliseconds: Int64 = 253_402_300_799_999
 
     /// Clamps milliseconds since 1970 to a range in which arithmetic cannot overflow.
     @inlinable
     public static func bounded(milliseconds: Int64) -> Int64 { min(max(milliseconds, 0), lastMilliseconds) }
 
-    /// Clamps seconds since 1970 to the same range.
+    /// Clamps seconds since 1970 to the range from 0 to the end of the year 9999.
     @inlinable
     public static func bounded(seconds: Int64) -> Int64 { min(max(seconds, 0), lastMilliseconds / 1000) }
 }

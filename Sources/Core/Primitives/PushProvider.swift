@@ -1,17 +1,19 @@
-/// The service that delivers a push. Rules should test its traits below instead of comparing it with a case.
+/// The service that delivers a push. Rules should test its properties, such as `deduplicates`, instead of comparing it
+/// with a case.
 package enum PushProvider: UInt8, CaseIterable, Hashable, Sendable {
     case apns, fcm
 
     package var platform: String { self == .apns ? "ios" : "android" }
 
-    /// Whether an accepted start subscribes the device. Otherwise the app registers an update token.
+    /// Whether a device becomes a subscriber of the activity as soon as the provider accepts its start. Otherwise the
+    /// app must register an update token.
     package var subscribesAtStart: Bool { self == .fcm }
     /// Whether the phone orders messages, drops repeated ones and keeps one card for an activity. Any message can then
     /// be sent again, with its alert and an old timestamp.
     package var deduplicates: Bool { self == .fcm }
-    /// Whether the system ends a card after eight hours.
+    /// Whether the phone's operating system ends a card after eight hours.
     package var limitsCardLifetime: Bool { self == .apns }
-    /// Whether a push for an offline phone displaces the stored one of another card.
+    /// Whether the provider stores only one push for an offline phone, so that one card's push displaces another's.
     package var storesOnePush: Bool { self == .apns }
     package var hasChannels: Bool { self == .apns }
 }

@@ -1,11 +1,13 @@
-/// A priority queue of items by time. Entries may be added out of order, because keys loaded from another owner bring
-/// their own times. Readers must skip obsolete entries.
+/// A priority queue of items, the earliest time first. It is unrelated to a key's timeline.
+///
+/// Entries may be added out of order, because keys loaded from another owner bring their own times. A single entry
+/// cannot be cancelled, so callers must skip obsolete ones or drop them with `keep`.
 public struct TimeLine<Item> {
     /// A value with its time.
     public struct Entry {
-        /// The value.
+        /// The queued item.
         public var item: Item
-        /// Its time.
+        /// The time by which the entry is ordered, on a clock that the caller chooses.
         public var milliseconds: Int64
 
         /// Creates an entry.
@@ -29,7 +31,7 @@ public struct TimeLine<Item> {
     /// Whether the queue has grown enough to amortize the cost of calling `keep`.
     @inlinable public var hasDoubled: Bool { count > 2 * lowestCount + 1024 }
 
-    /// Costs one comparison when the entry is the latest, which is the usual case.
+    /// Adds an entry. That costs one comparison if it is later than all others, which is the usual case.
     @inlinable public mutating func append(_ entry: Entry) {
         entries.append(entry)
         var place = entries.count - 1
@@ -42,7 +44,7 @@ public struct TimeLine<Item> {
     /// The earliest `count` entries that satisfy `holds`, in order. At most `most` entries are examined.
     @inlinable public func earliest(_ count: Int, lookingAt most: Int, where holds: (Entry) -> Bool) -> [Entry] {
         var found: [Entry] = []
-        // Heap indices whose parents were visited, the latest time first.
+        // The heap indices to visit next, sorted so that the one with the earliest time is last.
         var next = entries.isEmpty ? [] : [0]
         var looked = 0
         while found.count < count, looked < most, let place = next.popLast() {
@@ -69,7 +71,7 @@ public struct TimeLine<Item> {
         }
     }
 
-    /// Removes and returns the first entry if its time has come.
+    /// Removes the earliest entry and returns its item if its time is at most `milliseconds`. Otherwise returns nil.
     @inlinable public mutating func takeDue(_ milliseconds: Int64) -> Item? {
         guard let first, first.milliseconds <= milliseconds else { return nil }
         removeFirst()

@@ -3,15 +3,15 @@ import Wire
 
 /// Which tables a new owner may rely on, and when it may open its epoch.
 extension HeldShard {
-    /// Marks a replica's never-used table as valid if there are no former replicas to read. That is safe: either the
-    /// shard never had a change, or W replicas of this same set have its changes.
+    /// Marks this node's never-used table as valid, if the node is a replica and the shard has no former replicas. That
+    /// is safe: either the shard never had a change, or a write quorum of these same replicas has its changes.
     func trustFreshTable(me: NodeID) {
         guard table.validity == .fresh, entry.former.isEmpty, entry.replicas.contains(me) else { return }
         table.validity = .valid
     }
 
-    /// Accepts a damaged table as valid if no other node holds the shard. After an accepted loss it stays invalid, so
-    /// that any survivor's table is preferred, but it is not `distrusted`, so that the failover can still run.
+    /// Accepts a damaged table as valid if no other node holds the shard. After an accepted loss it becomes `spoilt`
+    /// instead: any survivor's table is then preferred, but unlike `distrusted` it lets the failover run.
     func trustOnlyReplica(me: NodeID) {
         guard table.validity == .spoilt || table.validity == .distrusted, entry.replicas == [me] else { return }
         if entry.isAfterLoss {
@@ -21,13 +21,14 @@ extension HeldShard {
         }
     }
 
-    /// Whether the epoch can be opened before its promise is durable. After a crash the epoch could then be used twice,
-    /// so there must be no other member, not even a learner, that could have received its first versions.
+    /// Whether this owner may open the epoch before its own promise is durable. After a crash the epoch could then be
+    /// used twice, so there must be no other member, not even a learner, that could have received its first versions.
     func mayOpenAtOnce(mutant: Mutant?) -> Bool {
         table.isValid && (mutant == .noQuorumRead || members.isEmpty)
     }
 
-    /// Whether every change that was ever committed is in one of the tables that were read.
+    /// Whether a read quorum of the replicas, and of any former replicas, has reported valid tables. One of those
+    /// tables then has every committed change. After an accepted loss, all survivors must have reported instead.
     func hasReadEnough(me: NodeID, mutant: Mutant?) -> Bool {
         guard mutant != .noQuorumRead else { return true }
         guard !entry.isAfterLoss else { return hasReadSurvivors }
@@ -40,13 +41,15 @@ extension HeldShard {
         return ofFormer >= entry.formerReadsNeeded
     }
 
-    /// Whether every survivor of a loss has reported its watermark. One that has reported a valid table is never
-    /// skipped: its transfer has only stalled, and may have left a fragment here.
+    /// Whether every survivor of an accepted loss has reported its watermark, or may be skipped (`acceptsLoss`). One
+    /// that has reported a valid table is never skipped: its transfer has only stalled, and may have left part of its
+    /// rows here.
     private var hasReadSurvivors: Bool {
         members.allSatisfy { !$0.isFormer || $0.hasPromised || acceptsLoss && !$0.isValid }
     }
 
-    /// The source with the highest watermark; nil if there is none, or none is ahead of this node's valid table.
+    /// The member to fetch rows from in a failover: the one with the highest watermark among those with `isSource`. Nil
+    /// if there is none, or if none is ahead of this node's valid table.
     func memberAhead(mutant: Mutant?) -> ShardMember? {
         var best: ShardMember?
         if mutant == .lowestWatermarkWins { return memberBehind() }
@@ -68,7 +71,7 @@ extension HeldShard {
         return best
     }
 
-    /// Makes the first change of the epoch, which has no rows.
+    /// Makes the epoch's first change, which has no rows, and moves to the stage `opening`.
     func openEpoch(batch: UInt64, uncommittedMax: Int) {
         table.base = table.watermark
         table.watermark = ShardVersion(epoch: epoch, count: 1)

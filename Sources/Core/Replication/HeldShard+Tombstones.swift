@@ -7,8 +7,8 @@ extension HeldShard {
     private static let tombstonesKept = 16
     private static let tombstonesWorthKeeping = 64
 
-    /// The version up to which this change drops tombstones. Once `tombstonesKept` have accumulated, it covers those
-    /// that every replica and learner has stored.
+    /// The version up to which the next write drops tombstones. It stays at `table.purge` until there are
+    /// `tombstonesKept` of them, and then advances to what every replica and learner has stored.
     func purgeWithWrite(mutant: Mutant?) -> ShardVersion {
         let purge = table.purge
         guard table.tombstoneCount >= Self.tombstonesKept, mutant != .tombstonesDroppedEarly
@@ -18,7 +18,8 @@ extension HeldShard {
         return max(purge, limited(ShardVersion(epoch: table.watermark.epoch, count: passed)))
     }
 
-    /// The version up to which a sweep drops tombstones. While a member is away, they are kept for `keepMilliseconds`.
+    /// The version up to which the periodic sweep drops tombstones, or zero to drop none. While a replica or learner is
+    /// away, they are kept for `keepMilliseconds`, unless `isCheaperWhole` allows an earlier drop.
     func purgeDue(now: Int64, keepMilliseconds: Int64) -> ShardVersion {
         let watermark = table.watermark
         let passed = members.durableOnAll(own: ownDurable)
@@ -31,16 +32,16 @@ extension HeldShard {
             return .zero
         }
         let purge = limited(since.version)
-        // The tombstones beyond the limit stay due.
+        // If `purgeLimit` cut the purge short, keep the old timer, so that the remaining tombstones stay due.
         if purge == since.version { tombstonesSince = (watermark, now) }
         return purge
     }
 
     private func limited(_ purge: ShardVersion) -> ShardVersion { min(purge, table.purgeLimit ?? purge) }
 
-    /// Whether to drop tombstones early. They are kept while a replica is away, to spare it a transfer of the whole
-    /// shard. Once they outnumber the live rows that costs more than it saves, and a producer that keeps creating and
-    /// deleting rows could fill the memory of all nodes.
+    /// Whether to drop the tombstones up to `version` early. They are kept while a replica is away, to spare it a
+    /// transfer of the whole shard. Once they outnumber the live rows that costs more than it saves, and a producer
+    /// that keeps creating and deleting rows could fill the memory of all nodes.
     private func isCheaperWhole(_ version: ShardVersion) -> Bool {
         table.tombstoneCount > max(Self.tombstonesWorthKeeping, table.rows.count - table.tombstoneCount)
             && version.epoch == epoch && version.count <= committed

@@ -37,7 +37,7 @@ final class HeldShard {
             sizes?.add(servedBytes, to: owner)
         }
     }
-    /// Cached from `entry`, which saves each write a cache miss.
+    /// The shard's write quorum. It is cached from `entry`, which saves each write a CPU cache miss.
     private(set) var replicasNeeded = ShardEntry().replicasNeeded
     private var owner: NodeID?
     var table = ShardTable() {
@@ -50,34 +50,35 @@ final class HeldShard {
     }
     /// The memory that an owner needs for each row besides the row's bytes.
     private static let servedRowBytes: Int = 400
-    /// This shard's contribution to `sizes`. The registry does not contribute.
+    /// The estimated memory needed to serve this shard, as last added to `sizes`. The device registry has no `sizes`.
     private var servedBytes: Int = 0
     private let sizes: ReplicaSizes?
-    /// The highest epoch that was promised; lower ones are refused.
+    /// The highest epoch that this node has promised to an owner. Changes from lower epochs are refused.
     var promised: UInt64 = 0
     /// The peer that sent rows of a kind unknown to this release, and the epoch in which it did.
     var unknownRows: (peer: ShardPeer, epoch: UInt64)?
 
     // While this node is the owner.
 
-    /// nil while another node is the owner.
+    /// How far this node has got in taking over the shard; nil unless it is the owner.
     var stage: ShardStage?
     var renewal: Renewal?
     /// The other nodes in the placement entry: replicas, learners and former replicas.
     var members: [ShardMember] = []
-    /// The count of the last change of this epoch that is durable on this node.
+    /// The `ShardVersion.count` of the last change in this epoch that is durable on this node.
     var ownDurable: UInt64 = 0
-    /// The count of the last change of this epoch that is durable on W replicas.
+    /// The `ShardVersion.count` of the last change in this epoch that is durable on a write quorum.
     var committed: UInt64 = 0
     var uncommitted = UncommittedChanges()
     /// The peer that a failover fetches rows from, and when the fetch last made progress.
     var source: ShardPeer?
     var sourceSince: Int64 = 0
-    /// The watermark and the time at which tombstones were first seen.
+    /// A past watermark and when it was noted. While a member is away, the tombstones up to that version are dropped
+    /// once the time is older than `tombstoneMilliseconds`. Nil until a sweep needs it.
     var tombstonesSince: (version: ShardVersion, time: Int64)?
-    /// Whether an operator has also accepted the loss of the survivors that do not respond.
+    /// Whether a failover after an accepted loss may skip survivors that do not respond, as an operator has allowed.
     var acceptsLoss = false
-    /// Whether the owner's core has adopted the shard in this epoch, which after a loss expires its records.
+    /// Whether `OwnerCore` has loaded the shard in this epoch. After an accepted loss, that expires its event records.
     var isAdopted = false
     /// Whether to keep telling the coordinator that this node will not serve the shard in this epoch.
     var isGivenUp = false
@@ -86,7 +87,8 @@ final class HeldShard {
     /// Whether the shard is queued in `ShardSet.toCheck`.
     var isToCheck = false
     var isToEvaluate = false
-    /// The index of this shard's section in the current write; valid while `sectionTurn` equals `ShardSet.serial`.
+    /// The index of this shard's `ReplicationSection` in the list that `ShardSet.write` is building. It is valid only
+    /// while `sectionTurn` equals `ShardSet.serial`.
     var section = 0
     var sectionTurn: UInt64 = 0
     /// Equals `ShardSet.serial` if the acknowledgement being processed refuses this shard.
@@ -98,21 +100,22 @@ final class HeldShard {
     }
 
     var epoch: UInt64 { entry.epoch }
-    /// Whether this node leads the shard, or is about to.
+    /// Whether this node is the owner, and is serving the shard or taking it over.
     var isLeading: Bool { stage != nil && stage != .closed }
     var isOpen: Bool { stage == .opening || stage == .active }
-    /// Whether the owner's core was told to serve the shard, and not yet to let it go.
+    /// Whether `OwnerCore` was told to serve the shard and has not been told to stop.
     var isServed: Bool { stage == .active || renewal != nil }
-    /// Whether the coordinator may forget `entry.former`. It must remember a loss until the expiry is committed.
+    /// Whether this owner may report the shard as active, upon which the coordinator clears `entry.former`. After an
+    /// accepted loss, that waits until the expiry of the surviving event records is committed.
     var mayBeConfirmed: Bool { !entry.isAfterLoss || isAdopted && committed == table.watermark.count }
     /// The shard's number and current epoch, as used in reports to the coordinator.
     var placed: Progress.ShardEpoch { Progress.ShardEpoch(shard: number, epoch: epoch) }
 
-    /// Whether this node assigns versions in this epoch.
+    /// Whether this node has opened `epoch` as the shard's owner, and so assigns the versions in it.
     func isOpen(in epoch: UInt64) -> Bool { isOpen && self.epoch == epoch }
 
-    /// Whether a peer may send the shard's contents in an epoch. It may not if the log gave that epoch to another node:
-    /// a forged watermark would make this replica refuse the real owner's changes.
+    /// Whether `peer` may act as the shard's owner in `epoch`. It may not if the placement gave that epoch to another
+    /// node: a forged watermark would make this replica refuse the real owner's changes.
     func mayBeLed(by peer: ShardPeer, in epoch: UInt64) -> Bool { entry.epoch != epoch || owner == peer.node }
 
     /// Whether this replica is incomplete because it was sent rows of an unknown kind.
@@ -136,12 +139,12 @@ final class HeldShard {
         }
     }
 
-    /// Raises `committed` to the last change that is durable on enough replicas.
+    /// Raises `committed` to the last change that is durable on `replicasNeeded` replicas.
     func advanceCommitted(replicasNeeded: Int) {
         committed = max(committed, members.durable(on: replicasNeeded, own: ownDurable))
     }
 
-    /// Clears the state that only an owner keeps.
+    /// Sets `stage`, and clears the replication state that only an owner keeps.
     func stepDown(to stage: ShardStage?) {
         self.stage = stage
         members = []

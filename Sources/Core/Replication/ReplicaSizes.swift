@@ -1,7 +1,7 @@
 import Wire
 
-/// The memory that this node would need to serve the shards that it replicates, summed by owner. Each shard updates its
-/// contribution, because the sums are read many times a second and there are thousands of shards.
+/// The memory that this node would need to serve the shards that it replicates, summed by each shard's current owner.
+/// Shards update the sums as they change, because there are thousands and the sums are read many times a second.
 final class ReplicaSizes {
     private var bytes: [(owner: NodeID, count: Int)] = []
 

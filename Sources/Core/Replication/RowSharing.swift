@@ -3,17 +3,17 @@ package import Wire
 /// Saves memory by letting rows share storage with equal bytes that this node already holds (the *lenders*). That
 /// changes neither a row's content nor its version.
 package protocol RowSharing: AnyObject {
-    /// False if no row has anything to borrow.
+    /// Whether this node holds any bytes that a row could share. If not, `sharingBytes` saves nothing.
     var hasLenders: Bool { get }
 
     /// An equal row that may take less memory. The caller keeps it in place of `row`.
     func sharingBytes(of row: RowContent) -> RowContent
 }
 
-/// Slowly revisits the rows of all shards, so that they share storage again. A row may have arrived before its lender,
-/// or may keep alive a lender that has since been rewritten. Times are in milliseconds since boot.
+/// Slowly revisits the rows of all shards, so that they share storage with equal bytes (see `RowSharing`). A row may
+/// have arrived before those bytes, or may keep alive an old copy of them. Times are in milliseconds since boot.
 struct SharingSweep {
-    /// This rate costs about 1 % of a core.
+    /// How fast the sweep visits rows. This rate costs about 1 % of a CPU core.
     private static let rowsPerMillisecond: Int64 = 10
     private static let rowsAtOnce: Int64 = 2_000
     private static let pauseMilliseconds: Int64 = 60_000
@@ -22,7 +22,8 @@ struct SharingSweep {
     private var position: Int = 0
     private var lastStepAt: Int64 = 0
 
-    /// Visits the next rows. It needs no timer of its own, because a node has several turns a second.
+    /// Lets the next rows share storage, as many as the time since the last call allows. The sweep needs no timer of
+    /// its own, because a node has several turns a second.
     mutating func advance(through shards: [HeldShard], _ sharing: any RowSharing, now: Int64) {
         guard now > lastStepAt, sharing.hasLenders else { return }
         var left: Int = Int(min(Self.rowsAtOnce, (now - lastStepAt) * Self.rowsPerMillisecond))

@@ -1,10 +1,10 @@
 /// Counts of replication events since the node started.
 package struct ShardCounters: Hashable, Sendable {
-    /// Messages or parts of them about shards that do not exist.
+    /// Messages, or parts of messages, that named a shard number which does not exist.
     package var unknownShards: UInt64 = 0
-    /// Messages of earlier runs of a peer.
+    /// Messages that were ignored because they came from an earlier run of a peer.
     package var staleMessages: UInt64 = 0
-    /// Writes to shards that are not active here.
+    /// Writes that were dropped because this node does not serve their shard.
     package var writesDropped: UInt64 = 0
     /// Replicated changes that were applied.
     package var sectionsTaken: UInt64 = 0
@@ -12,19 +12,19 @@ package struct ShardCounters: Hashable, Sendable {
     package var sectionsRefused: UInt64 = 0
     /// Replication streams that were restarted because a message was lost or the peer stayed silent.
     package var streamsLost: UInt64 = 0
-    /// Pieces of rows sent.
+    /// Pieces of row transfers that were sent to catch another node up.
     package var piecesSent: UInt64 = 0
-    /// Pieces of rows that did not fit or came too late.
+    /// Received pieces of row transfers that were dropped: out of order, outdated, unusable or over `stagedBytesMax`.
     package var piecesDropped: UInt64 = 0
-    /// Whole shards sent.
+    /// Row transfers that sent a whole shard instead of only its newer rows.
     package var wholeTransfers: UInt64 = 0
-    /// Failovers and renewals that were completed.
+    /// Epochs that this node began to serve as owner, after a failover or a change of a shard's replicas.
     package var activations: UInt64 = 0
     /// Times that this node closed a shard because it learned of a higher epoch.
     package var fenced: UInt64 = 0
-    /// Digests that differed.
+    /// Times that a replica's digest of a shard differed from the owner's at the same watermark.
     package var digestsDiffered: UInt64 = 0
-    /// Tombstones forgotten.
+    /// Tombstones that were removed from the shards' tables.
     package var tombstonesDropped: UInt64 = 0
 
     package init() {}

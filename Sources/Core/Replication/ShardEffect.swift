@@ -3,22 +3,22 @@ package import Wire
 
 /// An action that `ShardSet` asks its caller to perform. Effects must be performed in order.
 package enum ShardEffect: Hashable, Sendable {
-    /// Put these rows into the open batch.
+    /// Add these writes to the open batch, which is stored in one transaction at the end of the turn.
     case store([StoreWrite])
     /// Send at once.
     case send(ReplicationMessage, to: NodeID)
     /// Send once the open batch is durable.
     case sendAfterStored(ReplicationMessage, to: NodeID)
-    /// All changes of the shard that were made here in batches up to this one are on W replicas.
+    /// All changes that this owner made to the shard in batches up to `upTo` are on a write quorum.
     case committed(shard: UInt16, upTo: UInt64)
     /// The failover is complete: the shard's rows may be handed to `OwnerCore`.
     case activated(shard: UInt16, epoch: UInt64)
     /// The owner has kept the shard into a new epoch, and need not load its rows again.
     case renewed(shard: UInt16)
-    /// This node stopped serving the shard: it was released or placed anew, or a higher epoch was promised.
+    /// This node must stop serving the shard: it was released, its placement changed, or a higher epoch was promised.
     case deactivated(shard: UInt16)
-    /// Rows of the registry that arrived on a node that is not its owner; nil values are deletions. With `isWhole`
-    /// they replace all others.
+    /// These rows of the device registry changed in this node's replica, other than by its own writes. Rows without a
+    /// value are deletions. With `isWhole`, they replace all of the registry's rows.
     case registryChanged([ShardRow], isWhole: Bool = false)
     /// A report to send to the current coordinator.
     case progress(Progress)

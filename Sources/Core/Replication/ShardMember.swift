@@ -28,15 +28,15 @@ final class ShardMember {
     /// The watermark that the member reported.
     var watermark = ShardVersion.zero
     var isValid = false
-    /// Whether the member's table must be replaced although its watermark fits.
+    /// Whether the member must be sent the whole shard whatever its watermark is, because its digest differed.
     var needsWhole = false
-    /// The count of the last change of this epoch that is durable on the member; 0: none.
+    /// The `ShardVersion.count` of the last change in this epoch that is durable on the member; 0 if there is none.
     var matched: UInt64 = 0
     /// The number of the first `copies` message since streaming began. Refusals of earlier messages are ignored.
     var since: UInt64 = 0
     /// The serial of the member's newest `RowsJob`; older jobs are skipped.
     var job: UInt64 = 0
-    /// The end version of the last transfer that had several pieces. See `RowsTransfer.hasLookalike`.
+    /// The version at which the member's last transfer of several pieces ended. See `RowsTransfer.hasLookalike`.
     var piecedTo: ShardVersion?
     /// Whether the member was reported to the coordinator as in sync.
     var isReported = false
@@ -44,7 +44,7 @@ final class ShardMember {
     init(_ peer: ShardPeer) { self.peer = peer }
 
     var isInStep: Bool { state == .streaming && matched > 0 }
-    /// False for a former replica, which is only read.
+    /// Whether the member is sent the shard's changes. A node that is only a former replica is just read in a failover.
     var getsChanges: Bool { isReplica || isLearner }
     /// Whether a failover may fetch rows from the member.
     var isSource: Bool { hasPromised && isValid && (isReplica || isFormer) }
@@ -65,7 +65,7 @@ final class ShardMember {
         peer.mayBeUnknown = true
     }
 
-    /// From here on every change is queued for the member.
+    /// Switches the member to `streaming`, so that every further change is queued for it.
     func beginStreaming() {
         state = .streaming
         since = peer.stream + 1
@@ -73,8 +73,8 @@ final class ShardMember {
 }
 
 extension [ShardMember] {
-    /// The in-sync replica that is likely to acknowledge first. Ties go the same way for all shards, so that a turn's
-    /// changes make one message.
+    /// The in-sync replica that is likely to acknowledge first, or nil. Ties go to the lowest node ID for all shards,
+    /// so that a turn's changes fit into one message.
     func promptestReplica(now: Int64) -> ShardMember? {
         var best: (member: ShardMember, wait: Int64)?
         for member in self where member.isReplica && member.isInStep {
@@ -85,7 +85,8 @@ extension [ShardMember] {
         return best?.member
     }
 
-    /// The highest change count that is durable on `needed` replicas. The owner counts with `own`.
+    /// The highest `ShardVersion.count` that is durable on `needed` replicas. The owner is one of them, and `own` is
+    /// the count that it has stored.
     func durable(on needed: Int, own: UInt64) -> UInt64 {
         func isOnEnough(_ change: UInt64) -> Bool {
             count { $0.isReplica && $0.matched >= change } + (own >= change ? 1 : 0) >= needed
@@ -93,7 +94,8 @@ extension [ShardMember] {
         return reduce(isOnEnough(own) ? own : 0) { $1.matched > $0 && isOnEnough($1.matched) ? $1.matched : $0 }
     }
 
-    /// The highest change count that is durable on the owner and on every replica and learner.
+    /// The highest `ShardVersion.count` that is durable on the owner (`own`) and on every replica and learner. It is 0
+    /// while any of them is not streaming.
     func durableOnAll(own: UInt64) -> UInt64 {
         reduce(own) { lowest, member in
             guard member.getsChanges else { return lowest }

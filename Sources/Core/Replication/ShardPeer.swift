@@ -9,7 +9,7 @@ import Wire
 /// size of `messages`. Nothing is retransmitted: after a loss, a new stream begins and the affected shards catch up
 /// from the peer's watermarks.
 final class ShardPeer {
-    /// A section that the peer has not acknowledged.
+    /// A change of one shard that was sent to the peer and is not acknowledged yet.
     struct SentSection: Sendable {
         var stream: UInt64
         var shard: UInt16
@@ -24,7 +24,7 @@ final class ShardPeer {
         var sentAt: Int64
     }
 
-    /// Once this many sections are queued, they are sent without further delay.
+    /// Once this many `sections` are queued, they are sent without waiting until they are due.
     private static let sectionsMax = 256
 
     let node: NodeID
@@ -75,8 +75,8 @@ final class ShardPeer {
         self.stream = stream
     }
 
-    /// Whether `stream` began after `other`. The comparison wraps around, so that a forged high number cannot exhaust
-    /// the range.
+    /// Whether `stream` belongs to a later stream than `other`, judging by their upper 32 bits. The comparison wraps
+    /// around, so that a forged high number cannot exhaust the range.
     static func isNewer(_ stream: UInt64, than other: UInt64) -> Bool {
         Int32(truncatingIfNeeded: (stream >> 32) &- (other >> 32)) > 0
     }
@@ -98,7 +98,7 @@ final class ShardPeer {
     /// Adds an acknowledgement's latency to the moving average.
     func noteWait(milliseconds: Int64) { usualWait += (8 * milliseconds - usualWait) / 4 }
 
-    /// Queues a section. All that are queued leave together, so that they keep their order.
+    /// Queues one shard's change to be sent by the time `due`. All queued changes leave together, to keep their order.
     func add(_ section: ReplicationSection, due: Int64) {
         sections.append(section)
         sectionsDue = sections.count < Self.sectionsMax ? min(sectionsDue, due) : .min
@@ -130,7 +130,7 @@ final class ShardPeer {
         refused[shard] = max(version, refused[shard] ?? .zero)
     }
 
-    /// Clears a shard's refusal if the table, now complete up to `version`, includes the refused change.
+    /// Stops reporting a shard as refused, if its table, now complete up to `version`, includes the refused change.
     func makeUp(_ shard: UInt16, upTo version: ShardVersion) {
         guard let newest = refused[shard], newest <= version else { return }
         refused[shard] = nil
@@ -156,7 +156,7 @@ struct RowsJob: Sendable {
     var isWhole: Bool
     /// True if a new owner asked for the rows; false if they go to a member of a shard that this node owns.
     var isForOwner: Bool
-    /// The job is current only while this equals `ShardMember.job`.
+    /// Identifies a job for a member of an owned shard. The job is skipped once `ShardMember.job` has another value.
     var serial: UInt64 = 0
 }
 
@@ -174,7 +174,7 @@ struct RowsTransfer: Sendable {
     var underWay = FIFO<(piece: UInt32, byteCount: Int)>()
     var progressAt: Int64
     /// Whether an earlier transfer of several pieces ended at the same version. A late acknowledgement of one of its
-    /// pieces, which were only staged, would look like the acknowledgement of this transfer's last piece.
+    /// pieces, which the peer held only in memory, would look like the acknowledgement of this transfer's last piece.
     var hasLookalike = false
 
     var bytesUnderWay: Int { underWay.all.reduce(0) { $0 + $1.byteCount } }
@@ -207,7 +207,8 @@ struct RowsArrival {
     var to: ShardVersion
     var isWhole: Bool
     var nextPiece: UInt32 = 0
-    /// Set if the transfer replaces a table that was not emptied for it. Only rows that differ are then staged.
+    /// Compares a transfer of the whole shard with the local table, so that only the rows that differ are staged. Nil
+    /// if the transfer is partial, or the table was emptied for it.
     var comparison: TableComparison?
     /// Rows that are held back until the last piece arrives, so that a valid table stays valid meanwhile.
     var staged: [ShardRow] = []

@@ -12,15 +12,16 @@ package enum ShardRole: Hashable, Sendable {
 
 /// The stages through which a new owner goes before it serves a shard.
 package enum ShardStage: UInt8, Hashable, Sendable {
-    /// The owner may not serve this epoch: a higher one was promised, or an earlier run of this node had it.
+    /// The owner may not serve this epoch: it has released the shard, a higher epoch was promised, or an earlier run of
+    /// this node may have used this one.
     case closed
-    /// The owner's own promise is not durable yet.
+    /// The owner is writing its own promise for the new epoch to disk.
     case promising
-    /// The owner collects promises.
+    /// The owner is collecting promises and watermarks from a read quorum.
     case asking
     /// The owner fetches the rows that it lacks from a member with a higher watermark.
     case fetching
-    /// The change that opens the epoch is not on W replicas yet.
+    /// The empty change that opens the epoch is not on a write quorum yet.
     case opening
     /// The owner serves the shard.
     case active

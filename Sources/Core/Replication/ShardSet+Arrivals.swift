@@ -138,19 +138,19 @@ extension ShardSet {
         evaluate(shard)
     }
 
-    /// Empties a table whose rows still exist on other nodes. The registry's rows are not reported as deletions,
-    /// because that would stop the starts that are being sent to their tokens.
+    /// Empties this node's table of a shard whose rows still exist on other nodes. The device registry is reported as
+    /// replaced by an empty one, not as deleted row by row, which would stop the starts being sent to its tokens.
     func discardReplica(_ shard: HeldShard, writes: inout [StoreWrite]) {
         delete(shard.table.removeAll(), of: shard, writes: &writes)
         if shard.number == Shard.registry { effects.append(.registryChanged([], isWhole: true)) }
     }
 
-    /// Deletes rows on disk that have left the table.
+    /// Appends the writes that delete `removed` from disk, after these rows have left the table.
     private func delete(_ removed: [ShardTable.Row], of shard: HeldShard, writes: inout [StoreWrite]) {
         writes += removed.map { StoredShard.removal(of: $0.content, shard: shard.number) }
     }
 
-    /// The removed rows that had a value, as deletions.
+    /// A tombstone for each of the removed rows that had a value.
     private func deletions(of removed: [ShardTable.Row]) -> [ShardRow] {
         removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }
     }

@@ -1,10 +1,10 @@
 import CarillonCoreTypes
 import Wire
 
-/// When a change counts as committed: once enough of its shard's replicas have it on disk. `ShardEntry.replicasNeeded`
-/// says how many are enough, and `durable(on:own:)` in ShardMember.swift counts them.
+/// Decides when a change is committed: once a write quorum of its shard's replicas has it on disk.
+/// `ShardEntry.replicasNeeded` is that quorum, and `durable(on:own:)` in ShardMember.swift counts the replicas.
 extension ShardSet {
-    /// Puts a shard on the list of those whose changes may have become committed.
+    /// Queues a shard for `checkAll`, which finds out whether more of its changes are now committed.
     func scheduleCheck(_ shard: HeldShard) {
         guard !shard.isToCheck else { return }
         shard.isToCheck = true

@@ -61,13 +61,14 @@ extension ShardSet {
             // No other node can own an epoch that the placement gave to this node.
             guard !(shard.epoch == request.epoch && shard.entry.owner == me) else { continue }
             if request.epoch >= shard.promised {
-                // A response would make this owner send the same rows again. Without one, it only retries with backoff.
+                // If this owner sent rows of an unknown kind, do not respond: it would send the same rows again.
+                // Without a response, it only repeats its request with backoff.
                 let isSameOwner = shard.unknownRows?.peer === peer && request.epoch == shard.promised
                 if isSameOwner, shard.lacksUnknownRows { continue }
                 shard.unknownRows = nil
             }
-            // The response to an outdated request names the log's epoch, so that is promised too. The same node may own
-            // both epochs, and would count the response as a promise of the later one.
+            // The response to an outdated request names the placement's current epoch, so promise that one. The same
+            // node may own both epochs, and would count the response as a promise of the later one.
             let epoch = max(request.epoch, shard.epoch)
             if epoch > shard.promised, epoch == request.epoch || settings.mutant != .epochNamedUnpromised {
                 fence(shard)
@@ -154,7 +155,8 @@ extension ShardSet {
         evaluate(shard)
     }
 
-    /// Notes that the owner's core adopts an active shard. The core must write its changes before the turn ends.
+    /// Records that `OwnerCore` is loading an active shard. `OwnerCore` must write the changes that loading causes
+    /// before the turn ends.
     package func noteAdopted(_ number: UInt16) { shards[Int(number)].isAdopted = true }
 
     private func fetch(_ shard: HeldShard, from member: ShardMember, now: Int64) {
@@ -192,7 +194,7 @@ extension ShardSet {
         scheduleCheck(shard)
     }
 
-    /// Sends a member whose watermark is known the rows that it lacks, then streams every change to it.
+    /// Brings a member whose watermark is known in sync: sends it the rows that it lacks, then streams every change.
     func bringInStep(_ shard: HeldShard, _ member: ShardMember) {
         guard member.getsChanges else { return }
         let watermark = shard.table.watermark

@@ -4,9 +4,11 @@ import Wire
 
 /// Applies changes of the placement: this node becomes, or stops being, a shard's owner, replica or learner.
 extension ShardSet {
-    /// Applies a shard's placement entry. Also called for every shard at the start; entries of lower epochs than the
-    /// known one are ignored. `batch` is the open batch. `keepsServing` says that the owner's core is serving the
-    /// shard and would go on, which allows a renewal. `isReplayed` says that the entry is older than this run.
+    /// Applies a shard's placement entry, unless its epoch is below the known one. It is also called for every shard at
+    /// startup.
+    ///
+    /// `batch` is the open batch. `keepsServing` says that `OwnerCore` is serving the shard and can continue into the
+    /// new epoch without reloading it. `isReplayed` says that the entry is older than this run of the node.
     package func place(
         _ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, isReplayed: Bool = false, batch: UInt64,
         now: Int64
@@ -23,8 +25,8 @@ extension ShardSet {
         shard.entry = entry
         shard.trustFreshTable(me: me)
         if entry.owner == me {
-            // The shard may have gained other replicas since a replayed entry, and a damaged table would overwrite
-            // them.
+            // A replayed entry may be outdated. If the shard has gained other replicas since, trusting a damaged table
+            // would overwrite theirs.
             if !isReplayed { shard.trustOnlyReplica(me: me) }
             take(shard, batch: batch, now: now)
             if shard.stage == .closed { abandonRenewal(shard) }
@@ -53,7 +55,7 @@ extension ShardSet {
         evaluate(shard)
     }
 
-    /// The other nodes of an entry. Those among `known` keep their progress.
+    /// A `ShardMember` for each other node in `entry`. Those in `known` are reused, and so keep their progress.
     private func members(of entry: ShardEntry, known: [ShardMember] = []) -> [ShardMember] {
         var members: [ShardMember] = []
         for node in entry.replicas + entry.formerNodes + entry.learners where node != me {
@@ -107,14 +109,14 @@ extension ShardSet {
         scheduleCheck(shard)
     }
 
-    /// Stops acting as the shard's owner.
+    /// Stops acting as the shard's owner and sets its `stage`. If the shard was being served, emits `deactivated`.
     func leave(_ shard: HeldShard, stage: ShardStage?) {
         if shard.stage == .active, shard.renewal == nil { effects.append(.deactivated(shard: shard.number)) }
         abandonRenewal(shard)
         shard.stepDown(to: stage)
     }
 
-    /// Stops serving or taking over these shards ahead of the placement, because another replica is about to get them.
+    /// Closes these shards for a handoff: this node stops serving or taking them over before the placement changes.
     package func release(_ numbers: [UInt16]) {
         for number in numbers where number <= Shard.registry && shards[Int(number)].isLeading {
             leave(shards[Int(number)], stage: .closed)

@@ -12,7 +12,7 @@ extension ShardSet {
         return held.entry.learners.contains(me) ? .learner : .none
     }
 
-    /// The epoch that the placement gave to a shard; 0: none yet.
+    /// The shard's epoch in the placement; 0 if it was never placed.
     package func epoch(_ shard: UInt16) -> UInt64 { shard <= Shard.registry ? shards[Int(shard)].epoch : 0 }
 
     /// The highest epoch that this node has promised for a shard.
@@ -33,7 +33,7 @@ extension ShardSet {
         shard <= Shard.registry ? shards[Int(shard)].table.watermark : .zero
     }
 
-    /// Whether this node keeps the shard while it opens the next epoch.
+    /// Whether this owner keeps serving the shard while it opens the shard's next epoch.
     package func isRenewing(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].renewal != nil }
 
     /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
@@ -47,7 +47,7 @@ extension ShardSet {
         shard <= Shard.registry ? shards[Int(shard)].table.purge : .zero
     }
 
-    /// The newest change of an open shard that is on W replicas; zero when there is none.
+    /// The newest version of the shard that is on a write quorum; zero if there is none or the shard is not open here.
     package func committed(_ shard: UInt16) -> ShardVersion {
         guard shard <= Shard.registry, shards[Int(shard)].isOpen, shards[Int(shard)].committed > 0 else { return .zero }
         return ShardVersion(epoch: shards[Int(shard)].epoch, count: shards[Int(shard)].committed)
@@ -56,8 +56,8 @@ extension ShardSet {
     /// Whether the table of a shard counts towards a new owner's read quorum.
     package func isValid(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].table.isValid }
 
-    /// Whether another member is in sync for a shard owned here: it gets every change, and has stored some of this
-    /// epoch.
+    /// Whether `node` is in sync for a shard that this node owns: it is sent every change, and has stored at least one
+    /// in this epoch.
     package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool {
         shard <= Shard.registry && shards[Int(shard)].members.contains { $0.peer.node == node && $0.isInStep }
     }
@@ -91,27 +91,27 @@ extension ShardSet {
     /// The approximate memory used by the rows of all shards, in bytes.
     package var byteCount: Int { shards.reduce(0) { $0 + $1.table.byteCount } }
 
-    /// An estimate of the memory to reserve for a failover. It covers serving the shards of the peer with the most data
-    /// here, and loading or transferring the registry, which every node keeps ready to serve.
+    /// An estimate of the memory to reserve for a failover, in bytes. It covers taking over the shards of the peer with
+    /// the most data here, and loading or transferring the device registry.
     package var failoverBytes: Int {
         sizes.largest(except: me) + shards[Int(Shard.registry)].table.rows.count * Self.loadedRowBytes
     }
 
-    /// The extra memory for each row while its shard is loaded at startup or transferred to another node.
+    /// The extra bytes that each row takes while its shard is loaded at startup or transferred to another node.
     private static var loadedRowBytes: Int { 64 }
 
-    /// Shards that are placed here and not served yet.
+    /// The number of shards that this node owns but does not serve: closed, or still in failover.
     package var closedCount: Int {
         led.count { $0.stage != nil && $0.stage != .active }
     }
 
-    /// The number of shards whose replica here lags, because they have rows of a kind unknown to this release.
+    /// The number of shards whose replica here lags, because it was sent rows of a kind unknown to this release.
     package var tooNewCount: Int { shards.count(where: \.lacksUnknownRows) }
 
-    /// Shards that are served here.
+    /// The number of shards that this node serves.
     package var activeCount: Int { led.count { $0.stage == .active } }
 
-    /// How many replicas make a change of a shard committed.
+    /// The shard's write quorum: how many replicas must store a change to commit it.
     package func replicasNeeded(_ shard: UInt16) -> Int {
         shard <= Shard.registry ? shards[Int(shard)].entry.replicasNeeded : 0
     }

@@ -8,8 +8,8 @@ import Wire
 /// subscriber lacks, and pending receipts. A restart would lose those. The failover steps run as usual, and the owner's
 /// writes wait until they finish.
 extension ShardSet {
-    /// Whether the owner may keep serving the shard into the epoch of `entry`. Pending acks already state a number of
-    /// replicas, so the write quorum must not shrink.
+    /// Whether the owner may keep serving the shard into the epoch of `entry`. The write quorum must not shrink,
+    /// because the acks that are waiting already tell producers how many replicas have their events.
     func mayRenew(_ shard: HeldShard, into entry: ShardEntry) -> Bool {
         shard.isServed && entry.owner == me && entry.epoch == shard.epoch + 1 && !entry.isAfterLoss
             && entry.replicasNeeded >= shard.entry.replicasNeeded && settings.mutant != .nextEpochRestarts
@@ -23,20 +23,21 @@ extension ShardSet {
         renewing.append(shard)
     }
 
-    /// Abandons a renewal. `OwnerCore` then drops the shard, and adopts it again if the failover succeeds.
+    /// Gives up serving the shard across its change of epoch, and drops the writes that were waiting. `OwnerCore` then
+    /// drops the shard, and adopts it again if the failover succeeds.
     func abandonRenewal(_ shard: HeldShard) {
         guard let renewal = shard.renewal.take() else { return }
         effects.append(.deactivated(shard: shard.number))
         guard shard.number == Shard.registry, !renewal.writes.isEmpty else { return }
-        // The dropped writes have already changed the registry in memory, so report the table's rows to undo that.
+        // The dropped writes have already changed the device registry in memory. Report the table's rows to undo that.
         let rows = renewal.writes.map {
             row($0.shard, named: $0.content) ?? ShardRow($0.content.tombstone, version: .zero)
         }
         effects.append(.registryChanged(rows))
     }
 
-    /// Ends the renewals whose epoch is active, and abandons those that take too long or hold too much. It runs
-    /// before the owner's writes of a turn, so the ones that have waited come first.
+    /// Applies the waiting writes of each renewing shard whose new epoch is active, and abandons renewals that exceed
+    /// their time or byte limit. It runs before the owner's writes of a turn, so that the older writes come first.
     func finishRenewals(batch: UInt64, now: Int64) {
         guard !renewing.isEmpty else { return }
         var writes: [ShardWrite] = []

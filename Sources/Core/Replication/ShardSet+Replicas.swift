@@ -41,8 +41,8 @@ extension ShardSet {
             if isNew || stream >> 32 == received >> 32 && stream > received {
                 peer.lostStream = (stream >> 32) << 32
             } else if stream >> 32 != received >> 32 {
-                // A later stream was already received in this peer's name. The acknowledgement carries that number, so
-                // that the peer can continue above it.
+                // This node has already received a later stream from this peer's ID. The acknowledgement carries that
+                // stream's number, so that the peer can continue above it.
                 peer.isAcknowledgementDue = true
             }
             return
@@ -92,7 +92,7 @@ extension ShardSet {
             && section.version > section.previous
     }
 
-    /// Acknowledges what came from a peer in this turn.
+    /// Acknowledges the changes received from `peer` in this turn once they are durable, and reports any gap.
     func flushResponses(_ peer: ShardPeer) {
         let node = peer.node
         if peer.isAcknowledgementDue {

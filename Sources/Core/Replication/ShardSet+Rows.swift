@@ -42,7 +42,7 @@ extension ShardSet {
         }
     }
 
-    /// Sends as many rows as the peer's credit allows.
+    /// Sends `peer` pieces of its running and queued row transfers, up to the limit on unacknowledged bytes.
     func pump(_ peer: ShardPeer, now: Int64) {
         for transfer in peer.transfers.indices where !peer.transfers[transfer].isSent {
             sendPieces(peer, transfer, now: now)
@@ -79,7 +79,7 @@ extension ShardSet {
         if !job.isWhole, !extends(table, job.from) { (job.isWhole, job.from) = (true, .zero) }
         var rows: [ShardRow] = []
         var byteCount = 0
-        // Only versions are read: copying each row would touch the bytes of millions.
+        // Filter by index, reading only versions: copying each row would touch the bytes of millions of rows.
         for position in table.rows.indices where job.isWhole || table.rows[position].version > job.from {
             let row = table.rows[position]
             rows.append(row.travelling)
@@ -146,7 +146,7 @@ extension ShardSet {
         bringInStep(shard, member)
     }
 
-    /// Abandons transfers that make no progress.
+    /// Abandons the transfers to `peer` that have made no progress for `fetchMilliseconds`.
     func expireTransfers(_ peer: ShardPeer, now: Int64) {
         let limit = now - fetchMilliseconds
         let late = peer.transfers.filter { $0.progressAt <= limit }

@@ -140,7 +140,7 @@ extension ShardSet {
         if !waiting.isEmpty { effects.append(.waiting(waiting)) }
     }
 
-    /// Reports everything again, for a coordinator that is new.
+    /// Reports every active shard and in-sync member again, because a new coordinator has none of the earlier reports.
     package func reportAll() {
         openProgress = Progress()
         for shard in led where shard.stage == .active {
@@ -160,7 +160,7 @@ extension ShardSet {
 
     // MARK: Tombstones
 
-    /// After this many writes, a sweep pauses before it begins the next shard.
+    /// The number of disk writes after which the tombstone sweep pauses for `sweepPauseMilliseconds`.
     private static let sweptAtOnce = 1_000
     private static let sweepPauseMilliseconds: Int64 = 20
 
@@ -213,8 +213,8 @@ extension ShardSet {
         }
     }
 
-    /// A member compares the owner's digests with its own and sends back those that differ. An owner that gets one back
-    /// sends that member the whole shard.
+    /// Handles digests from a peer. A replica or learner compares the owner's digests with its own, and sends back
+    /// those that differ. An owner that gets one back sends that member the whole shard.
     func compare(_ digests: [ShardDigest], from peer: ShardPeer) {
         var differing: [ShardDigest] = []
         for theirs in digests {

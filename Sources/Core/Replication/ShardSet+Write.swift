@@ -4,8 +4,9 @@ import Wire
 
 /// Applies the owner's changes and streams them to the other members.
 extension ShardSet {
-    /// Applies a turn's writes to shards that are active here; those to shards in renewal wait, and the
-    /// others are dropped and counted. Call it once per turn, since each call uses one version per shard.
+    /// Applies, stores and replicates a turn's writes. Writes to a shard that is changing its epoch wait, and writes to
+    /// a shard not served here are dropped and counted. Call it once per turn, since each call uses one version per
+    /// shard.
     package func write(_ writes: [ShardWrite], batch: UInt64, now: Int64) {
         serial += 1
         var sections: [ReplicationSection] = []
@@ -27,7 +28,8 @@ extension ShardSet {
         var rows: [StoreWrite] = []
         rows.reserveCapacity(writes.count)
         for var section in sections {
-            // Rows beyond the writes are dropped tombstones. Further shards leave theirs to a later write or the sweep.
+            // Every row beyond `writes.count` deletes a tombstone. Once there are `purgedAtOnce` of them, the remaining
+            // shards leave their tombstones to a later write or the sweep.
             if rows.count >= writes.count + ShardTable.purgedAtOnce {
                 section.purge = shards[Int(section.shard)].table.purge
             }
@@ -37,7 +39,7 @@ extension ShardSet {
         for peer in peers where now >= peer.sectionsDue { flushSections(peer, now: now) }
     }
 
-    /// Assigns a shard's next version and begins its section.
+    /// Assigns the shard's next version, and appends an empty `ReplicationSection` for that change to `sections`.
     func begin(_ shard: HeldShard, batch: UInt64, sections: inout [ReplicationSection], now: Int64) {
         let previous = shard.table.watermark
         let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
@@ -52,13 +54,14 @@ extension ShardSet {
             ReplicationSection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
     }
 
-    /// When the changes held back for spare replicas must be sent, because this node's own write is taking too long.
+    /// When this node's oldest pending write counts as slow, in milliseconds since boot; `.max` if there is none.
+    /// Changes that were held back for batching are then sent at once, so that other replicas can commit them.
     var ownDiskIsLateAt: Int64 { ownChanges.first.map { $0.madeAt + settings.ownDiskMilliseconds } ?? .max }
 
     /// Applies a change and queues it for the members. If the write quorum is two, only the replica that is likely to
-    /// acknowledge first gets it at once. The *spare* replicas get changes in batches, which saves packets and flushes,
-    /// and they commit it if that replica is silent. Registry changes always go at once, because every node needs them
-    /// to find devices.
+    /// acknowledge first gets it at once. The other, *spare* replicas get changes in batches, which saves packets and
+    /// flushes, and complete the quorum if the first is silent. Changes of the device registry always go at once,
+    /// because every node needs them to find devices.
     func finish(_ section: ReplicationSection, rows: inout [StoreWrite], now: Int64) {
         let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
@@ -91,7 +94,7 @@ extension ShardSet {
         }
     }
 
-    /// Forgets tombstones.
+    /// Removes the shard's tombstones up to `purge` from its table, and appends their deletions from disk to `rows`.
     func drop(_ shard: HeldShard, upTo purge: ShardVersion, rows: inout [StoreWrite]) {
         shard.table.purge = purge
         for tombstone in shard.table.drop(upTo: purge) {
@@ -102,7 +105,7 @@ extension ShardSet {
 
     // MARK: Streams
 
-    /// Sends what was collected for a peer.
+    /// Sends the changes that are queued for `peer`, in messages of about `messageBytes`.
     func flushSections(_ peer: ShardPeer, now: Int64) {
         guard !peer.sections.isEmpty else { return }
         let sections = peer.takeSections()
@@ -152,8 +155,8 @@ extension ShardSet {
         retryAt = min(retryAt, now + settings.promiseRetryMilliseconds)
     }
 
-    /// Restarts the stream above a number that the peer acknowledged but this run never sent, which anyone with this
-    /// node's key can cause. Otherwise the peer would ignore all further changes.
+    /// Restarts the stream above `stream`, a number that the peer acknowledged but this run never sent. Anyone with
+    /// this node's mesh key can cause that, and the peer would otherwise ignore all further changes.
     private func beginAbove(_ stream: UInt64, _ peer: ShardPeer, now: Int64) {
         peer.stream = (stream >> 32) << 32
         forgetProgress(of: peer)

@@ -17,14 +17,14 @@ package import Wire
 /// - Before a new owner opens its epoch, it reads enough replicas to overlap every write quorum, and takes the table
 ///   with the highest watermark. It therefore has every committed change, unless an operator has accepted a loss.
 package final class ShardSet {
-    /// A promise that is being written.
+    /// This node's promise for an epoch that it owns, while the batch that stores the promise is not durable yet.
     struct PromiseUnderWay: Sendable {
         var batch: UInt64
         var shard: UInt16
         var epoch: UInt64
     }
 
-    /// A change of a shard that is being written here.
+    /// A change that this node made as a shard's owner, while the batch that stores it is not durable yet.
     struct OwnChange: Sendable {
         var batch: UInt64
         var shard: UInt16
@@ -44,7 +44,7 @@ package final class ShardSet {
     var sharingSweep: SharingSweep = SharingSweep()
     /// The shards that this run has ever owned, sorted by number. Periodic work for owners looks only at these.
     var led: [HeldShard] = []
-    /// The shards whose renewal has begun.
+    /// The owned shards that stay in service while they open their next epoch (see ShardSet+Renewal.swift).
     var renewing: [HeldShard] = []
     var peers: [ShardPeer] = []
     private var peersByNode: [NodeID: ShardPeer] = [:]
@@ -54,7 +54,7 @@ package final class ShardSet {
     package internal(set) var effects: [ShardEffect] = []
     /// Stored rows that could not be read.
     private var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])]
-    /// Rows on their way here, by shard.
+    /// The incoming row transfers that are in progress, by shard number.
     var arrivals: [UInt16: RowsArrival] = [:]
     var stagedBytes = 0
     var promises = FIFO<PromiseUnderWay>()
@@ -108,7 +108,7 @@ package final class ShardSet {
 
     // MARK: Peers
 
-    /// Adds the node if it is new.
+    /// The replication state for `node`, which is created on first use.
     func peer(_ node: NodeID) -> ShardPeer {
         if let known = peersByNode[node] { return known }
         let peer = ShardPeer(node: node, stream: firstStream)
@@ -117,8 +117,8 @@ package final class ShardSet {
         return peer
     }
 
-    /// Drops the peers that were removed for good. One that an entry still names is kept: this node may yet lead that
-    /// shard, and would then use the numbers of its stream a second time.
+    /// Drops the state of peers that the cluster has removed. A peer that a placement entry still names is kept: this
+    /// node may yet own that shard, and would then reuse the peer's stream numbers.
     func dropRemovedPeers() {
         for peer in peers where removed.contains(peer.node) {
             guard !shards.contains(where: { $0.entry.names(peer.node) }) else { continue }

@@ -36,13 +36,13 @@ struct ShardTable: Sendable {
         var travelling: ShardRow { ShardRow(content, version: version) }
     }
 
-    /// About the most tombstones that one change drops, some milliseconds' work on each replica.
+    /// The approximate limit on the tombstones that one change drops. That many take each replica a few milliseconds.
     static let purgedAtOnce = 2_000
 
     private var index = HashIndex()
-    /// The order is arbitrary but deterministic.
+    /// All rows, including tombstones, in an arbitrary but deterministic order.
     private(set) var rows: [Row] = []
-    /// Ordered by version. An entry is stale if its row has been written again since.
+    /// The tombstones, ordered by version. An entry is stale if its row has been written again since.
     private var tombstones = FIFO<ShardRow>()
     /// The number of rows without a value.
     private(set) var tombstoneCount = 0
@@ -54,7 +54,7 @@ struct ShardTable: Sendable {
     var watermark = ShardVersion.zero
     /// The last version before the watermark's epoch began.
     var base = ShardVersion.zero
-    /// Tombstones up to this change are forgotten.
+    /// The version up to which tombstones have been dropped.
     var purge = ShardVersion.zero
     var validity = Validity.fresh
 
@@ -103,7 +103,7 @@ struct ShardTable: Sendable {
         }
     }
 
-    /// Adds a row of a name that the table lacks. It cannot be found until `finishLoading` is called.
+    /// Adds a stored row whose kind and key are not in the table yet. It cannot be found until `finishLoading` runs.
     mutating func load(_ row: ShardRow) {
         append(Row(version: row.version, content: row.content, indexHash: row.content.indexHash))
     }
@@ -116,8 +116,8 @@ struct ShardTable: Sendable {
         count(row, nameHash: row.content.nameHash, 1)
     }
 
-    /// Indexes the rows that were appended to an empty table. Stored rows come in no order of shards, and indexing each
-    /// as it comes would miss the processor's cache every time.
+    /// Indexes the rows that `load` has added. Stored rows arrive with all shards mixed, so indexing each on arrival
+    /// would miss the CPU cache every time.
     mutating func finishLoading() {
         for position in rows.indices { index.insert(hash: rows[position].indexHash, position: position) }
         rebuildTombstones()
@@ -140,8 +140,8 @@ struct ShardTable: Sendable {
         index.move(hash: last.indexHash, from: rows.count, to: position)
     }
 
-    /// Removes and returns all rows. This is one mutation because reading the rows first, in the caller, would copy all
-    /// tables.
+    /// Removes and returns all rows, but keeps the versions and `validity`. It returns them itself, because a caller
+    /// that read `rows` first would force a copy.
     mutating func removeAll() -> [Row] {
         let removed = rows
         let kept = (watermark, base, purge, validity)
@@ -150,7 +150,7 @@ struct ShardTable: Sendable {
         return removed
     }
 
-    /// Puts the tombstones in the order of their versions, after rows came in no order.
+    /// Rebuilds `tombstones` from `rows`, in version order and without stale entries.
     mutating func rebuildTombstones() {
         tombstones = FIFO()
         guard tombstoneCount > 0 else { return }
@@ -163,7 +163,8 @@ struct ShardTable: Sendable {
         for tombstone in sorted { tombstones.append(tombstone) }
     }
 
-    /// The version at which the next purge must stop; nil if it may take all tombstones.
+    /// The version at which the next purge must stop to drop only about `purgedAtOnce` tombstones; nil if it may drop
+    /// all of them.
     var purgeLimit: ShardVersion? {
         guard tombstones.count > Self.purgedAtOnce, let last = tombstones.all.prefix(Self.purgedAtOnce).last
         else { return nil }
@@ -187,7 +188,7 @@ struct ShardTable: Sendable {
 }
 
 extension RowContent {
-    /// A hash of the row's name, seeded per process so that producers cannot make names collide.
+    /// A hash of the row's kind and key, seeded per process so that producers cannot make rows collide.
     fileprivate var indexHash: UInt32 {
         var hasher = Hasher()
         withKey { hasher.combine(bytes: $0) }
@@ -195,7 +196,7 @@ extension RowContent {
         return UInt32(truncatingIfNeeded: hasher.finalize()) &+ UInt32(kind)
     }
 
-    /// A hash of the name that is the same on every node.
+    /// A hash of the row's kind and key that is the same on every node.
     fileprivate var nameHash: UInt64 {
         withKey { mix(FNV1a.hash($0, from: 0x9e37_79b9_7f4a_7c15 ^ UInt64(kind))) }
     }

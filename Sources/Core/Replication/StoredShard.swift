@@ -5,12 +5,12 @@ import Wire
 package enum StoredShard {
     /// Version of the layout of `.shardState` rows.
     private static let layoutVersion: UInt8 = 2
-    /// Bytes in front of a row's value: epoch, count, whether there is a value.
+    /// The size of the header before a stored value: the version's epoch and count, and a flag that a tombstone lacks.
     private static let headerBytes = 17
     /// Bytes in front of a row's key: the shard's number.
     private static let shardBytes = 2
 
-    /// The key of a `.shardState` row, with which the keys of the shard's other rows begin.
+    /// The key of the shard's `.shardState` row. It is also the prefix of the keys of the shard's other rows.
     static func key(shard: UInt16) -> [UInt8] { Coder.encode { $0.write(shard) } }
 
     private static func key(shard: UInt16, _ row: RowContent) -> [UInt8] {

@@ -19,7 +19,7 @@ struct TableComparison {
     mutating func differing(_ rows: [ShardRow], from table: ShardTable) -> [ShardRow] {
         rows.filter { row in
             guard let position = table.position(named: row.content) else { return true }
-            // If the transfer repeats a name, the later row wins, so it must be written even if it equals the table's.
+            // If the transfer has two rows with one kind and key, the later wins, even if it equals the table's.
             let isRepeated = isNamed[position]
             isNamed[position] = true
             let own = table.rows[position]

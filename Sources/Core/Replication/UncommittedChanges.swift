@@ -11,7 +11,8 @@ struct UncommittedChanges {
 
     private var first: Change? { older.first ?? newest }
 
-    /// Adds a change. Once there are `limit` changes, it replaces the newest one.
+    /// Records that the change numbered `count` was written in `batch`. Once `limit` changes are tracked, it replaces
+    /// the newest one.
     mutating func add(count: UInt64, batch: UInt64, limit: Int) {
         if let newest, older.count + 1 < limit { older.append(newest) }
         newest = (count, batch)

@@ -16,9 +16,10 @@ struct ChannelDesk {
     private var catalogue: ChannelCatalogue?
     private var held = FIFO<Held>()
     private var lastIndex: UInt64 = 0
-    /// Carried from one catalogue to the next, so that a late APNs response is not matched to a newer request.
+    /// The ID of the latest channel-management request to APNs. It carries over when the catalogue is rebuilt, so that
+    /// a late response is not matched to a newer request.
     private var lastIntent: UInt64 = 0
-    /// Set when the log rejected a row: the catalogue is rebuilt once this index is applied.
+    /// The log index that must be applied before a paused catalogue is rebuilt; nil unless `pause` was called.
     private var resumesAt: UInt64?
 
     init(settings: OwnerSettings) { self.settings = settings }
@@ -71,9 +72,9 @@ struct ChannelDesk {
         resumesAt = nil
     }
 
-    /// Stops after the log rejected a row. The held effects and `rest` are dropped, since they may depend on that row.
-    /// The catalogue is rebuilt once the log is applied up to `index`; doing so earlier would miss rows that are
-    /// proposed but not yet applied.
+    /// Discards the catalogue after the log rejected one of its rows. The held effects and `rest` may depend on that
+    /// row, so they are dropped and their callers told to retry. The catalogue is rebuilt once the log is applied up to
+    /// `index`; doing so earlier would miss rows that are proposed but not yet applied.
     mutating func pause(
         untilApplied index: UInt64, dropping rest: some Sequence<ChannelCatalogue.Effect>,
         into effects: inout [NodeEffect]
@@ -112,7 +113,7 @@ struct ChannelDesk {
     /// Records the log index of a proposed row; later effects are held until it is applied.
     mutating func proposed(_ index: UInt64) { lastIndex = max(lastIndex, index) }
 
-    /// Emits the effect once everything proposed so far is applied.
+    /// Appends `effect` to `effects` if every proposed row is applied, and otherwise holds it until then.
     mutating func after(_ effect: NodeEffect, applied: UInt64, into effects: inout [NodeEffect]) {
         if lastIndex <= applied, held.isEmpty {
             effects.append(effect)

@@ -7,7 +7,8 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Connects channels to the log: the coordinator creates and deletes them, and every node learns of them to send.
+/// Connects broadcast channels to the Raft log. The coordinator creates and deletes them, and every node passes their
+/// state from the log to its `OwnerCore`.
 final class ChannelService {
     private let settings: NodeCoreSettings
     private let owner: OwnerCore
@@ -44,7 +45,7 @@ final class ChannelService {
         outbox.collect { desk.stepDown(into: &$0) }
     }
 
-    /// Releases the effects that waited for these log entries.
+    /// Emits the replies and APNs requests that were waiting for log entries up to `index`.
     func applied(upTo index: UInt64) { outbox.collect { desk.applied(upTo: index, into: &$0) } }
 
     /// Starts the channel operations that are due.
@@ -130,7 +131,8 @@ final class ChannelService {
             showChannel(name, now: now)
         }
         guard !names.isEmpty, isLeading else { return }
-        // The catalogue skipped these channels and would create them again, so rebuild it from the log.
+        // The catalogue skipped these channels while their apps were not configured, and would create them again.
+        // Pausing makes it rebuild from the log.
         pause(dropping: [])
     }
 
@@ -150,8 +152,9 @@ final class ChannelService {
 
     // MARK: Events that come before their channel
 
-    /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns false if the
-    /// request should be handled now. The coordinator never waits: it knows every channel whose creation was confirmed.
+    /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns true in both
+    /// cases, and false if the caller should handle the request now. The coordinator never waits for a channel, since
+    /// it knows every one whose creation was confirmed.
     func waitsForChannel(_ request: OwnerInput, now: Moment) -> Bool {
         guard !isLeading && lacksChannel(request) || earlyEvents.holdsUp(request),
             let origin = owner.subject(of: request)?.origin
@@ -164,7 +167,7 @@ final class ChannelService {
         return true
     }
 
-    /// Passes on the events that have timed out waiting for their channel, so that they get a response.
+    /// Passes the events that have timed out waiting for their channel to `OwnerCore`, so that they get a response.
     func respondToOverdue(now: Moment) {
         guard let deadline = earlyEvents.nextDeadline, deadline <= now.bootMilliseconds else { return }
         serveEarlyEvents(now: now)

@@ -23,10 +23,10 @@ struct EarlyEvents: Sendable {
     /// When the oldest event times out, in milliseconds since boot.
     var nextDeadline: Int64? { waiting.first?.until }
 
-    /// Whether an event has a key in common with one that waits, which it must not overtake.
+    /// Whether `event` must wait because it shares a key with a waiting event, which it must not overtake.
     func holdsUp(_ event: OwnerInput) -> Bool { !keys.isEmpty && !keys.isDisjoint(with: event.publishedKeys) }
 
-    /// Lets an event wait; false when too many do.
+    /// Adds an event to `waiting`. Returns false if `countMax` events are waiting already.
     mutating func add(_ event: OwnerInput, now: Int64) -> Bool {
         guard waiting.count < Self.countMax else { return false }
         waiting.append(Early(keys: event.publishedKeys, until: now + Self.timeoutMilliseconds, event: event))
@@ -49,7 +49,7 @@ struct EarlyEvents: Sendable {
 }
 
 extension OwnerInput {
-    /// The key of a publish, or of its channel's half; nil for other inputs.
+    /// The key that this input publishes to, which for `publishToBoth` is the channel's; nil for other inputs.
     var firstKey: Key? {
         switch self {
         case .publish(let event): event.key

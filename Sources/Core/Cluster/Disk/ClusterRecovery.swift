@@ -15,21 +15,22 @@ import Wire
 /// unique member number, so one log is ahead in terms, indexes and epochs alike, and replaces the other as soon as the
 /// nodes meet.
 package struct ClusterRecovery: Sendable {
-    /// The size of one leap. The node's member number decides how many leaps it makes.
+    /// The unit in which a recovery skips Raft terms. The node's member number decides how many units it skips, and the
+    /// same number applies to `entriesSkipped` and `epochsSkipped`.
     static let termsSkipped: UInt64 = 1_000
     static let entriesSkipped: UInt64 = 1_000_000
     static let epochsSkipped: UInt64 = Placement.recoveryEpochs
-    /// Keeps the skipped epochs within `Placement.epochLeapMax`.
+    /// The most units of `epochsSkipped` that a recovery skips, which keeps the jump within `Placement.epochLeapMax`.
     private static let leapsMax: UInt64 = 1_000
 
     /// A summary of the stored log, and the writes that recover the cluster from it.
     package struct Plan: Hashable, Sendable {
         /// The cluster's name.
         package var cluster: String
-        /// The term of the last entry. Of several disks, the one with the highest term, then index, is the most up to
-        /// date.
+        /// The term of the last entry in the stored Raft log. Of several nodes' disks, the one with the highest term,
+        /// then index, is the most up to date.
         package var term: UInt64
-        /// Index of the last entry.
+        /// The index of the last entry in the stored Raft log.
         package var index: UInt64
         /// Names of the voters before the recovery.
         package var voters: [String]
@@ -44,7 +45,7 @@ package struct ClusterRecovery: Sendable {
     private var record: NodeIdentity?
     private var bootstrapConfig: BootstrapConfiguration?
     private var log = StoredLog()
-    /// Why this program must not write into the directory.
+    /// Why recovery must be refused: a stored row has a format that this release cannot read. Nil if there is none.
     private var obstacle: Fault?
 
     /// Creates a recovery that has read no rows yet.

@@ -4,8 +4,8 @@ import CarillonMembership
 import CarillonPrimitives
 import Wire
 
-/// Owns the node's stored identity. It runs the `DirectoryCheck`, which keeps a node from running on an old copy of
-/// its data directory, and then marks the directory regularly.
+/// Owns the node's stored identity. It runs the `DirectoryCheck`, which keeps a node from running on an old copy of its
+/// data directory. It then regularly advances the directory's *mark*, the counter by which old copies are recognised.
 final class DataDirectory {
     private let settings: NodeCoreSettings
     private let membership: Membership
@@ -16,13 +16,13 @@ final class DataDirectory {
     private let backup: BackupRestore
 
     private(set) var identity: NodeIdentity
-    /// Whether the data directory is the newest that the cluster has seen of this node.
+    /// The check of whether the data directory is the newest that the cluster has seen of this node.
     private var check: DirectoryCheck = DirectoryCheck()
-    /// The batch that marks the directory with this run's generation.
+    /// The number of the batch that stores this run's generation as the directory's mark.
     private var keptBatch: UInt64 = 0
-    /// When the directory is marked next, in milliseconds since boot.
+    /// When the directory's mark is next advanced, in milliseconds since boot; `.max` until the check is done.
     private(set) var markAt: Int64 = .max
-    /// The mark that is being written, and its batch. It is announced once it is durable.
+    /// The new counter of the directory's mark, and the batch that stores it. Peers are told once that is durable.
     private var marked: (batch: UInt64, mark: UInt32)?
     /// The highest generation above its own by which peers have addressed this node; 0 if none.
     private(set) var laterRun: UInt64 = 0
@@ -52,13 +52,15 @@ final class DataDirectory {
     /// decode the cluster state and agrees with it.
     var takesPart: Bool { isConfirmed && !isOver && !log.isLeftBehind && !log.isContradicted }
 
-    /// Whether the node is kept out because its directory belongs to another history, or to another process.
+    /// Whether the node is kept out of the cluster because its data has diverged from the cluster's, or its directory
+    /// is a copy of one that another process is using.
     var isKeptWaiting: Bool { log.isContradicted || !isConfirmed && identity.kept.generation == 0 }
 
-    /// Whether the node has joined and this run's mark is durable. See `keepDirectory`.
+    /// Whether the node may ask for a lease: it has joined a cluster, and the mark from `keepDirectory` is durable.
     var mayAskForLease: Bool { log.bootstrapConfig != nil && outbox.disk.durableBatch >= keptBatch }
 
-    /// The nodes that stay out of the cluster because they know a newer data directory of this node than it is using.
+    /// The peers that know a newer mark for this node than its data directory has. They stay out of the cluster,
+    /// because this node is running on an old copy.
     func witnessesOfOldDirectory(now: Moment) -> [NodeID] { check.witnesses(now: now.bootMilliseconds) }
 
     /// Ends the run with the effect that tells the shell how to restart.
@@ -67,20 +69,20 @@ final class DataDirectory {
         outbox.emit(effect)
     }
 
-    /// Stores a generation above which the next run must start.
+    /// Stores `generation` on disk in place of this run's own, so that the next run starts above it.
     func store(laterRun generation: UInt64) {
         laterRun = generation
         writeIdentity()
     }
 
     func peerChanged(to state: MemberState, now: Int64) {
-        // Copies of the directory from before a member went away must be recognisable; `watchDirectory` says why.
+        // Advance the mark at once when a member goes away, to expose copies from before then. See `watchDirectory`.
         if state == .dead || state == .left, check.isDone, markAt != .max { markAt = now }
         if state == .alive { check.hurry() }
     }
 
-    /// Starts the check once the bootstrap configuration is known, from disk or from a peer. A directory of an earlier
-    /// run is checked in both cases, because a copy made before the node joined has the same node ID.
+    /// Starts the `DirectoryCheck` once the bootstrap configuration is known, from disk or from a peer. A directory of
+    /// an earlier run is checked in both cases, because a copy made before the node joined has the same node ID.
     func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
         if identity.kept.generation != identity.generation {
             check = DirectoryCheck(
@@ -89,7 +91,7 @@ final class DataDirectory {
         if check.isDone { keepDirectory(now: now) }
     }
 
-    /// Asks peers about the directory until the check is done, and then marks the directory every minute.
+    /// Asks peers about the directory until the check is done, and from then on advances its mark whenever that is due.
     func watchDirectory(now: Moment) {
         guard outbox.disk.durableBatch > 0 else { return }
         let boot = now.bootMilliseconds
@@ -112,7 +114,7 @@ final class DataDirectory {
         marked = (outbox.disk.openBatch, identity.kept.counter)
     }
 
-    /// From now on, and after every restart, this directory counts as an old copy. Only a recovery undoes that.
+    /// Records, also on disk, that this data directory is an old copy. Only a recovery undoes that.
     func distrustDirectory() {
         check.distrust()
         guard identity.kept.generation != 0 else { return }
@@ -120,14 +122,16 @@ final class DataDirectory {
         writeIdentity()
     }
 
-    /// Responds to a starting node with its mark from the local log, or with `diverged` if it is a witness.
+    /// Tells a starting node the mark that the local log has for its data directory. If that node knows this node's own
+    /// directory to be an old copy, it is told `diverged` instead.
     func respondToDirectoryQuery(_ node: NodeID, now: Moment) {
         guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node) }
         peers.send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node)
     }
 
-    /// Handles a peer's report of this node's mark. With an old directory the node could vote twice, break promises and
-    /// count as a replica of rows that it lacks, so the run ends and the node restarts with an empty directory.
+    /// Handles a peer's report of the mark (`known`) that its log has for this node's data directory. Returns
+    /// `outdated` if the directory is an old copy, and the run must then end and restart empty. With an old directory
+    /// the node could vote twice, break promises and count as a replica of rows that it lacks.
     func hearOfDirectory(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment) -> Verdict
     {
         guard !check.isDone else {
@@ -156,7 +160,7 @@ final class DataDirectory {
         return isOld ? .outdated : .carryOn
     }
 
-    /// What a peer's report means for this run.
+    /// Whether this run may continue after a peer's report on its data directory, or the directory is an old copy.
     enum Verdict { case carryOn, outdated }
 
     private func askAboutDirectory() {

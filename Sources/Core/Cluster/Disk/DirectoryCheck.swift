@@ -10,11 +10,12 @@ import Wire
 /// is a *witness*: its log has diverged from theirs, so it waits and keeps its data, and an operator is told.
 struct DirectoryCheck: Sendable {
     private static let askMilliseconds: Int64 = 200
-    /// How long a sole voter waits for a response before it continues without one.
+    /// How long a sole voter waits for a peer to report on its data directory before it accepts the directory
+    /// unchecked.
     private static let aloneMilliseconds: Int64 = 3_000
-    /// A witness that has been silent for this long is assumed to have stopped.
+    /// How long a witness, a peer that knows this directory to be an old copy, is still listed after its last message.
     private static let witnessMilliseconds: Int64 = 3_000
-    /// How long after the first response the other live voters are waited for. They may have to connect again first.
+    /// The longest wait for the other live voters after the first response. They may have to reconnect first.
     private static let othersMilliseconds: Int64 = 1_500
 
     private var kept: Incarnation
@@ -23,9 +24,9 @@ struct DirectoryCheck: Sendable {
     /// make a majority of the voters together with this node.
     private let wordsNeeded: Int
     private var giveUpAt: Int64
-    /// When each witness was last heard from, in milliseconds since boot.
+    /// When each witness (a peer that knows this directory to be old) was last heard from, in milliseconds since boot.
     private var witnessedAt: [NodeID: Int64] = [:]
-    /// The last response of each peer, and when the first of all came, in milliseconds since boot.
+    /// Each peer's `DirectoryStanding` in its latest response.
     private var responses: [NodeID: DirectoryStanding] = [:]
     private var firstResponseAt: Int64?
     private var askAt = Int64.min
@@ -78,8 +79,9 @@ struct DirectoryCheck: Sendable {
     /// Makes the next request due at once, because a member has become reachable.
     mutating func hurry() { askAt = .min }
 
-    /// Records a response, and returns whether the responses may be acted on yet. Only a peer that runs on an old copy
-    /// can tell that histories have diverged, so all `living` voters are heard first, and none may report that.
+    /// Records a peer's response, and returns whether the check may now decide. That needs responses from all `living`
+    /// voters, or `othersMilliseconds` to have passed, and none may be `diverged`. The wait is needed because only a
+    /// peer that itself runs on an old copy can report the divergence.
     mutating func collect(_ standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: Int64) -> Bool {
         responses[node] = standing
         let first = firstResponseAt ?? now
@@ -88,13 +90,15 @@ struct DirectoryCheck: Sendable {
         return living.allSatisfy { responses[$0] != nil } || now - first >= Self.othersMilliseconds
     }
 
-    /// Whether a peer's mark proves that this directory is old, whatever other peers may report.
+    /// Whether `known`, the mark that a peer's log has for this node, proves that this directory is an old copy,
+    /// whatever other peers may report.
     func isOutdated(by known: Incarnation, _ standing: DirectoryStanding) -> Bool {
         // Backups are taken at different times, so a restored peer may know a newer mark than this node's backup has.
         known > kept && (isRestored ? standing != .restored : kept.generation != 0)
     }
 
-    /// Handles the mark that a peer's log has for this node. Returns true if it shows that this directory is old.
+    /// Handles the mark that a peer's log has for this node, and sets `isDone` once enough peers confirm the directory.
+    /// Returns true if the directory is an old copy and must be discarded.
     mutating func hear(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID) -> Bool {
         guard !isDone else { return false }
         // A distrusted directory is discarded, whatever the mark, as soon as a peer belongs to a running cluster. Peers
@@ -106,8 +110,8 @@ struct DirectoryCheck: Sendable {
         return false
     }
 
-    /// Handles a mark that arrives after this run (`generation`) finished the check. The sender is a witness if it is
-    /// still starting and knows a newer mark from an earlier run.
+    /// Handles a peer's mark for this node that arrives after this run (`generation`) finished the check. If the peer
+    /// is still starting and knows a newer mark from an earlier run, it is recorded as a witness that this copy is old.
     mutating func hearLate(
         _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, generation: UInt64, now: Int64
     ) {
@@ -116,7 +120,7 @@ struct DirectoryCheck: Sendable {
         witnessedAt[node] = now
     }
 
-    /// The witnesses that were heard from recently.
+    /// The peers that have shown within `witnessMilliseconds` that this node runs on an old copy of its directory.
     func witnesses(now: Int64) -> [NodeID] {
         witnessedAt.filter { now - $0.value < Self.witnessMilliseconds }.keys.sorted()
     }

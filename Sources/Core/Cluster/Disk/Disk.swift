@@ -35,9 +35,8 @@ struct Disk: Sendable {
     private var open: [StoreWrite] = []
     /// Whether the rows from `waiting` were moved into the open batch.
     private var openHoldsWaiting = false
-    /// A batch has failed and its rows have not been resubmitted. Only the batch with all those rows is flagged as a
-    /// retry, which makes the store accept batches again. Rows that merely waited behind a slow batch go in an ordinary
-    /// one.
+    /// Whether a batch has failed and its rows have not been resubmitted yet. The batch that resubmits them is flagged
+    /// `isRetry`, which makes the store accept batches again. Rows that only waited behind a slow batch get no flag.
     private var hasLost = false
     private var underWay: [(batch: UInt64, writes: [StoreWrite])] = []
     private var held = FIFO<Held>()
@@ -68,8 +67,8 @@ struct Disk: Sendable {
     var isCongested: Bool { waiting.byteCount > Self.waitingBytesMax }
     /// The number of effects that wait for the disk.
     var heldCount: Int { held.count }
-    /// The last batch that holds anything written so far. It is not the number before the open batch's, which may have
-    /// been skipped and would never become durable.
+    /// The batch that must be durable for everything written so far to be durable. It need not be `openBatch - 1`,
+    /// because that number may have been skipped and would then never become durable.
     private var lastBatch: UInt64 { open.isEmpty && waiting.isEmpty ? lastSubmitted : openBatch }
     private var lastSubmitted: UInt64 { underWay.last?.batch ?? durableBatch }
 
@@ -80,25 +79,27 @@ struct Disk: Sendable {
         return underWay.isEmpty || lookedAt == .min ? nil : lookedAt + Self.lookMilliseconds
     }
 
-    /// After a failure, the retry waits for batches in flight: they may fail too, and it must include their rows.
+    /// Whether the waiting rows may be resubmitted: no write hangs, and after a failure no batch is still in flight.
+    /// Such a batch may fail too, and the retry must include its rows.
     private var mayRetry: Bool { !isHanging && (!hasLost || underWay.isEmpty || isCareless) }
 
-    /// Advances the number of the open batch. Numbers may be skipped but are never reused.
+    /// Raises `openBatch` to at least `batch`. Batch numbers may be skipped but are never reused.
     mutating func open(batch: UInt64) { openBatch = max(openBatch, batch) }
 
-    /// Adds rows to the open batch.
     mutating func write(_ writes: [StoreWrite]) {
         if open.isEmpty { open = writes } else { open += writes }
     }
 
-    /// Records that all saves of `Consensus` up to `mark` are in the open batch or an earlier one.
+    /// Records that the saves of `Consensus` up to number `mark` are in the open batch or an earlier one. `takeMark`
+    /// returns that number once they are durable.
     mutating func note(mark: UInt64) {
         // All rows not yet submitted will go in one batch, so only the newest of their marks is needed.
         while let last = marks.last, last.batch > lastSubmitted { marks.removeLast() }
         marks.append((lastBatch, mark))
     }
 
-    /// Emits an effect once everything written so far is durable.
+    /// Emits an effect once everything written so far is durable. While the disk has a problem, the effect is dropped
+    /// if `heldMax` others are waiting.
     mutating func after(_ effect: NodeEffect, into effects: inout [NodeEffect]) {
         let batch = lastBatch
         if batch <= durableBatch, heldCount == 0 {
@@ -125,7 +126,8 @@ struct Disk: Sendable {
         underWay.append((openBatch, writes))
     }
 
-    /// Records that all batches up to `batch` are durable and releases their effects. Returns false if that is not new.
+    /// Records that all batches up to `batch` are durable, and emits the effects that waited for them. Returns false if
+    /// none of these batches was in flight.
     mutating func stored(upTo batch: UInt64, now: Int64, into effects: inout [NodeEffect]) -> Bool {
         guard let last = underWay.last(where: { $0.batch <= batch })?.batch, last > durableBatch else { return false }
         underWay.removeAll { $0.batch <= last }
@@ -144,7 +146,7 @@ struct Disk: Sendable {
         return true
     }
 
-    /// The highest consensus mark that has become durable since the last call.
+    /// Returns the number of the latest `Consensus` save that has become durable since the last call; nil if none has.
     mutating func takeMark() -> UInt64? {
         let done = marks.prefix { $0.batch <= durableBatch }
         guard let mark = done.last?.mark else { return nil }

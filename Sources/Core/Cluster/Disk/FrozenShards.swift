@@ -19,11 +19,11 @@ final class FrozenShards: UnservedReplicas {
         (self.me, self.membership, self.shards, self.log) = (me, membership, shards, log)
     }
 
-    /// Differs between nodes and between their runs.
+    /// A value that differs between nodes and runs. Mixed into an export position, it ties the position to this run.
     private var salt: UInt64 { me.low ^ (liveMember(me)?.incarnation.generation ?? 0) << 16 }
 
-    /// The member to send the cursor to; nil if its shard is not frozen. A node that sees only a minority of the
-    /// replicas treats nothing as frozen, because it cannot know whether the others have made progress.
+    /// The member that should export the cursor's shard from memory; nil if the shard is not frozen. A node that sees
+    /// only a minority of the replicas treats nothing as frozen, since the others may have made progress.
     func exporter(at cursor: ExportCursor) -> Member? {
         let entry: ShardEntry = log.state.placement[cursor.shard]
         guard !log.isContradicted, isBlocked(log.voters) || isBlocked(entry.replicas) else { return nil }
@@ -40,7 +40,7 @@ final class FrozenShards: UnservedReplicas {
         let (shard, entry) = (cursor.shard, log.state.placement[cursor.shard])
         let holders: [NodeID] = holders(of: entry)
         guard exporter(at: cursor)?.id == me, let own = holders.firstIndex(of: me) else { return nil }
-        // The order of the registry's devices is stable, so its positions stay valid when its rows change.
+        // The device registry is exported in a stable order, so its cursor positions stay valid when its rows change.
         let order: UInt64 = shard == Shard.registry ? 0 : isLoaded ? entry.epoch : shards.digest(shard).hash
         let epoch: UInt64 = ReplicaPoll.epoch(of: own, revision: salt ^ order)
         if cursor.phase == .channels || isComplete(shard) || ReplicaPoll.hasChosen(own, at: cursor.position) {
@@ -67,7 +67,7 @@ final class FrozenShards: UnservedReplicas {
         membership.row(node).flatMap { $0.state == .alive ? $0.member : nil }
     }
 
-    /// Whether failing disks keep a majority of `nodes` from writing.
+    /// Whether no majority of `nodes` can write, and at least one of them has a failing disk.
     private func isBlocked(_ nodes: [NodeID]) -> Bool {
         let rows: [MemberRow] = nodes.compactMap(membership.row)
         let writers: Int = rows.count { $0.member.disk == .well && $0.state != .dead && $0.state != .left }

@@ -11,11 +11,12 @@ package struct NodeIdentity: Hashable, Sendable {
     package private(set) var id: NodeID
     /// Identifies the run of the process, and increases with every start.
     package private(set) var generation: UInt64
-    /// The directory's mark: the generation of the last run that accepted the directory, and how often that run has
-    /// marked it. A new run leaves it unchanged while its directory check is pending.
+    /// The directory's *mark*, by which old copies of it are recognised: the generation of the last run that accepted
+    /// the directory, and a counter that this run advances. Generation 0 means that it is known to be an old copy.
     package private(set) var kept: Incarnation
 
-    /// Makes a new node from 16 random bytes; nil when there are fewer.
+    /// Creates a new node's identity, whose ID is the first 16 random bytes; nil if there are fewer, or they are no
+    /// valid ID.
     package init?(randomBytes: ArraySlice<UInt8>, wallMilliseconds: Int64) {
         guard let id = NodeID(bytes: randomBytes.prefix(NodeID.byteCount)), id != .none else { return nil }
         self.id = id
@@ -23,7 +24,7 @@ package struct NodeIdentity: Hashable, Sendable {
         kept = Incarnation(generation: generation)
     }
 
-    /// Reads the row; nil when it is not readable.
+    /// Decodes the stored row; nil if it is malformed.
     package init?(row value: [UInt8]) {
         id = .none
         generation = 0
@@ -37,19 +38,19 @@ package struct NodeIdentity: Hashable, Sendable {
         generation = max(next, UInt64(max(0, wallMilliseconds)))
     }
 
-    /// Records that this run has accepted the directory.
+    /// Sets the mark `kept` to this run's generation, once the run has accepted the directory as current.
     mutating func keep() { kept = Incarnation(generation: generation) }
 
     /// Marks the directory as an old copy, for later runs too.
     mutating func distrust() { kept = Incarnation(generation: 0) }
 
-    /// Advances the mark, so that earlier copies of the directory can be recognised as old.
+    /// Advances the counter in `kept`, so that earlier copies of the directory can be recognised as old.
     mutating func mark() { kept.counter &+= 1 }
 
-    /// The row to be stored.
+    /// The write that stores this identity.
     package var write: StoreWrite { write(generation: generation) }
 
-    /// The row with another generation. The next run starts above that generation.
+    /// The write that stores this identity with `generation` in place of its own, so that the next run starts above it.
     func write(generation: UInt64) -> StoreWrite {
         var copy = self
         copy.generation = generation

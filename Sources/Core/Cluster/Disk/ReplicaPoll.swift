@@ -1,9 +1,10 @@
 import Wire
 
-/// The search for a frozen shard's most advanced replica, which travels in the position of an export's cursor.
+/// The state of the search for a frozen shard's most advanced replica. It is packed into the position of an export's
+/// cursor, which carries it from node to node.
 ///
-/// The nodes that hold the shard are numbered as in the placement entry. The top byte of the position's epoch has two
-/// flags, which no real epoch sets, and the number of the holder to send the cursor to.
+/// A *holder* is a replica or former replica, numbered in the order of the placement entry. The top byte of the
+/// position's epoch has two flags, which no real epoch sets, and the number of the holder to send the cursor to.
 struct ReplicaPoll {
     private static let frozenFlag: UInt64 = 1 << 63
     private static let pollingFlag: UInt64 = 1 << 62

@@ -10,15 +10,17 @@ import Codes
 /// when. The store writes it into the file, and a program that knows only lower numbers refuses to start on that file.
 /// The versions inside rows let nodes read each other's rows during an upgrade.
 package enum StoredLayout {
-    /// The base layout that this release writes. Layout 6 added row kinds 12 to 14 and `ClusterCommand.upgrade`.
+    /// The layout number that this release writes until `number(at:)` asks for a higher one. Layout 6 added row kinds
+    /// 12 to 14 and `ClusterCommand.upgrade`.
     package static let number = 6
-    /// The highest layout that this release reads. A raised `number` must exceed this value of the last release.
+    /// The highest layout that this release reads. When you raise `number`, make it exceed the last release's `newest`.
     package static var newest: Int { number(at: .newest) }
-    /// The lowest layout that this release reads, from the first builds of 0.2. It must include the previous release's.
+    /// The lowest layout that this release reads, written by early builds of 0.2. It must not exceed the layout that
+    /// the previous release writes.
     package static let oldest = 4
 
-    /// The layout of a node whose cluster has reached a level. An older release cannot follow that cluster, and the
-    /// higher number lets its `node --check` say so, even while the database is in use.
+    /// The layout number that a node stores once its cluster has reached `level`. An older release cannot follow that
+    /// cluster, and the higher number lets its `node --check` say so, even while the database is in use.
     package static func number(at level: FeatureLevel) -> Int {
         switch level {
         case .release02, .release03, .release04: number
@@ -52,7 +54,7 @@ package enum StoredLayout {
         Fault(.storageNewer, "a stored row of \(row) has a format that this version cannot read")
     }
 
-    /// Whether this program knows the form of a snapshot's state.
+    /// Whether the encoded `ClusterState` begins with a feature level that this release knows.
     private static func isUnderstood(state: [UInt8]) -> Bool {
         state.first.map { FeatureLevel(rawValue: $0) != nil } ?? true
     }

@@ -9,14 +9,14 @@ struct WaitingRows: Sendable {
     }
 
     private var places: [Place: Int] = [:]
-    /// The order is irrelevant, since the rows become durable together.
+    /// One write for each row. Their order is irrelevant, since they become durable together.
     private(set) var writes: [StoreWrite] = []
     /// The approximate memory used by the rows.
     private(set) var byteCount = 0
 
     var isEmpty: Bool { writes.isEmpty }
 
-    /// Adds rows that were written after those that wait.
+    /// Adds writes that are newer than the waiting ones, and so replace any waiting value of the same row.
     mutating func add(_ later: [StoreWrite]) {
         for write in later {
             let place = Place(kind: write.kind, key: write.key)
@@ -29,7 +29,7 @@ struct WaitingRows: Sendable {
         }
     }
 
-    /// Adds rows that were written before those that wait, in their order.
+    /// Adds writes, oldest first, that are older than the waiting ones. A row that is already waiting keeps its value.
     mutating func add(earlier: [StoreWrite]) {
         for write in earlier.reversed() {
             let place = Place(kind: write.kind, key: write.key)

@@ -7,9 +7,9 @@ import Wire
 struct DiskWatch: Sendable {
     private let degradedAfterMilliseconds: Int64
     private let wellMilliseconds: Int64
-    /// When the current problem began, in milliseconds since boot.
+    /// When writes began to fail or hang, in milliseconds since boot; nil once the disk has worked for long enough.
     private(set) var since: Int64?
-    /// When the disk was last known to take no writes.
+    /// When the disk last failed a write or recovered from that, in milliseconds since boot.
     private var lastSeen = Int64.min
     private var hasProblem = false
     private var cause = DiskState.failing
@@ -30,7 +30,7 @@ struct DiskWatch: Sendable {
         return lastSeen + wellMilliseconds
     }
 
-    /// A write failed, or has been waiting since `start`.
+    /// Records that a write has failed or hangs. `start` is when the problem began, in milliseconds since boot.
     mutating func fail(_ cause: DiskState, since start: Int64, now: Int64) {
         since = since ?? start
         lastSeen = now
@@ -45,7 +45,7 @@ struct DiskWatch: Sendable {
         lastSeen = now
     }
 
-    /// True when `state` has changed.
+    /// Updates `state` if a failure or a recovery has lasted long enough. Returns true if it changed.
     mutating func advance(now: Int64) -> Bool {
         guard let since else { return false }
         var next = state

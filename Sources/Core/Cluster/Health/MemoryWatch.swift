@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 import Wire
 
-/// What a node uses of its memory, and what it would need in addition after a failover. All values are in bytes.
+/// A node's memory use and limit, and what it would need in addition after a failover. All values are in bytes.
 package struct MemoryLoad: Hashable, Sendable {
     package let used: Int
     /// The memory needed to take over the shards of the peer with the most data on this node.
@@ -12,14 +12,16 @@ package struct MemoryLoad: Hashable, Sendable {
         (self.used, self.failoverReserve, self.limit) = (used, failoverReserve, limit)
     }
 
-    /// Whether the room is at most a tenth of the limit. That is at 80% use, or earlier if the limit is small.
+    /// Whether `room` is at most a tenth of `limit`. That happens at 80% use, including the failover reserve, or
+    /// earlier if the limit is small.
     package var isShort: Bool { room <= limit / 10 }
     package var isFull: Bool { room < 1 << 20 }
 
     /// How much more data the node can take.
     package var room: Int { max(0, limit - headroom - used - failoverReserve) }
 
-    /// Memory reserved for what is never refused: updates, queues, and data admitted since the last measurement.
+    /// The bytes reserved for work that is never refused: updates, queues, and data admitted since the last
+    /// measurement.
     private var headroom: Int { max(limit / 10, min(limit / 4, 48 << 20)) }
 }
 
@@ -29,13 +31,13 @@ package struct MemoryWatch: Sendable {
     /// After this long, a silent peer's last report no longer limits new data.
     private static let reportMilliseconds: Int64 = 15_000
 
-    /// Nil until the node has measured its memory.
+    /// This node's latest memory load; nil until it has been measured.
     package private(set) var own: MemoryLoad?
     private var peers: [NodeID: (mebibytes: UInt16, at: Int64)] = [:]
 
     var ownRoomMebibytes: UInt16 { own.map { UInt16(clamping: $0.room >> 20) } ?? .max }
 
-    /// The room of the fullest node.
+    /// The memory left for new data on the fullest node, which may be this one.
     package var room: MemoryRoom {
         let least: UInt16 = peers.values.reduce(ownRoomMebibytes) { min($0, $1.mebibytes) }
         return least == .max ? .unlimited : MemoryRoom(bytes: Int(least) << 20)
@@ -46,7 +48,7 @@ package struct MemoryWatch: Sendable {
         peers = peers.filter { now - $0.value.at < Self.reportMilliseconds }
     }
 
-    /// Returns whether the peer's room has changed.
+    /// Records that `peer` has this many MiB left for new data. Returns whether that differs from its last report.
     mutating func hear(_ mebibytes: UInt16, from peer: NodeID, now: Int64) -> Bool {
         peers.updateValue((mebibytes, now), forKey: peer)?.mebibytes != mebibytes
     }

@@ -35,7 +35,7 @@ struct ReachWatch: Sendable {
         reach = next
     }
 
-    /// True when `isCutOff` has changed.
+    /// Flips `isCutOff` if an outage or a recovery has lasted long enough, and returns whether it did.
     mutating func advance(now: Int64) -> Bool {
         guard let deadline = nextDeadline, now >= deadline else { return false }
         isCutOff.toggle()

@@ -46,7 +46,8 @@ final class Bootstrap {
         self.random = random
     }
 
-    /// Rejoins the stored cluster. Without one, a sole voter that has no seeds creates a cluster at once.
+    /// Rejoins the cluster whose bootstrap configuration is stored. If there is none, a sole voter without named seeds
+    /// creates a cluster at once, and any other node waits.
     func start(bootstrapConfig: BootstrapConfiguration?, stored: StoredLog, randomBytes: [UInt8], now: Moment) {
         if let bootstrapConfig {
             begin(bootstrapConfig, stored, now: now)
@@ -109,7 +110,7 @@ final class Bootstrap {
         }
     }
 
-    /// The only living node of that name, when it belongs to no cluster.
+    /// The ID of the living node with this name; nil unless there is exactly one and it belongs to no cluster.
     private func newcomer(named name: String) -> NodeID? {
         let found = membership.rows.filter { $0.member.name == name && $0.state == .alive }
         guard found.count == 1, let node = found.first?.member.id else { return nil }

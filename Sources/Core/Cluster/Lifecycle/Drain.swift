@@ -21,7 +21,7 @@ final class Drain {
     private let handoff: Handoff
     private let loop: EffectLoop
 
-    /// Times are in milliseconds since boot.
+    /// The kind and deadlines of a drain in progress. Times are in milliseconds since boot.
     private struct Plan {
         /// Whether the node leaves permanently. It then also waits until its replicas are rebuilt elsewhere.
         let isFinal: Bool
@@ -30,9 +30,9 @@ final class Drain {
         let giveUpAt: Int64
     }
 
-    /// Nil until a drain begins.
+    /// The drain in progress; nil until one begins.
     private var plan: Plan?
-    /// The shards with unfinished starts that are still here when the drain is over, and how long they are waited for.
+    /// The shards with unfinished starts that are still here when the drain ends, and when to stop waiting for them.
     private var kept: (shards: [UInt16], until: Int64)?
     private var isDone: Bool = false
 
@@ -65,7 +65,8 @@ final class Drain {
         }
         owner.prepareToStop()
         lease.hurry()
-        // A node of configured weight 0 announces no stop, but an admin may have given it shards.
+        // A node with a configured weight of 0 cannot announce a drain, but an admin's weight may have given it shards.
+        // It therefore first takes on that weight.
         let assigned = log.state.members[me]?.override.weight ?? 0
         if !isFinal, assigned > 0, membership.me.weight == 0, !membership.me.isLeaving {
             membership.describe({ $0.weight = assigned }, now: now)
@@ -73,7 +74,8 @@ final class Drain {
         membership.describe({ $0.drain(forGood: isFinal) }, now: now)
     }
 
-    /// Returns whether shards may be released in this round. Ends a drain if no other node can take over.
+    /// Returns whether shards may be released in this round of handoffs. A draining node first gives the coordinator
+    /// time to learn of the drain. Ends the drain if no other node can take over.
     func beginRound(now: Moment) -> Bool {
         guard let plan else { return true }
         guard hasSomeoneElse else {
@@ -115,7 +117,7 @@ final class Drain {
         return log.state.placement.entries.contains { $0.replicas.contains(me) || $0.former.contains(me) }
     }
 
-    /// Whether the log shows that this node takes no more shards.
+    /// Whether the Raft log already shows that this node is draining or takes no shards.
     private var isKnownToDrain: Bool {
         log.state.members[me].map { $0.member.isDraining || !$0.takesShards } ?? false
     }

@@ -4,9 +4,10 @@ import CarillonCoreTypes
 final class Removal {
     private let outbox: Outbox
 
-    /// Whether the node was removed while it was not draining. Peers report that, since its own log may end earlier.
+    /// Whether the cluster removed this node while it was not draining. The node learns that from peers' refusals,
+    /// since its own log may end before the removal.
     private(set) var isRemoved: Bool = false
-    /// The node was removed, during a drain or otherwise.
+    /// Whether the cluster has removed this node, during a drain or otherwise.
     private(set) var hasLeft: Bool = false
     private var isDraining: Bool = false
 

@@ -13,7 +13,7 @@ final class StoreLoader {
     private(set) var faults: [Fault] = []
     private var identity: NodeIdentity?
     private var shards: LoadedShards = LoadedShards()
-    /// Why this program must not start with the data directory.
+    /// Why the node must not start: a stored row has a format that this release cannot read. Nil if there is none.
     private var obstacle: Fault?
 
     /// Reads one stored row. Rows may come in any order.
@@ -40,13 +40,13 @@ final class StoreLoader {
         return .success(new)
     }
 
-    /// Moves the shards' rows out, so that changing them does not copy them.
+    /// Returns the loaded shards and drops this loader's reference to them, so that changing them copies nothing.
     func takeShards() -> LoadedShards {
         defer { shards = LoadedShards() }
         return shards
     }
 
-    /// Returns whether the row could be read.
+    /// Decodes a row of a known kind, and returns whether it could be read.
     private func restore(_ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         switch kind {
         case .node:

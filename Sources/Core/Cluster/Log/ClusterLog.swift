@@ -12,7 +12,8 @@ final class ClusterLog {
         case member(Joined)
     }
 
-    /// A class, so that reading one field does not copy the bootstrap configuration.
+    /// What the node has once it has joined a cluster. It is a class, so that reading one field does not copy the
+    /// bootstrap configuration.
     private final class Joined {
         let bootstrapConfig: BootstrapConfiguration
         let consensus: Consensus
@@ -25,13 +26,14 @@ final class ClusterLog {
 
     private let entriesKept: Int
     private var phase: Phase = .joining
-    /// What the log has built so far: members, placement, channels.
+    /// The members, placement and channels that result from the log entries applied so far.
     private(set) var state: ClusterState = ClusterState()
-    /// A coordinator with newer software sent a snapshot or an entry that this version cannot decode.
+    /// Whether the coordinator sent a snapshot or entry that needs a newer release. The node then stops taking part.
     private(set) var isLeftBehind: Bool = false
-    /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
+    /// When another node's log replaced this node's because `cluster recover` was run on both, in milliseconds since
+    /// boot; nil if that has not happened.
     private(set) var gaveWayAt: Int64?
-    /// The indexes of the `upgrade` entries that were in the log at startup.
+    /// For each feature level, the index of the first entry that needs it in the log that was stored at startup.
     private var storedUpgrades: [UInt64] = []
 
     init(entriesKept: Int) {
@@ -42,7 +44,8 @@ final class ClusterLog {
     var bootstrapConfig: BootstrapConfiguration? { joined?.bootstrapConfig }
     var consensus: Consensus? { joined?.consensus }
 
-    /// The cluster's level. After a restart, a stored entry counts until a leader commits or removes it.
+    /// The cluster's feature level. After a restart, an `upgrade` entry in the stored log counts even before it is
+    /// applied again, unless a leader removes it.
     var featureLevel: FeatureLevel {
         guard state.featureLevel < .newest else { return state.featureLevel }
         let entries: [LogEntry] = storedUpgrades.compactMap { consensus?.log.entry(at: $0) }
@@ -52,21 +55,21 @@ final class ClusterLog {
     /// The members that vote.
     var voters: [NodeID] { consensus?.voters.voters ?? [] }
 
-    /// The last entry of the coordinator's log that is applied here.
+    /// The index of the last Raft log entry that is applied on this node.
     var stateIndex: UInt64 { consensus?.applied ?? 0 }
 
     /// The coordinator, as far as this node knows.
     var coordinatorID: NodeID? { isContradicted ? nil : consensus?.leader }
 
-    /// Whether a coordinator lacks entries that this node holds as committed. The other nodes must then have restarted
-    /// from old copies of their directories. This node's rows must not be mixed with theirs, and may be the only good
-    /// ones, so it stays out for the rest of its run and an operator decides.
+    /// Whether the coordinator's log conflicts with entries that this node holds as committed. The other nodes must
+    /// then have restarted from old copies of their directories. This node's rows must not be mixed with theirs, and
+    /// may be the only good ones, so it stays out for the rest of its run and an operator decides.
     var isContradicted: Bool { consensus?.isContradicted == true }
 
-    /// Whether the log counts a node among the members.
+    /// Whether the node is enrolled and has not been removed.
     func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }
 
-    /// Whether this node leads, and is certain that no other does. Otherwise it ignores lease requests.
+    /// Whether this node leads the Raft log and is certain that no other does. Only then does it grant leases.
     func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.bootMilliseconds) ?? false }
 
     /// The shard of a key; nil while the node belongs to no cluster.
@@ -88,7 +91,8 @@ final class ClusterLog {
     /// Applies the commands of a committed entry.
     func apply(_ payload: [UInt8]) -> [ClusterChange] { state.apply(payload) }
 
-    /// Replaces the state with a snapshot. Returns true if that replaces this node's recovered log with another.
+    /// Replaces the state with a snapshot. Returns true if `cluster recover` was run on both this node and another, and
+    /// the snapshot comes from the other's recovery.
     func install(_ snapshot: ClusterState, now: Int64) -> Bool {
         let givesWay = snapshot.wasRecovered(besides: state)
         state = snapshot
@@ -99,8 +103,8 @@ final class ClusterLog {
     /// Records that an entry or snapshot needs newer software.
     func noteUnreadable() { isLeftBehind = true }
 
-    /// Takes a snapshot when the log is long. `consensus.applied` also counts entries that are still queued as
-    /// effects; waiting for the last of them makes one snapshot instead of one for each.
+    /// Takes a snapshot at `index` if the log has more than `entriesKept` entries. It waits until `index` is the last
+    /// committed entry, so that applying many entries at once makes one snapshot instead of one for each.
     func compactLog(upTo index: UInt64) {
         guard let consensus, index == consensus.applied, consensus.logEntries > entriesKept
         else { return }
@@ -113,8 +117,8 @@ final class ClusterLog {
         state.members[node]?.mark ?? Incarnation(generation: 0)
     }
 
-    /// A node's newest mark in the entries that are not applied yet. Uncommitted entries count too, because a node
-    /// announces a mark only once it is durable in its directory.
+    /// The newest mark of a node's data directory (see `DirectoryCheck`) in the log entries that are not applied yet.
+    /// Uncommitted entries count too, because a node announces a mark only once it is durable in its directory.
     func laterMark(of node: NodeID) -> Incarnation {
         var newest = Incarnation(generation: 0)
         guard let consensus else { return newest }

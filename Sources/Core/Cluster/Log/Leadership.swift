@@ -23,7 +23,7 @@ final class Leadership {
 
     /// How often a coordinator that cannot serve checks whether another voter should lead, in milliseconds.
     private static let resignMilliseconds: Int64 = 1_000
-    /// Nil until the node belongs to a cluster.
+    /// This node's `Coordinator`, which acts only while the node leads; nil until the node belongs to a cluster.
     private(set) var coordinator: Coordinator?
     private(set) var coordinatesTerm: UInt64?
     private var knownCoordinator: NodeID?
@@ -93,7 +93,7 @@ final class Leadership {
             hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
     }
 
-    /// Transfers leadership from a hindered coordinator to a healthy voter, once its own shards have moved away. A
+    /// Transfers leadership to a healthy voter if this coordinator cannot serve and its own shards have moved away. A
     /// coordinator needs APNs to manage channels, and one with a failing disk depends on the other voters' replicas of
     /// the log.
     private func resignIfHindered(now: Moment) {

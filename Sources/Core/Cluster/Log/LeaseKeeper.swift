@@ -42,11 +42,11 @@ final class LeaseKeeper {
 
     var nextDeadline: Int64 { client.nextDeadline }
 
-    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. It is void once the log
-    /// is contradicted, because a coordinator with a diverged history has given the shards to other nodes.
+    /// When this node's lease ends, in milliseconds since boot; a past time if it has none. The lease is void once
+    /// `log.isContradicted`, because a coordinator with a diverged history has given the shards to other nodes.
     var leaseUntil: Int64 { log.isContradicted ? .min : client.until }
 
-    /// Whether this node may assign versions and pass records to the lanes.
+    /// Whether this node holds a valid lease, and so may accept events as an owner and send pushes.
     func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }
 
     /// Checks for clock jumps and returns `now` with the trusted wall time. Call it before handling any input. A node
@@ -64,7 +64,7 @@ final class LeaseKeeper {
         return clock.corrected(now)
     }
 
-    /// Makes the next request due at once.
+    /// Makes the next lease request due at once.
     func hurry() { client.hurry() }
 
     func know(coordinator: NodeID?, now: Int64) { client.know(coordinator: coordinator, now: now) }
@@ -92,7 +92,7 @@ final class LeaseKeeper {
 
     func end() { client.end() }
 
-    /// Handles a response to a lease request. Returns true if it is from a new term.
+    /// Handles a response to a lease request. Returns true if it comes from a higher Raft term than any before.
     func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) -> Bool {
         let term = client.term
         client.handle(message, from: node, now: now)
@@ -110,7 +110,8 @@ final class LeaseKeeper {
         carryOutLease()
     }
 
-    /// Tells the sending loops how long they may send. Returns true if the node has just gained its lease.
+    /// Activates the granted leases whose log entries are applied, and tells the APNs and FCM threads if the lease
+    /// changed. Returns true if the node has just gained its lease.
     func announce(now: Moment) -> Bool {
         client.applied(upTo: log.stateIndex)
         carryOutLease()

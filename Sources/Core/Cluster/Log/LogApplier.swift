@@ -71,7 +71,8 @@ final class LogApplier {
         membership.setEnrolled(Set(log.state.members.keys).subtracting(removed))
     }
 
-    /// With `mesh_protocol = "previous"`, this node would drop fields that a cluster of a higher level relies on.
+    /// The highest feature level that this node supports. With `mesh_protocol = "previous"` it is below the newest,
+    /// because the node would drop fields that a cluster at a higher level relies on.
     private var ownLevel: FeatureLevel { FeatureLevel(meshMinor: membership.me.minor) }
 
     private func apply(_ entry: LogEntry, now: Moment) {
@@ -117,10 +118,11 @@ final class LogApplier {
         membership.meet(member, cluster: bootstrapConfig.cluster, now: lease.clock.uncorrected(now))
     }
 
-    /// Stops taking part. Continuing would serve from an outdated state and overwrite the stored snapshot with it.
+    /// Stops taking part in the cluster, because a log entry or snapshot needs a newer release. Continuing would serve
+    /// from an outdated state and overwrite the stored snapshot with it.
     private func stayBehind(now: Moment) {
         log.noteUnreadable()
-        // A grant that waits for the log would count the skipped entries as applied.
+        // Drop pending lease grants too: they would take effect as if the skipped entries had been applied.
         lease.end()
         // Leave, or the coordinator would keep counting on this node's replicas and never rebuild them elsewhere.
         membership.leave(now: now)

@@ -45,7 +45,8 @@ final class PlacementService {
         }
     }
 
-    /// Confirms the pending change if it has been applied. Call it only in the term in which it was proposed.
+    /// Replies to the admin if the pending placement change has been applied. Call it only in the Raft term in which
+    /// the change was proposed.
     func confirm(_ coordinator: Coordinator, now: Moment) {
         guard let pending, pending.index <= log.stateIndex else { return }
         self.pending = nil

@@ -21,13 +21,13 @@ final class Failover {
     private let loader: ShardLoader
     private let intake: RequestIntake
 
-    /// A summary of the contents of all shards taken over since the start.
+    /// A summary of what `OwnerCore` found in all the shards that it has loaded since the node started.
     private(set) var adopted: RecoverySummary = RecoverySummary()
     /// How many shards `OwnerCore` has adopted since the last `failoverCompleted` notice, and the longest failover.
     private var unreportedFailovers: (shards: Int, milliseconds: Int64) = (0, 0)
     /// The former owner of each shard that is being taken over.
     private var taken: [UInt16: NodeID] = [:]
-    /// When shards were given to this node, for the notice.
+    /// When each shard that is not loaded yet was given to this node, for the duration in `failoverCompleted`.
     private var placedAt: [UInt16: Int64] = [:]
 
     init(
@@ -51,18 +51,19 @@ final class Failover {
     /// Whether the next turn has rows to load.
     var hasWork: Bool { !loader.activated.isEmpty && mayAdopt || loader.isReading }
 
-    /// Whether `OwnerCore` may adopt shards. Adoption decides irreversibly what is due and what comes from a backup, so
-    /// it waits until the coordinator has accepted the node's clock. The mutant skips the wait, or it could never
-    /// write.
+    /// Whether `OwnerCore` may load (adopt) shards. Loading decides irreversibly which events are due and which come
+    /// from a backup, so it waits until the coordinator has accepted the node's clock. The mutant
+    /// `countReusedAfterRestart` skips the wait, or it could never write.
     private var mayAdopt: Bool { lease.clock.isProven || settings.shards.mutant == .countReusedAfterRestart }
 
-    /// The log has given this node a shard. `former` is its last owner, if that was another node.
+    /// Records that the placement has given this node a shard. `former` is its previous owner, if that was another
+    /// node.
     func notePlaced(_ shard: UInt16, from former: NodeID?, now: Int64) {
         if let former { taken[shard] = former }
         placedAt[shard] = now
     }
 
-    /// The shard has stayed in service across a change of epoch, so nothing is loaded.
+    /// Records that the shard stayed in service across a change of epoch, so there is no failover to time.
     func noteRenewed(_ shard: UInt16) { placedAt[shard] = nil }
 
     /// Passes shards whose failover is done to `OwnerCore`. A turn does about 10 ms of this work, so that the node

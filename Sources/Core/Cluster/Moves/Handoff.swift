@@ -43,7 +43,7 @@ final class Handoff {
     /// Whether the shard is paused for its handoff.
     func contains(_ shard: UInt16) -> Bool { tracker.contains(shard) }
 
-    /// Whether the shard is being handed off, or has just been moved as planned.
+    /// Whether the shard is being handed off, or was moved between healthy nodes in the last 10 s (`PlannedMoves`).
     func isMoving(_ shard: UInt16, now: Int64) -> Bool { tracker.contains(shard) || moves.contains(shard, now: now) }
 
     func notePlaced(_ shard: UInt16, before: ShardEntry, now: Int64) {
@@ -80,7 +80,8 @@ final class Handoff {
     /// Begins the next round of handoffs if one is due, and returns whether it did.
     func beginRound(now: Int64) -> Bool { tracker.beginLook(now: now) }
 
-    /// Pauses more shards and releases the quiet ones. Returns those, to be reported to the coordinator.
+    /// Pauses more shards for handoff, and releases the paused ones that are quiet or have waited long enough. Returns
+    /// the released shards, to be reported to the coordinator.
     func releaseQuietShards(now: Moment) -> [Progress.ShardEpoch] {
         beginHandoff(now: now)
         var released: [Progress.ShardEpoch] = []
@@ -97,11 +98,12 @@ final class Handoff {
         return released
     }
 
-    /// Whether the shard can be released without losing anything. The writes of a renewal are not in its table yet.
+    /// Whether the shard can be released without losing anything: `OwnerCore` has nothing in flight for it, and it is
+    /// not changing its epoch, during which its writes wait outside the table.
     func isQuiet(_ shard: UInt16) -> Bool { owner.handoff.isQuiet(shard) && !shards.isRenewing(shard) }
 
-    /// Whether a paused shard has waited long enough. It gets up to `recallMilliseconds` more while records recalled
-    /// from the lanes are outstanding, unless this node cannot serve.
+    /// Whether a paused shard has waited long enough for its pushes in flight. Past `until`, it gets up to
+    /// `recallMilliseconds` more while the lanes have yet to return recalled pushes, unless this node cannot serve.
     func hasWaited(for shard: UInt16, until: Int64, now: Moment) -> Bool {
         let overdue = now.bootMilliseconds - until
         return overdue >= 0
@@ -164,15 +166,16 @@ final class Handoff {
             && owner.handoff.isSendingFragile(in: shard)
     }
 
-    /// The limits do not apply to a hindered node, whose shards are not being served anyway, nor to the last seconds of
-    /// a drain: a shard that is left over is not served until the lease lapses.
+    /// Whether another handoff may start under `handedShardsMax` and `keysInTransitMax`. These limits do not apply to a
+    /// node that cannot serve anyway, nor to the last seconds of a drain, because a shard that is left over goes
+    /// unserved until the lease expires.
     private func hasRoom(now: Moment) -> Bool {
         health.isHindered || shardsInTransit < settings.handedShardsMax && keysInTransit < settings.keysInTransitMax
             || now.bootMilliseconds >= tracker.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
     }
 
-    /// Pauses a shard for its handoff. A node that is cut off from APNs has no responses to wait for, only the
-    /// records that its lanes give back.
+    /// Pauses a shard for its handoff, and gives its pushes in flight `drainMilliseconds` to finish. A node that is cut
+    /// off from APNs expects no responses, so it waits only if its lanes have recalled pushes to return.
     private func begin(_ shard: UInt16, now: Moment) {
         let awaitsRecalled = owner.handoff.pause(shard)
         bridge.translateOwner(now: now)

@@ -13,36 +13,37 @@ struct HandoffTracker: Sendable {
     /// How long to wait for a new owner to confirm that it serves a shard, in milliseconds.
     private static let unservedMilliseconds: Int64 = 500
 
-    /// A shard in transit.
+    /// A shard that is paused for its handoff, or whose new owner does not serve it yet.
     struct Item {
         /// The deadline, in milliseconds since boot. In `shards`, the shard is then released despite requests in
         /// flight; in `unserved`, it is then assumed to be served.
         let until: Int64
         let keyCount: Int
-        /// Until when the shard waits for the alerts that it passes on; nil before they are recalled.
+        /// When to stop waiting for the shard's unsent alerts to be stored for the next owner, in milliseconds since
+        /// boot. Nil until they are recalled from the lanes, and `.min` if there is nothing to wait for.
         var passesOnUntil: Int64?
     }
 
     /// The coordinator's request to release a shard.
     struct Request {
         let epoch: UInt64
-        /// When it first came, in milliseconds since boot.
+        /// When the coordinator first asked for the shard, in milliseconds since boot.
         let since: Int64
     }
 
     /// The shards that the coordinator asked this node to release.
     private(set) var wanted: [UInt16: Request] = [:]
-    /// The paused shards, which are released as soon as they are quiet.
+    /// The shards that are paused for their handoff. They stay here until the placement names another owner.
     private(set) var shards: [UInt16: Item] = [:]
-    /// Shards that others own now and do not serve yet, as far as is known.
+    /// The handed-off shards whose new owner has not yet confirmed that it serves them.
     private var unserved: [UInt16: Item] = [:]
     /// Whether the node is handing off all its shards.
     private(set) var isDraining = false
     private(set) var isDone = false
     private var lookAt: Int64 = .min
-    /// When draining began.
+    /// When the drain began, in milliseconds since boot; `.max` if there is none.
     private(set) var drainsSince: Int64 = .max
-    /// When the drain times out.
+    /// When the drain times out, in milliseconds since boot; `.max` if there is none.
     private(set) var giveUpAt: Int64 = .max
 
     var nextDeadline: Int64? {
@@ -52,7 +53,7 @@ struct HandoffTracker: Sendable {
 
     func contains(_ shard: UInt16) -> Bool { !shards.isEmpty && shards[shard] != nil }
 
-    /// The number of shards in transit.
+    /// The number of shards in transit: paused here, or not yet served by their new owner.
     var count: Int { shards.count + unserved.count }
 
     /// The number of keys in the shards in transit.
@@ -65,7 +66,7 @@ struct HandoffTracker: Sendable {
         if !contains(shard) { wanted[shard] = Request(epoch: epoch, since: wanted[shard]?.since ?? now) }
     }
 
-    /// Removes a request that was started or is obsolete.
+    /// Removes the coordinator's request for a shard from `wanted`, once its handoff starts or the request is obsolete.
     mutating func removeRequest(_ shard: UInt16) { wanted[shard] = nil }
 
     mutating func add(_ shard: UInt16, keyCount: Int, until: Int64) {
@@ -82,7 +83,7 @@ struct HandoffTracker: Sendable {
         unserved[shard] = Item(until: now + Self.unservedMilliseconds, keyCount: item.keyCount)
     }
 
-    /// Cancels the handoff of a shard.
+    /// Cancels the handoff of a paused shard.
     mutating func forget(_ shard: UInt16) { shards[shard] = nil }
 
     /// Records that the new owner serves the shard, which may make room for the next handoff.

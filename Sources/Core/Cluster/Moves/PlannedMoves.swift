@@ -7,7 +7,8 @@ struct PlannedMoves {
 
     private var deadlines: [UInt16: Int64] = [:]
 
-    /// Records a new entry. `isOrderly` says that none of its previous replicas is down or stopping.
+    /// Records that a shard's placement entry changed from `old` to `new`, and starts the grace period if that was a
+    /// planned move. `isOrderly` says that none of the old replicas is down or stopping.
     mutating func note(_ shard: UInt16, from old: ShardEntry, to new: ShardEntry, isOrderly: Bool, now: Int64) {
         guard new.epoch != old.epoch else { return }
         let isRestart = new.replicas == old.replicas && new.learners == old.learners

@@ -6,19 +6,19 @@ import CarillonPrimitives
 import CarillonReplication
 import Wire
 
-/// The rows of a shard with a large audience, between its failover and its adoption by `OwnerCore`.
+/// The rows of a shard that has too many update tokens to load in one turn, while `OwnerCore` reads them ahead.
 struct AudienceRows {
     /// Rows of update tokens that `OwnerCore` has not seen yet.
     var unread: [RowContent]
-    /// The rows that are left for the adoption.
+    /// The remaining rows, which `OwnerCore` gets when it adopts the shard after all tokens are read.
     var rest: [RowContent]
 }
 
 /// Queues the shards that `OwnerCore` has yet to load, and reads the large ones ahead over many turns.
 ///
-/// A shard can have a million tokens of one activity. Reading them in one turn would make the lease expire.
-/// Requests for such a shard are told to retry meanwhile. The registry is in every node's memory already, so only its
-/// unconfirmed rows are read.
+/// A shard can have a million tokens of one activity. Reading them in one turn would make the lease expire. Requests
+/// for such a shard are told to retry meanwhile. The device registry is in every node's memory already, so only the
+/// rows that `OwnerCore` lists as unconfirmed are read from the replica.
 final class ShardLoader {
     private let settings: NodeCoreSettings
     private let owner: OwnerCore
@@ -27,7 +27,7 @@ final class ShardLoader {
 
     /// Shards whose failover is done, and that `OwnerCore` has not adopted yet.
     private(set) var activated: ShardQueue = ShardQueue()
-    /// The registry's rows that are left to read ahead, each identified by its tombstone.
+    /// The device registry's rows that are left to read ahead. Each is given as a tombstone with its kind and key.
     private var registryRows: [RowContent] = []
     private var audienceRows: [UInt16: AudienceRows] = [:]
 
@@ -56,13 +56,13 @@ final class ShardLoader {
         if shard == Shard.registry { stopReadingRegistry() } else { stopReadingAudience(of: shard) }
     }
 
-    /// Holds a request until its shards are loaded, which then go first.
+    /// Holds a request until `shards` are loaded, and has them loaded ahead of shards that no request waits for.
     func hold(_ request: OwnerInput, for shards: [UInt16]) { activated.hold(request, for: shards) }
 
     func nextStep() -> ShardQueue.Step? { activated.next() }
 
-    /// The rows with which to adopt a shard. If it has too many tokens for one turn, starts reading ahead and returns
-    /// nil.
+    /// The rows to give `OwnerCore` when it adopts a shard. If the shard has more update tokens than one turn may read,
+    /// starts reading them ahead and returns nil.
     func takeRows(of shard: UInt16, now: Moment) -> [RowContent]? {
         guard shard != Shard.registry else { return registryCorrections() }
         if let read = audienceRows.removeValue(forKey: shard) { return read.rest }
@@ -80,7 +80,8 @@ final class ShardLoader {
 
     // MARK: Audiences
 
-    /// Reads one turn's tokens.
+    /// Gives `OwnerCore` up to `adoptedTokensPerTurn` update tokens of one large shard. After its last tokens, the
+    /// shard is queued for adoption.
     func readAudience() {
         guard let shard = nextAudience, var rows = audienceRows.removeValue(forKey: shard) else { return }
         let piece = min(settings.adoptedTokensPerTurn, rows.unread.count)
@@ -90,7 +91,7 @@ final class ShardLoader {
         if rows.unread.isEmpty { activated.add(shard) }
     }
 
-    /// The shard whose tokens are read next.
+    /// The lowest-numbered shard with update tokens left to read ahead; nil if there is none.
     private var nextAudience: UInt16? {
         audienceRows.isEmpty ? nil : audienceRows.filter { !$1.unread.isEmpty }.keys.min()
     }
@@ -101,18 +102,20 @@ final class ShardLoader {
 
     // MARK: The registry
 
-    /// Gives `OwnerCore` the whole local replica of the registry at startup, to look up tokens in. The rows of cards
-    /// can then share their tokens' storage with it.
+    /// Gives `OwnerCore` the whole local replica of the device registry at startup, to look up tokens in. Rows of cards
+    /// that contain the same tokens can then share the registry's storage for them.
     func observeRegistry() {
         owner.observe(
             registry: rows(of: Shard.registry), isWhole: true)
         shards.shareBytes(by: owner.sharing)
     }
 
-    /// After this node stops owning the registry, reverts the changes in memory that are not in its local replica.
+    /// After this node stops owning the device registry, undoes the changes that `OwnerCore` made in memory but that
+    /// never reached the local replica.
     func revertRegistry() { owner.observe(registry: registryCorrections()) }
 
-    /// Reads one turn's rows.
+    /// Gives `OwnerCore` the next `adoptedRowsPerTurn` of `registryRows`. Once the rest fit into one turn, the device
+    /// registry is queued for adoption.
     func readRegistry() {
         guard isReadingRegistry else { return }
         owner.observe(registry: registryRows.suffix(settings.adoptedRowsPerTurn).map(registryRow))
@@ -130,10 +133,11 @@ final class ShardLoader {
         activated.remove(Shard.registry)
     }
 
-    /// Whether more of the registry's rows are unread than one turn can adopt. It is not served meanwhile.
+    /// Whether the device registry has more unread rows than one turn can adopt. It is not served meanwhile.
     private var isReadingRegistry: Bool { registryRows.count > settings.adoptedRowsPerTurn }
 
-    /// The replica's version of each row that is still unconfirmed.
+    /// For each row of the device registry that `OwnerCore` lists as unconfirmed, the row in the local replica, or a
+    /// tombstone if the replica lacks it.
     private func registryCorrections() -> [RowContent] { owner.listUnconfirmedRegistryRows().map(registryRow) }
 
     private func registryRow(_ tombstone: RowContent) -> RowContent {

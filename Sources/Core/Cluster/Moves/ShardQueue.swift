@@ -11,14 +11,14 @@ struct ShardQueue {
         var request: OwnerInput?
     }
 
-    /// Most requests that wait.
+    /// The most requests that may wait for their shards to be loaded.
     private static let requestsMax = 65_536
 
     private var unread: Set<UInt16> = []
     /// The unread shards in the order of their failover. Some may have been read since, because a request needed them.
     private var rest = FIFO<UInt16>()
     private var requests = FIFO<Step>()
-    /// How many of the requests are about each shard. Later ones must not pass them, even once the shard is read.
+    /// How many waiting requests concern each shard. A new request must queue behind them, even if the shard is loaded.
     private var requestCounts: [UInt16: Int] = [:]
 
     var isEmpty: Bool { unread.isEmpty && requests.isEmpty }

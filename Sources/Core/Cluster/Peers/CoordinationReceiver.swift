@@ -90,7 +90,7 @@ final class CoordinationReceiver {
     private func channelInput(_ message: CoordinationMessage) -> ChannelInput? {
         switch message {
         case .channelLost(let name): return Key(nameBytes: name).map { .lost($0) }
-        // A key that had ended when the backup was taken may have been started again since.
+        // A restored node deletes no channels: a key that had ended in the backup may have been started again since.
         case .channelOver(let name) where !settings.isRestored: return Key(nameBytes: name).map { .over($0) }
         case .channelUnwanted(let name) where !settings.isRestored: return Key(nameBytes: name).map { .unwanted($0) }
         case .channelWanted(let name, let storesMessage, let producer, let channelsMax):
@@ -104,7 +104,8 @@ final class CoordinationReceiver {
         }
     }
 
-    /// Opens shards with whichever replicas could be read.
+    /// Lets the failover of these shards continue without the surviving replicas that do not respond, because an
+    /// operator has accepted their loss too. Items for another epoch are ignored.
     private func beginWithLoss(_ items: [Progress.ShardEpoch]) {
         for item in items where shards.epoch(item.shard) == item.epoch { shards.acceptLoss(item.shard) }
     }

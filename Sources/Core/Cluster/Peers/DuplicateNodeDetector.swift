@@ -11,9 +11,9 @@ final class DuplicateNodeDetector {
     private let directory: DataDirectory
     private let lease: LeaseKeeper
 
-    /// How long a refusal stays current. Peers repeat it every minute.
+    /// How long a peer's refusal to accept this node is still reported. Membership renews it once a minute.
     private static let refusalMilliseconds: Int64 = 70_000
-    /// The batch that stores `laterRun`.
+    /// The number of the batch that stores `DataDirectory.laterRun`.
     private var laterRunBatch: UInt64 = 0
     /// Why and when a peer last refused to accept this node.
     private var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: Int64)?
@@ -62,9 +62,9 @@ final class DuplicateNodeDetector {
             laterRunBatch = outbox.disk.openBatch
             directory.store(laterRun: generation)
         }
-        // Peers ignore this run, so they would never respond to its directory check either. A duplicate first gives the
-        // real member time to come back. A restored node is left to its operator, because only the first run of a
-        // process counts as restored.
+        // A run whose directory check is pending ends too, since peers ignore it and would never respond. A duplicate
+        // first gives the real member time to come back. A restored node is left to its operator, because only the
+        // first run of a process counts as restored.
         let isAsking = !directory.isConfirmed && !settings.isRestored && (!directory.isKeptWaiting || isAmongMembers)
         guard outbox.disk.durableBatch >= laterRunBatch, directory.takesPart || isAsking, log.bootstrapConfig != nil,
             isShutOut(now: now)

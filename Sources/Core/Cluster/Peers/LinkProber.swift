@@ -17,7 +17,7 @@ final class LinkProber {
     private let peers: PeerSender
     private let lease: LeaseKeeper
 
-    /// The padding of a large probe. It exceeds any MTU, so the probe needs full-sized packets.
+    /// The padding of a large probe, in bytes. It exceeds any MTU, so the probe needs full-sized packets.
     private static let largeBytes = 10_000
     private var linkWatch: LinkWatch = LinkWatch()
     private var messageAges: MessageAges
@@ -52,9 +52,9 @@ final class LinkProber {
         settings.mutant != .outdatedRequestTaken && messageAges.mayBeOutdated(header, now: now.bootMilliseconds)
     }
 
-    /// The time before which the registry's changes have arrived here, in milliseconds since 1970. Its owner sends each
-    /// change before acknowledging it, in the same stream as its probe responses. The last response therefore shows how
-    /// current the local replica is.
+    /// The time before which all changes of the device registry have arrived here, in milliseconds since 1970. It is
+    /// `.max` on the registry's owner, and `.min` if unknown. The owner sends each change before acknowledging it, in
+    /// the same stream as its probe responses, so the last response shows how current the local replica is.
     func registryHeardUntil(now: Moment) -> Int64 {
         guard !shards.isActive(Shard.registry) else { return .max }
         let entry = log.state.placement[Shard.registry]
@@ -65,8 +65,8 @@ final class LinkProber {
         return now.wallMilliseconds - (now.bootMilliseconds - heard)
     }
 
-    /// Probes the other members and announces whether this node is stranded. The coordinator decides whether to move
-    /// its shards.
+    /// Probes the other members' data ports, and announces when this node becomes or stops being stranded (unable to
+    /// reach a write quorum). The coordinator decides whether to move its shards.
     func watchLinks(now: Moment) {
         guard log.bootstrapConfig != nil, outbox.disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds)
         else { return }
@@ -95,7 +95,8 @@ final class LinkProber {
         case .linkAsked(let number, let padding):
             peers.replicate(
                 .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false)
-            // A run's first probe is large. Probing back after small ones would keep both nodes probing on a slow link.
+            // Probe back only after a large probe, which a new run sends first. Doing so after small ones would keep
+            // both nodes probing each other on a slow link.
             if !padding.isEmpty { probeIfOutdated(header, now: now) }
             return true
         case .linkHeard(let number, let padding):
@@ -126,7 +127,8 @@ final class LinkProber {
         return state == .alive || state == .suspect
     }
 
-    /// Probes a member whose requests would be refused as outdated, because it has just come back.
+    /// Probes the sender at once if its forwarded requests would be refused as outdated, as when it has just come back.
+    /// Its response proves that later requests are recent.
     private func probeIfOutdated(_ header: MeshHeader, now: Moment) {
         guard log.isPresent(header.sender), messageAges.claimProbe(header, now: now.bootMilliseconds) else { return }
         let probe = ReplicationMessage.linkAsked(number: UInt64(clamping: now.bootMilliseconds), padding: [])

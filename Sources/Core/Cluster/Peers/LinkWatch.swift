@@ -25,9 +25,10 @@ struct LinkWatch: Sendable {
         /// Probes since the last response. They are counted rather than timed, so that a pause of this machine does not
         /// make its peers look silent.
         var unanswered = 0
-        /// When the next probe counts towards `unanswered`. Extra probes before then leave the peer no time to respond.
+        /// The earliest time at which another probe counts towards `unanswered`. Extra probes before then do not count,
+        /// since the peer has had no time to respond.
         var countsAt = Int64.min
-        /// The number of the large probe in flight.
+        /// The number that identifies the large probe in flight; nil if there is none.
         var large: UInt64?
         /// Consecutive large probes that went unanswered although later probes got a response.
         var largeLost = 0
@@ -41,11 +42,12 @@ struct LinkWatch: Sendable {
     private static let unansweredMax = 6
     /// The interval between large probes while they get responses.
     private static let largeMilliseconds: Int64 = 60_000
-    /// The initial interval between large probes while they get lost. Each delays the messages behind it for seconds.
+    /// The wait before the next large probe after two were lost in a row, in milliseconds. It doubles after a third,
+    /// because each lost one delays the messages behind it for seconds.
     private static let lostMilliseconds: Int64 = 15_000
     private static let wellMilliseconds: Int64 = 5_000
     private static let doublingsMax = 4
-    /// After this long without a failure, the count of relapses starts over.
+    /// How long all write quorums must stay reachable before `relapses` starts over, in milliseconds.
     private static let forgivenMilliseconds: Int64 = 600_000
 
     private var links: [NodeID: Link] = [:]
@@ -116,7 +118,8 @@ struct LinkWatch: Sendable {
 
     // MARK: The node
 
-    /// Updates `isStranded` from whether failing links leave changes short of replicas. Returns true if it changed.
+    /// Updates `isStranded`, and returns true if it changed. `lacksReplicas` says that failing links now leave one of
+    /// this node's shards without a write quorum.
     mutating func judge(lacksReplicas: Bool, now: Int64) -> Bool {
         guard lacksReplicas else {
             let timeout = Self.wellMilliseconds << min(relapses, Self.doublingsMax)

@@ -14,10 +14,11 @@ struct LogSpeakers: Sendable {
         var isRemoved: Bool
     }
 
-    /// How long a node with a log goes without a leader before it trusts any member. Its log may be too old to name any
-    /// current voter, and votes are not signed, so it cannot tell voters from other members.
+    /// How long a node with a non-empty log goes without a leader before it accepts any member as one. Its log may be
+    /// too old to name any current voter, and votes are not signed, so it cannot tell voters from other members.
     static let timeoutMilliseconds: Int64 = 30_000
-    /// The same wait for a node with an empty log, which has nothing to lose.
+    /// How long a node with an empty log goes without a leader before it accepts any member as one. It is shorter than
+    /// `timeoutMilliseconds`, because such a node has nothing to lose.
     static let newcomerMilliseconds: Int64 = 3_000
     /// The minimum interval at which a non-voter may report a later term than the leader's. A former voter may really
     /// know such a term, and the leader then has to move above it.
@@ -64,7 +65,8 @@ struct LogSpeakers: Sendable {
         return consensus.leader == nil && now - ledAt >= timeout
     }
 
-    /// Uses up the one report of a later term that a node has in each interval; returns false if it is used already.
+    /// Whether to accept a non-voter's report of a later term, which each node may make once in
+    /// `laterTermMilliseconds`. Records the report if so.
     private mutating func allowLaterTerm(from node: NodeID, now: Int64) -> Bool {
         if let last = laterTermAt[node], now - last < Self.laterTermMilliseconds { return false }
         laterTermAt = laterTermAt.filter { now - $0.value < Self.laterTermMilliseconds }

@@ -8,15 +8,15 @@ import Wire
 /// newly connected peer may have sent its messages long before. Times are in milliseconds since boot.
 struct MessageAges: Sendable {
     private struct Peer {
-        /// The latest run that has responded to a probe.
+        /// The generation of the peer's run that last responded to a probe; 0 if none has.
         var generation: UInt64 = 0
-        /// What arrives now from that run or a later one was sent after this time.
+        /// A time before which no message that now arrives from that `generation`, or a later one, can have been sent.
         var sentAfter: Int64
         var probeAt = Int64.min
     }
 
-    /// The age from which a request may be outdated. Its caller may retry through another node after 3 s
-    /// (Docs/Protocol/Producer.md 7).
+    /// The age above which a forwarded request may be outdated, in milliseconds. Its caller may retry through another
+    /// node after 3 s (Docs/Protocol/Producer.md, section 7).
     private static let outdatedMilliseconds: Int64 = 2_500
     private static let probeMilliseconds: Int64 = 20
 
@@ -26,13 +26,14 @@ struct MessageAges: Sendable {
 
     init(startedAt: Int64) { self.startedAt = startedAt }
 
-    /// Whether a message that arrives now may have been held up for seconds.
+    /// Whether a message that arrives now may be older than `outdatedMilliseconds`, or comes from a superseded run.
     func mayBeOutdated(_ header: MeshHeader, now: Int64) -> Bool {
         let peer = peers[header.sender] ?? Peer(sentAfter: startedAt)
         return header.generation < peer.generation || now - peer.sentAfter > Self.outdatedMilliseconds
     }
 
-    /// The time before which a node's messages have arrived or are lost; nil until it has responded.
+    /// A time such that all messages which `node` sent before it have arrived or are lost; nil until `node` has
+    /// responded to a probe.
     func heardUntil(_ node: NodeID) -> Int64? { peers[node].flatMap { $0.generation > 0 ? $0.sentAfter : nil } }
 
     mutating func answered(_ number: UInt64, _ header: MeshHeader, now: Int64) {
@@ -41,14 +42,15 @@ struct MessageAges: Sendable {
         peers[header.sender] = Peer(generation: header.generation, sentAfter: max(known, Int64(number)))
     }
 
-    /// Whether to probe the sender of a message at once, so that a peer that has just returned has no request refused.
+    /// Returns true if the sender should be probed at once, because its messages may be outdated. That lets a peer that
+    /// has just returned prove its requests recent. It returns true at most once per `probeMilliseconds` for a peer.
     mutating func claimProbe(_ header: MeshHeader, now: Int64) -> Bool {
         guard mayBeOutdated(header, now: now), now >= peers[header.sender]?.probeAt ?? .min else { return false }
         peers[header.sender, default: Peer(sentAfter: startedAt)].probeAt = now + Self.probeMilliseconds
         return true
     }
 
-    /// Forgets the peers whose responses prove nothing any more, unless they are members.
+    /// Forgets the peers that are not in `members` and have answered no probe within `outdatedMilliseconds`.
     mutating func keep(_ members: Set<NodeID>, now: Int64) {
         peers = peers.filter { members.contains($0.key) || now - $0.value.sentAfter <= Self.outdatedMilliseconds }
     }

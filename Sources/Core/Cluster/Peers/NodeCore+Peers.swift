@@ -1,7 +1,7 @@
 import CarillonMembership
 package import Wire
 
-/// Where a member is dialled.
+/// Which address this node connects to in order to reach a member.
 package enum MemberDial: Hashable, Sendable {
     /// The member is dialled at the addresses that it has given.
     case own
@@ -13,7 +13,7 @@ package enum MemberDial: Hashable, Sendable {
 
 /// The rules for connections to other nodes: whose messages are trusted, and which address is dialled for each.
 extension NodeCore {
-    /// The header of this node's frames to a member; to a seed, whose identity is unknown, if `target` is nil.
+    /// The header for a frame from this node to `target`. Pass nil for a seed, whose identity is not known.
     package func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {
         var header = MeshHeader(
             minor: minor, cluster: bootstrapConfig?.cluster ?? .none, sender: identity?.id ?? .none,
@@ -36,8 +36,8 @@ extension NodeCore {
         case .coordination(.leaseRequest(_, let member, _, _, _)):
             return member.id == header.sender && member.name == name
         case _ where known != nil: return true
-        // A founder may still be unknown here when its bootstrap configuration arrives, so check against the bootstrap
-        // configuration's voters.
+        // A node that founded the cluster may still be unknown here when it sends the bootstrap configuration, so check
+        // its name against the voters listed in that message.
         case .coordination(.bootstrapConfig(let bootstrapConfig)):
             return bootstrapConfig.voters.first { $0.id == header.sender }.map { $0.name == name } ?? true
         case .coordination, .consensus, nil: return false
@@ -57,8 +57,8 @@ extension NodeCore {
         return .seed(control: seed.control)
     }
 
-    /// Where to dial a seed. The result is nil if the seed is an alive or suspect member, whose own address is kept.
-    /// The data address is known only if the member was last seen at the configured address.
+    /// The addresses at which to dial a seed. Nil if the seed is an alive or suspect member, which is dialled at its
+    /// own addresses. `data` is nil unless the member was last seen at the configured `control` address.
     package func dial(seed name: String, control: String) -> (control: String, data: String?)? {
         let known = member(named: name)
         let state = known.flatMap { member($0.id)?.state }
@@ -66,8 +66,8 @@ extension NodeCore {
         return (control, known?.control == control ? known?.data : nil)
     }
 
-    /// Whether the member with this name is alive but out of this node's direct reach. `isConnected` says whether both
-    /// planes have a connection to it.
+    /// Whether the member with this name is alive but out of this node's direct reach. `isConnected` says whether this
+    /// node has both a control and a data connection to it.
     package func isOutOfReach(_ name: String, isConnected: () -> Bool) -> Bool {
         guard let peer = member(named: name), member(peer.id)?.state == .alive else { return false }
         return !isConnected() || linkProblem(with: peer.id) != nil

@@ -35,7 +35,8 @@ final class PartitionPost {
         send(body, to: shard, isRelayed: false, now: now)
     }
 
-    /// Picks a node to relay through. The coordinator is preferred, because it reaches every owner that has a lease.
+    /// Picks a living node other than this one and `target` to relay through; nil if there is none. The coordinator is
+    /// preferred, because it reaches every owner that has a lease.
     private func third(besides target: NodeID, now: Moment) -> NodeID? {
         let others: [NodeID] = log.state.present.map(\.member.id).filter {
             $0 != me && $0 != target && membership.row($0)?.state == .alive

@@ -9,7 +9,7 @@ final class PeerSender {
     private let log: ClusterLog
     private let outbox: Outbox
 
-    /// Control messages of this node to itself.
+    /// The control messages that this node has sent to itself and not handled yet.
     private var loopback: [ControlMessage] = []
 
     init(_ me: NodeID, _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox) {

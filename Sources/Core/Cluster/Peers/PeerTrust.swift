@@ -23,7 +23,7 @@ final class PeerTrust {
     /// Sets the names of the configured voters, when the node joins its cluster.
     func begin(voters: [String], now: Int64) { speakers = LogSpeakers(names: voters, now: now) }
 
-    /// Records the time if a leader is known.
+    /// Updates `ledAt` to `now` if this node knows a Raft leader.
     func watchLeader(now: Int64) {
         if log.consensus?.leader != nil { speakers.noteLeader(now: now) }
     }

@@ -19,7 +19,8 @@ final class ReplicationReceiver {
     private let links: LinkProber
     private let post: PartitionPost
 
-    /// How far a sender's epoch may be ahead, since the local log may lag. If it lags further, the sender retries.
+    /// How far an epoch in a peer's message may exceed the local placement's, since this node's log may lag. A higher
+    /// one is dropped, and the sender retries.
     private static let epochsAhead: UInt64 = 1
     /// The promised epoch of each shard at startup. Until the log is applied, peers' epochs are checked against these.
     private let promisedBefore: [UInt64]
@@ -60,7 +61,7 @@ final class ReplicationReceiver {
             now: now.bootMilliseconds)
     }
 
-    /// The message without its implausible parts; nil when nothing is left.
+    /// The message without the parts whose epochs or versions are implausibly high; nil if nothing is left.
     func credible(_ message: ReplicationMessage) -> ReplicationMessage? {
         switch message {
         case .promise(let requests):

@@ -23,7 +23,7 @@ final class RequestRouter {
     private let loader: ShardLoader
     let frozen: FrozenShards
 
-    /// A normal election ends within this time, in milliseconds.
+    /// The longest that a normal election takes, in milliseconds. After that, refusals mention the missing coordinator.
     private static let electionMillisecondsMax: Int64 = 3_000
 
     init(
@@ -45,16 +45,16 @@ final class RequestRouter {
         frozen = FrozenShards(me, membership, shards, log)
     }
 
-    /// The refusal of a node that belongs to no cluster.
+    /// The routing of any request while this node belongs to no cluster: a retryable refusal.
     static var beforeJoining: Routing { .nowhere(Fault(.shardMoves, "the node has not joined a cluster yet")) }
 
-    /// The refusal of a removed node. Its code is retryable, because another node will take the same request.
+    /// The routing of any request once this node was removed: a refusal that is retryable, since other nodes can serve.
     private static var afterRemoval: Routing {
         .nowhere(Fault(.shardMoves, "this node was removed from its cluster; use another node"))
     }
 
-    /// The refusal of a request whose shard is not served. Without a coordinator no shard moves, so a caller is told
-    /// when there has been none for a while.
+    /// The `shardMoves` fault, with `detail`, for a request whose shard is not served. If there has been no coordinator
+    /// for `electionMillisecondsMax`, it adds that failover is blocked.
     func unserved(_ detail: String, now: Moment) -> Fault {
         let time = now.bootMilliseconds - trust.ledAt
         guard log.consensus?.leader == nil, time >= Self.electionMillisecondsMax else {

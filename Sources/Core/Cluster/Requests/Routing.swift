@@ -5,7 +5,7 @@ package import Wire
 package enum Routing: Hashable, Sendable {
     /// This node.
     case here
-    /// Another one: one hop over the mesh.
+    /// Another node serves it, so the request is forwarded over the mesh.
     case node(Member)
     /// No node can serve it at the moment, for this reason. The caller should retry.
     case nowhere(Fault)

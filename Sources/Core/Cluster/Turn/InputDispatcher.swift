@@ -34,7 +34,6 @@ final class InputDispatcher {
         self.replication = replication
     }
 
-    /// Handles one input.
     func handle(_ input: NodeInput, now: Moment) {
         let now = lease.look(at: now)
         switch input {
@@ -57,8 +56,8 @@ final class InputDispatcher {
         loop.settle(now: now)
     }
 
-    /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. The apps known so
-    /// far must come first in it, in the same order.
+    /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. `new.apps` must
+    /// begin with the apps known so far, in the same order.
     func useApps(of new: OwnerSettings, now: Moment) {
         let now = lease.look(at: now)
         let known = owner.settings.apps.count

@@ -47,7 +47,8 @@ final class NodeTimers {
     func advance(now: Moment) {
         let boot = now.bootMilliseconds
         health.watchReach(now: now)
-        // Messages are dropped until the generation is durable, and membership would take a second to repeat them.
+        // Membership starts only once this run's generation is durable. Its messages would be dropped before that, and
+        // it would take a second to repeat them.
         if outbox.disk.durableBatch > 0 { membership.tick(now: lease.clock.uncorrected(now)) }
         bootstrap.tryBootstrap(now: now)
         directory.watchDirectory(now: now)

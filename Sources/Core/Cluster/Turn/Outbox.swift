@@ -33,7 +33,8 @@ final class Outbox {
 
     func write(_ writes: [StoreWrite]) { disk.write(writes) }
 
-    /// Writes rows of the consensus log. `takeDurableMark` returns the mark once they are durable.
+    /// Adds the writes of the `Consensus` save numbered `mark` to the open batch. `takeDurableMark` returns that number
+    /// once they are durable.
     func write(_ writes: [StoreWrite], mark: UInt64) {
         disk.write(writes)
         disk.note(mark: mark)
@@ -47,12 +48,13 @@ final class Outbox {
 
     func retryWrites(now: Int64) { disk.retry(now: now) }
 
-    /// Releases the effects that waited for these batches. Returns false if they were durable already.
+    /// Records that all batches up to `batch` are durable, and emits the effects that waited for them. Returns false if
+    /// none of these batches was in flight.
     func stored(upTo batch: UInt64, now: Int64) -> Bool { disk.stored(upTo: batch, now: now, into: &effects) }
 
     /// Queues a failed batch for a retry. Returns false if it was not in flight.
     func failed(_ batch: UInt64, now: Int64) -> Bool { disk.failed(batch, now: now) }
 
-    /// Returns true when the oldest batch first counts as hanging.
+    /// Checks whether the oldest batch has been in flight for `hangMilliseconds`. Returns true once for each hang.
     func detectHang(now: Int64) -> Bool { disk.look(now: now) }
 }

@@ -79,8 +79,8 @@ final class TurnScheduler {
         watchHandoffs(now: now)
     }
 
-    /// Releases quiet shards and reports them to the coordinator. Ends a drain when it is complete, times out, or no
-    /// other node can take over.
+    /// Runs a round of handoffs if one is due: releases the paused shards that are ready, and reports them to the
+    /// coordinator. Ends a drain when it is complete, times out, or no other node can take over.
     func watchHandoffs(now: Moment) {
         guard handoff.beginRound(now: now.bootMilliseconds), drain.beginRound(now: now) else { return }
         let released = handoff.releaseQuietShards(now: now)

@@ -1,7 +1,7 @@
 /// Balances shard ownership across members. No data moves, because ownership only passes between a shard's replicas.
 struct OwnerBalance {
     private let sets: [[Int]]
-    /// Each member's target number of shards, in units of 1/65536; 0 if it may own none.
+    /// Each member's target number of owned shards, in units of 1/65536 of a shard; 0 if it may own none.
     private let shares: [Int]
     private(set) var owners: [Int]
     /// The number of members that may own shards.
@@ -9,7 +9,8 @@ struct OwnerBalance {
     private var counts: [Int]
     private var owned: [[Int]]
 
-    /// Starts with the first member of each set as its owner, if that member may own shards.
+    /// `sets` lists each shard's replicas as indices into `weights`. A shard starts with its first replica as the owner
+    /// or, if that has weight 0, with its least loaded replica that may own shards.
     init(sets: [[Int]], weights: [Int]) {
         self.sets = sets
         let sum = max(1, weights.reduce(0, +))

@@ -1,9 +1,9 @@
 package import CarillonCoreTypes
 import Wire
 
-/// A shard with its entry: a piece of the placement, or of a change of it.
+/// A shard's number together with its placement entry.
 package struct PlacedShard: Hashable, Sendable {
-    /// The shard's number, from 0 to 4096, which is the registry.
+    /// The shard's number: 0…4095 for keys, or `Shard.registry` (4096) for the device registry.
     package var shard: UInt16
     /// The shard's epoch, replicas and learners.
     package var entry: ShardEntry
@@ -13,11 +13,11 @@ package struct PlacedShard: Hashable, Sendable {
         self.entry = entry
     }
 
-    /// Most members that one list may name.
+    /// The most distinct members that an encoded list of `PlacedShard` may name.
     static let membersMax = 4096
 
-    /// A sorted table of member IDs, then the entries, which refer to members by their index in that table. Shards must
-    /// be in strictly ascending order.
+    /// Encodes or decodes a list: first a sorted table of member IDs, then the entries, which refer to members by their
+    /// index in that table. Shards must be in strictly ascending order.
     static func code(_ list: inout [PlacedShard], _ coder: inout Coder) {
         var table = MemberTable(namedIn: list)
         coder.list(&table.members, limit: membersMax, smallest: NodeID.byteCount, blank: .none) { $0.code(&$1) }
@@ -35,7 +35,7 @@ package struct PlacedShard: Hashable, Sendable {
 
     private struct MemberTable {
         var members: [NodeID]
-        /// The index of each member, which only writing needs.
+        /// Each member's index in `members`. Only encoding uses it.
         private let places: [NodeID: UInt16]
 
         init(namedIn list: [PlacedShard]) {
@@ -47,7 +47,7 @@ package struct PlacedShard: Hashable, Sendable {
             places = Dictionary(uniqueKeysWithValues: members.enumerated().map { ($1, UInt16($0)) })
         }
 
-        /// A list of distinct members, each as its index.
+        /// Encodes or decodes a list of distinct nodes, each as its index in `members`.
         func code(_ nodes: inout [NodeID], limit: Int, _ coder: inout Coder) {
             coder.list(&nodes, limit: limit, smallest: 2, blank: .none) { node, coder in
                 var place = places[node] ?? 0

@@ -7,12 +7,12 @@ package import Wire
 /// every change of its entry raises the epoch, except that `confirm` clears `former`. Each epoch of a shard therefore
 /// has exactly one owner and one set of replicas.
 package struct Placement: Hashable, Sendable {
-    /// A recovery of the cluster raises every epoch by a multiple of this.
+    /// `carillon cluster recover` raises every shard's epoch by a multiple of this.
     package static let recoveryEpochs: UInt64 = 1_000
-    /// The shards and the registry: numbers 0…4096.
+    /// The number of entries: one for each of the 4096 shards of keys, and one for the device registry.
     package static let entryCount = Int(Shard.count) + 1
 
-    /// Most epochs that a shard may skip at once.
+    /// The largest amount by which one command may raise a shard's epoch.
     static let epochLeapMax: UInt64 = 1 << 20
     /// The highest epoch and version accepted when decoding. Normal operation never reaches it.
     static let epochMax: UInt64 = 1 << 62
@@ -51,7 +51,8 @@ package struct Placement: Hashable, Sendable {
         return true
     }
 
-    /// Clears `former` once the owner serves this epoch, since the former replicas need not be read any more.
+    /// Clears the shard's former replicas, which need not be read once the owner serves `epoch`. Returns false if the
+    /// shard is in another epoch or has no former replicas.
     mutating func confirm(_ shard: UInt16, epoch: UInt64) -> Bool {
         guard Int(shard) < entries.count, entries[Int(shard)].epoch == epoch, !entries[Int(shard)].former.isEmpty else {
             return false
@@ -71,7 +72,7 @@ package struct Placement: Hashable, Sendable {
 
     // MARK: Queries
 
-    /// The shards that a node owns, the registry among them, in ascending order.
+    /// The shards that a node owns, in ascending order. They may include the device registry.
     package func owned(by node: NodeID) -> [UInt16] {
         shards { $0.owner == node }
     }
@@ -90,7 +91,7 @@ package struct Placement: Hashable, Sendable {
         entries.indices.filter { holds(entries[$0]) }.map { UInt16($0) }
     }
 
-    /// The entries that differ from an older table's.
+    /// The entries that differ from those in `older`.
     package func changes(since older: Placement) -> [PlacedShard] {
         entries.indices.filter { entries[$0] != older.entries[$0] }
             .map { PlacedShard(shard: UInt16($0), entry: entries[$0]) }
@@ -98,7 +99,7 @@ package struct Placement: Hashable, Sendable {
 
     // MARK: Stored form
 
-    /// Version, then all entries: about 70 kB for three replicas.
+    /// Encodes or decodes `version` and then all entries, which take about 70 kB with three replicas.
     mutating func code(_ coder: inout Coder) {
         coder.field(&version)
         coder.require(version <= Self.epochMax)

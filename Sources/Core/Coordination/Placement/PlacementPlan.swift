@@ -9,13 +9,12 @@ package import Wire
 package struct PlacementPlan: Hashable, Sendable {
     /// A member that may hold replicas.
     package struct Candidate: Hashable, Sendable {
-        /// The member's ID.
         package var id: NodeID
         /// The node's share of the shards, relative to other nodes; with 0 it takes none.
         package var weight: UInt16
-        /// Failure domain.
+        /// The member's failure domain. The plan spreads each shard's replicas over different zones.
         package var zone: String
-        /// Whether it may own shards.
+        /// Whether the member may own shards, rather than only hold replicas.
         package var mayOwn: Bool
 
         package init(id: NodeID, weight: UInt16 = 100, zone: String = "", mayOwn: Bool = true) {
@@ -29,8 +28,8 @@ package struct PlacementPlan: Hashable, Sendable {
         var anywhere: Candidate { Candidate(id: id, weight: weight, mayOwn: mayOwn) }
     }
 
-    /// The wanted replicas by shard, the owner first; the registry's are the last. Empty lists if there are no
-    /// candidates.
+    /// The wanted replicas of each shard, the owner first, indexed by shard number. The device registry comes last. The
+    /// lists are empty if there are no candidates.
     package let replicas: [[NodeID]]
 
     /// Computes the plan. The order of `candidates` does not matter; `seed` is the cluster's shard seed.

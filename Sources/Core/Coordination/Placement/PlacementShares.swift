@@ -4,13 +4,13 @@
 enum PlacementShares {
     static let unit = 1 << 16
 
-    /// Splits `total` replicas over `groups` of weights. A group takes at most `groupMax`, and the excess goes to the
-    /// others.
+    /// Splits `total` replicas among members in proportion to their weights, and returns the shares in the layout of
+    /// `groups`. Each group lists the weights in one zone and gets at most `groupMax` replicas; the rest go to others.
     static func split(_ total: Int, groups: [[Int]], groupMax: Int) -> [[Int]] {
         let weights = groups.map { $0.reduce(0, +) }
         let shares = fill(total * unit, weights: weights, limits: groups.map { _ in groupMax * unit })
         return groups.indices.map { group in
-            // A member cannot hold more than one replica of a shard either.
+            // Within a group, cap each member at one replica of every shard.
             fill(shares[group], weights: groups[group], limits: groups[group].map { _ in memberMax * unit })
         }
     }

@@ -11,15 +11,15 @@ struct Planner {
     private let zones: [Int]
     private let zoneCount: Int
     private let replicas: Int
-    /// Each member's target number of replicas, in units of 1/65536.
+    /// Each member's target number of replicas, in units of 1/65536 of a replica.
     private let shares: [Int]
     private var numbers: [NodeID: Int] = [:]
-    /// Members of each shard; the owner first once owners are chosen.
+    /// The planned replicas of each shard, as indices into `ids`. The owner is first once `balanceOwners` has run.
     private var sets: [[Int]] = []
     /// For each shard, the members that already hold a replica.
     private var holders: [[Int]] = []
     private var loads: [Int]
-    /// The members that each shard is already being copied to.
+    /// For each shard, the members that it is already being copied to.
     private var learners: [[Int]] = []
     private let memberHashes: [UInt64]
     private let shardHashes: [UInt64]
@@ -53,7 +53,8 @@ struct Planner {
         holders = sets
     }
 
-    /// Distinct zones are required when there are enough zones for all replicas, and only preferred otherwise.
+    /// Whether a shard's replicas must be in distinct zones, because there are enough zones for all of them. With fewer
+    /// zones, distinct ones are only preferred (`zonesAreAWish`).
     private var zonesAreHard: Bool { zoneCount >= replicas && zoneCount > 1 }
     private var zonesAreAWish: Bool { zoneCount < replicas && zoneCount > 1 }
 
@@ -71,7 +72,8 @@ struct Planner {
         return shares
     }
 
-    /// The replicas that may stay, in order: no more than wanted, and no two in one zone if zones must be distinct.
+    /// Those of a shard's current replicas that may stay, in order: at most `replicas`, and no two in one zone if
+    /// `zonesAreHard`.
     private func kept(_ set: [Int]) -> [Int] {
         var kept: [Int] = []
         for member in set where kept.count < replicas && fits(member, into: kept) { kept.append(member) }
@@ -82,8 +84,8 @@ struct Planner {
         !set.contains(member) && !(zonesAreHard && set.contains { zones[$0] == zones[member] })
     }
 
-    /// Rendezvous hashing: the member with the highest score is a shard's first choice. SipHash of both, mixed as
-    /// SplitMix64 does.
+    /// The rendezvous hash of a member and a shard: the member with the highest score is the shard's first choice. It
+    /// mixes their SipHashes as SplitMix64 does.
     private func score(_ member: Int, _ shard: Int) -> UInt64 {
         var mixed = memberHashes[member] ^ shardHashes[shard]
         mixed = (mixed ^ (mixed >> 30)) &* 0xbf58_476d_1ce4_e5b9
@@ -127,7 +129,7 @@ struct Planner {
         zonesAreAWish && set.contains { zones[$0] == zones[member] }
     }
 
-    /// How far a member is above its share.
+    /// How many replicas a member has above its share, in units of 1/65536; negative if it has fewer.
     private func excess(_ member: Int) -> Int { loads[member] * PlacementShares.unit - shares[member] }
 
     /// Moves replicas from the most to the least loaded members until no move improves the balance.
@@ -140,7 +142,8 @@ struct Planner {
         while moveOne(holdings, &queues) {}
     }
 
-    /// Moves one replica. `queues` caches, for each source and target, the shards that may move, the best one last.
+    /// Moves one replica to a less loaded member, and returns false if no move improves the balance. `holdings` lists
+    /// each member's shards. `queues` caches the result of `movable` for each source and target.
     private mutating func moveOne(_ holdings: [[Int]], _ queues: inout [Int: [Int]]) -> Bool {
         let byExcess = ids.indices.sorted { (excess($0), $0) < (excess($1), $1) }
         for source in byExcess.reversed() {
@@ -158,9 +161,9 @@ struct Planner {
         return false
     }
 
-    /// The shards that may move, the best last. In order of importance: the move keeps the shard's number of zones, the
-    /// source has no data yet, the target is already a learner, the source is not the owner, and the target's score is
-    /// highest.
+    /// Those of `shards` whose replica may move from `source` to `target`, the best last. In order of importance: the
+    /// move keeps the shard's number of zones, the source has no data yet, the target is already a learner, the source
+    /// is not the owner, and the target's score is highest.
     private func movable(from source: Int, to target: Int, _ shards: [Int]) -> [Int] {
         let ranked = shards.filter { canMove($0, from: source, to: target) }.map { shard in
             var rank = 0
@@ -205,7 +208,8 @@ struct Planner {
 
     // MARK: Owners
 
-    /// Chooses owners so that each owns its share, by promotion along chains of replicas.
+    /// Chooses each shard's owner from its replicas so that members own shards in proportion to their weights, and
+    /// moves that owner to the front of the shard's set.
     mutating func balanceOwners() {
         var owners = OwnerBalance(
             sets: sets, weights: ids.indices.map { mayOwn[$0] ? weights[$0] : 0 })
@@ -216,12 +220,12 @@ struct Planner {
         }
     }
 
-    /// The plan by shard.
+    /// The planned replicas of each shard of keys, the owner first.
     var result: [[NodeID]] { sets.map { $0.map { ids[$0] } } }
 
     // MARK: Registry
 
-    /// The registry's replicas: keeps the current ones where possible, and fills up by rendezvous score.
+    /// Plans the device registry's replicas: keeps the current ones where possible, and fills up by `score`.
     func registry(_ entry: ShardEntry) -> [NodeID] {
         var set = kept(entry.replicas.compactMap { numbers[$0] })
         let ranked = ids.indices.map { member in

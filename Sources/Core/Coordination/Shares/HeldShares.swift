@@ -1,35 +1,39 @@
 package import CarillonPrimitives
 import Wire
 
-/// The `cluster_per_second` of one app, or the quota of a Firebase project under the index of its first app.
+/// A cluster-wide rate limit: an app's `cluster_per_second`, or the quota of a Firebase project. For a project, `app`
+/// is the index of its first app.
 package struct Ceiling: Hashable, Sendable {
     let app: UInt16
     let name: String
     let perSecond: Double
     let provider: PushProvider
 
-    /// Makes a ceiling; `perSecond` is above 0.
+    /// Creates a ceiling. `perSecond` must be above 0.
     package init(app: UInt16, name: String, perSecond: Double, provider: PushProvider = .apns) {
         (self.app, self.name, self.perSecond, self.provider) = (app, name, perSecond, provider)
     }
 }
 
-/// The member's side of cluster ceilings: what it asks for with its lease, and the shares that it has got.
+/// A node's side of the cluster-wide rate limits (ceilings): the demand that it sends with its lease requests, and the
+/// shares that it has been granted.
 package struct HeldShares {
-    /// A reduction by more than this is confirmed at once, because another node is waiting for the freed share.
+    /// If a share shrinks by more than this (5 % of its ceiling), the node confirms that with an immediate lease
+    /// request, because another node is waiting for the freed part.
     private static let noticeableParts: Int = Int(BudgetShare.whole) / 20
 
-    /// The apps that have a ceiling.
+    /// The configured cluster-wide rate limits.
     package var ceilings: [Ceiling] = [] { didSet { update() } }
     /// How many members the cluster has.
     package var members: Int = 1 { didSet { update() } }
-    /// The requests per second that this node could use, and its parts as in `WantedShare`, by app index.
+    /// The requests per second that this node could send, by provider and app index. `urgent` and `starts` are the
+    /// parts of `all` that have priority; see `WantedShare`.
     package var demand: ByProvider<[(all: Double, urgent: Double, starts: Double)]> = ByProvider { _ in [] }
-    /// What this node may send while it holds its lease.
+    /// This node's share of each ceiling, which applies while it holds its lease.
     package private(set) var current: [CeilingShare] = []
 
     private var appliedRequest: UInt64 = 0
-    /// Nil before the first lease.
+    /// The shares from the latest lease, by ceiling name, in parts of `BudgetShare.whole`; nil before the first lease.
     private var granted: [String: Int]?
 
     func request(holdsLease: Bool) -> BudgetDemand {
@@ -44,7 +48,8 @@ package struct HeldShares {
         return BudgetDemand(appliedRequest: appliedRequest, held: holdsLease ? held : [], wanted: wanted)
     }
 
-    /// Takes the shares of a lease, unless a later one came first. Returns true if they should be confirmed at once.
+    /// Adopts the shares granted for lease request number `request`, unless those of a later request came first.
+    /// Returns true if a share shrank so much that the next lease request should confirm that at once.
     mutating func apply(_ shares: [BudgetShare], request: UInt64) -> Bool {
         guard request > appliedRequest else { return false }
         let before = ceilings.map(parts)
@@ -54,7 +59,8 @@ package struct HeldShares {
         return zip(before, ceilings).contains { $0 - parts(of: $1) > Self.noticeableParts }
     }
 
-    /// A lease has no share if the coordinator runs 0.2 or the ceiling is new. The members then use equal parts.
+    /// This node's granted share of a ceiling, in parts of `BudgetShare.whole`; 0 before the first lease. If the lease
+    /// has none, because the coordinator runs release 0.2 or the ceiling is new, all members take equal shares.
     private func parts(of ceiling: Ceiling) -> Int {
         granted.map { $0[ceiling.name] ?? ShareLedger.pool / max(1, members) } ?? 0
     }

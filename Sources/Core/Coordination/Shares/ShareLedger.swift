@@ -5,7 +5,8 @@ import Wire
 /// A share counts until its lease expires or its node confirms a later one, so the shares in use never add up to more
 /// than `pool`. Times are milliseconds since boot.
 struct ShareLedger {
-    /// The part of a ceiling that is divided by demand. The remaining 5 % is split equally, without a grant.
+    /// The 95 % of a ceiling that is divided by demand, in parts of `BudgetShare.whole`. Every member may use an equal
+    /// part of the other 5 % without a grant.
     static let pool: Int = Int(BudgetShare.whole) / 100 * 95
     /// The most unconfirmed grants that are tracked separately for a node. Further ones are merged into the last.
     private static let grantsMax: Int = 16
@@ -20,19 +21,21 @@ struct ShareLedger {
         let generation: UInt64
         var wanted: [String: WantedShare] = [:]
         var grants: [Grant] = []
-        /// Whether it has confirmed a grant of this coordinator, and so uses none of an earlier one.
+        /// Whether the node has confirmed a grant from this coordinator, and so no longer uses an earlier
+        /// coordinator's.
         var isKnown: Bool = false
 
         func mayUse(_ app: String) -> Int { grants.reduce(0) { max($0, $1.parts[app] ?? 0) } }
     }
 
     private var holders: [NodeID: Holder] = [:]
-    /// Until then, shares from an earlier coordinator may be in use, and no share grows.
+    /// Until this time, shares granted by an earlier coordinator may still be in use, so no share may grow.
     private var uncertainUntil: Int64
 
     init(formerLeasesEnd: Int64 = .min) { uncertainUntil = formerLeasesEnd }
 
-    /// Returns the shares that go with a lease, which the coordinator counts as held during `lease`.
+    /// Grants and records a member's shares for one lease request. `lease` is the time for which the coordinator counts
+    /// that lease as held.
     mutating func grant(
         _ demand: BudgetDemand, request: UInt64, to member: Member, lease: Range<Int64>,
         members: @autoclosure () -> [NodeID]
@@ -65,9 +68,9 @@ struct ShareLedger {
         return shares
     }
 
-    /// Divides by max-min fairness among all holders: first urgent requests, then starts, then the rest. Each class
-    /// leaves a sixteenth to those below, as in the lanes of one node. What no node wants is divided equally, to absorb
-    /// sudden load.
+    /// The share of an app's `pool` that is due to the node whose demand is `own`, by max-min fairness among all
+    /// holders. Urgent requests are served first, then starts, then the rest. Each class leaves a sixteenth to those
+    /// below, as in the lanes of one node. What no node wants is divided equally, to absorb sudden load.
     private func fairShare(of app: String, _ own: WantedShare) -> Int {
         let all: [WantedShare] = [own] + holders.values.compactMap { $0.wanted[app] }
         let urgent: [Int] = Self.divide(Self.pool / 16 * 15, among: all.map(\.urgent))
@@ -89,7 +92,7 @@ struct ShareLedger {
         return demands
     }
 
-    /// Removes and returns a member's record. A new run proves that the shares of the previous one are not in use.
+    /// Removes and returns a member's `Holder`. A new run gets an empty one, since the previous run uses no shares.
     private mutating func takeHolder(_ member: Member) -> Holder {
         let generation = member.incarnation.generation
         if let known = holders.removeValue(forKey: member.id), known.generation == generation { return known }

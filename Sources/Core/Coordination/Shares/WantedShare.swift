@@ -1,15 +1,14 @@
 import Wire
 
-/// A node's demand for a ceiling, in parts of `BudgetShare.whole`, and how much of it has priority.
+/// How much of a cluster-wide rate limit a node wants, in parts of `BudgetShare.whole`, and how much has priority.
 ///
-/// A lease request has up to three entries for one app: all parts, those that go before plain updates, and the urgent
-/// ones. A coordinator of release 0.4 grants a share for each entry and counts the largest, which is the one that the
-/// node uses.
+/// A lease request carries it as up to three entries for one app: `all`, `urgent + starts`, and `urgent`. A coordinator
+/// of release 0.4 grants a share for each entry and counts the largest, which is the one that the node uses.
 struct WantedShare {
     let all: Int
-    /// For alerts, ends and important events.
+    /// The part of `all` that is for alerts, ends and important events, which are served first.
     let urgent: Int
-    /// For Android starts, which come next.
+    /// The part of `all` that is for Android starts, which are served after `urgent` and before plain updates.
     let starts: Int
 
     init(all: Int, urgent: Int, starts: Int) {
