@@ -1,6 +1,6 @@
 package import LiveActivity
 
-/// The linters by which the payloads of each app are judged.
+/// Chooses the linter for a payload by its app and by the name of its activity or channel.
 package struct AppLinters: Sendable {
     /// The linter for names with a given prefix.
     package struct Rule: Sendable {
@@ -13,10 +13,10 @@ package struct AppLinters: Sendable {
         }
     }
 
-    /// The rules of each app, in order. The last one matches every name.
+    /// The rules by app index. The first rule whose prefix matches a name applies, and the last is the default.
     private let apps: [[Rule]]
 
-    /// `apps`: for each app its rules in order, of which the last one must fit every name.
+    /// Takes the rules of each app in order. Each app needs at least one, and its last is the default for all names.
     package init(_ apps: [[Rule]]) { self.apps = apps }
 
     /// The linter for events of this app and name.

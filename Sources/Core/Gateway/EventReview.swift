@@ -13,12 +13,12 @@ struct EventReview {
 
     private let publish: Publish
     private let report: PayloadReport
-    /// The report for the activity, if the event is for a channel and an activity.
+    /// For an event that names both a channel and an activity: the lint report for the activity. Otherwise nil.
     private let second: PayloadReport?
     private let localized: LocalizedStart?
     private let timeline: TimelineReview?
 
-    /// As long as the channel IDs that APNs issues.
+    /// A placeholder with the length of an APNs channel ID, used to check that a start still fits once it has one.
     private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
 
     init(_ publish: Publish, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
@@ -62,7 +62,7 @@ struct EventReview {
                 field, "Only a start can name \(field). An \(event.name) goes to all of the activity's devices")
         }
         if event == .end, publish.hasAudience, let field = audienceField {
-            // Unlike an update, an end that was meant for one device cannot be undone on the others.
+            // An update ignores these fields with a warning, but an end on all devices could not be undone.
             return badField(field, "An end cannot have `\(field)`, because it ends the activity on every device")
         }
         if event == .update, layout.hasAlert, publish.hasAudience, let field = audienceField {
@@ -84,7 +84,7 @@ struct EventReview {
         var inspection = Inspection(
             event: .start, layout: layout, attributesType: type, followsChannel: report.followsChannel)
         inspection.alerts = localized?.alerts ?? []
-        // A start without `audience` or translations, as in release 0.2, may use the full size of a push.
+        // A start without `audience` or translations needs no room for a subscription, as in release 0.2.
         guard publish.audience != nil || localized != nil else { return .accepted(inspection) }
         guard !StartPayload.choosesSubscription(payload) else {
             guard publish.audience?.channelStorage != nil else { return .accepted(inspection) }
@@ -95,7 +95,8 @@ struct EventReview {
         return refusal(ofVariants: payload, inspection.alerts).map { .refused($0) } ?? .accepted(inspection)
     }
 
-    /// Refuses a start that is too large in any language once its subscription is added.
+    /// Refuses a start that would be too large, in any of its languages, once `input-push-token` or
+    /// `input-push-channel` is added. Nil if it fits.
     private func refusal(ofVariants payload: [UInt8], _ alerts: [LocalizedStart.Alert]) -> Nack? {
         let hasTopics: Bool = publish.audience?.topics.isEmpty == false
         let subscription: StartPayload.Subscription = hasTopics ? .channel(Self.sampleChannelID) : .token
@@ -112,7 +113,8 @@ struct EventReview {
         return nil
     }
 
-    /// The event without the fields that do not apply to it.
+    /// The event as it is passed to the owner: with `rewrittenPayload`, with its timeline normalized, and without the
+    /// `user`, `device` and `fallback` that it ignores.
     var routed: Publish {
         let ignoresAudience: Bool = !isStart && audienceField != nil
         guard ignoresAudience || rewrittenPayload != nil || timeline != nil else { return publish }
@@ -127,7 +129,7 @@ struct EventReview {
     /// The payload without translations and null fields; nil if it has neither.
     private var rewrittenPayload: [UInt8]? { localized?.payload ?? report.payloadWithoutNulls }
 
-    /// The warnings for the acknowledgement. `servesChannel` is given an APNs channel ID.
+    /// The warnings to return in the event's ack. `servesChannel` says whether the app has a channel with this APNs ID.
     func warnings(
         reachesAndroid: Bool = false, linkAttribute: String? = nil, servesChannel: ([UInt8]) -> Bool
     ) -> [WireFinding] {
@@ -160,7 +162,7 @@ struct EventReview {
         return !link.allSatisfy(\.isWhitespace)
     }
 
-    /// An event for a channel alone does not go to Android.
+    /// Whether the payload fits into an FCM message. True for an event to a channel alone, which never goes to Android.
     private var fitsFCM: Bool {
         let target: Target? = publish.target.name.kind == .activity ? publish.target : publish.activity
         guard let target, let event = report.event else { return true }
@@ -168,12 +170,14 @@ struct EventReview {
             rewrittenPayload ?? publish.payload, activity: Array(target.name.ownNameBytes), event: event)
     }
 
-    /// The first field that is set and does not apply to this update or end.
+    /// The first of `user`, `device` and `fallback` that is set although it has no effect on this update or end; else
+    /// nil.
     private var audienceField: String? {
         !publish.user.isEmpty ? "user" : !publish.device.isEmpty ? "device" : ignoresFallback ? "fallback" : nil
     }
 
-    /// A fallback needs an alert, and an activity, since the devices of a channel are not known.
+    /// Whether `fallback` is set but cannot apply. It needs an alert, and an activity, because the devices of a channel
+    /// are not known.
     private var ignoresFallback: Bool {
         publish.fallback
             && (report.layout?.hasAlert != true || publish.target.name.kind == .channel && publish.activity == nil)
@@ -189,7 +193,8 @@ struct EventReview {
 }
 
 extension Nack {
-    /// Returns nil if the report has no error. `entry` is the index of a timeline entry.
+    /// Makes the refusal for a payload that breaks a lint rule; nil if the report has no error. `entry` is the index of
+    /// the timeline entry that the payload belongs to, if any.
     init?(linting payload: [UInt8], _ report: PayloadReport, entry: Int? = nil, sequence: Int64) {
         guard let error = report.firstError else { return nil }
         let field: String = entry.map { TimelineEntry.path($0) } ?? ""
@@ -220,7 +225,8 @@ extension WireFinding {
 }
 
 extension String {
-    /// Shortened so that clients can decode it. A character that is cut becomes U+FFFD, which takes three bytes.
+    /// The text cut to fit `ProducerProtocol.textBytesMax`, beyond which clients cannot decode it. Three bytes are left
+    /// for the U+FFFD that replaces a character cut in two.
     fileprivate var fittingAHeader: String {
         String(decoding: utf8.prefix(ProducerProtocol.textBytesMax - 3), as: UTF8.self)
     }

@@ -48,7 +48,8 @@ extension Gateway {
         }
     }
 
-    /// Whether a request may have been queued while the node was paused. `noteTime` says why that matters.
+    /// Whether the session's request may have been queued while this node was paused. Its caller may since have sent
+    /// newer state through another node (see `noteTime`).
     private func mayBeOutdated(_ session: Session, now: Moment) -> Bool {
         session.isGreetedByListener ? now.bootMilliseconds < staleRequestsUntil : session.mustGreet
     }
@@ -82,7 +83,7 @@ extension Gateway {
             (session.address, session.role) = (visitor.address, visitor.role)
             return true
         }
-        // These callers are never told their credit, so their listener limits their pending requests.
+        // These callers are never told their credit, so grant the maximum. Their listener limits their requests.
         let session = Session(
             visitor, connection: connection, allowance: allowance(of: visitor.user),
             credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.bootMilliseconds)
@@ -118,7 +119,8 @@ extension Gateway {
         respond(.nack(nack), to: connection)
     }
 
-    /// Reports that a user has given more commands than the audit log takes, and returns the refusal.
+    /// Returns the refusal for a user that exceeded `Allowance.commandsPerSecond` audited commands, and emits
+    /// `overLimit`.
     mutating func noteTooManyCommands(_ sequence: Int64, _ user: String) -> Nack {
         effects.append(.overLimit(user: user, .commands))
         let detail = "\(user) has reached the fixed limit of \(Allowance.commandsPerSecond) audited commands per second"
@@ -213,7 +215,7 @@ extension Gateway {
         }
     }
 
-    /// Each request of a batch is taken and answered as if it had come alone.
+    /// Handles and answers each request of a batch as if it had come alone.
     private mutating func takeItems(of batch: Batch, from session: Session, _ core: NodeCore, now: Moment) {
         counters.batches += 1
         for item in batch.items {
@@ -247,7 +249,7 @@ extension Gateway {
         }
     }
 
-    /// Checks the header and payload of a publish and routes it, or returns the refusal.
+    /// Checks the rights, header and payload of a publish. Routes it and returns nil, or else returns the refusal.
     private mutating func inspect(_ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment) -> Nack? {
         let sequence = publish.sequence
         guard takesEvents else { return Nack(.draining, sequence: sequence, retryMilliseconds: 1000) }
@@ -275,7 +277,7 @@ extension Gateway {
         }
     }
 
-    /// Checks the optional targets of an event: the activity that accompanies a channel, and the audience of a start.
+    /// Refuses an event if the caller may not use the activity named beside its channel, or the audience of its start.
     private func refusal(ofPlaces publish: Publish, isStart: Bool, _ app: UInt16, _ session: Session) -> Nack? {
         if let second = publish.activity?.name.ownNameBytes, !mayUse(second, of: app, session) {
             return Nack(.notAllowed, sequence: publish.sequence, field: "activity")
@@ -286,14 +288,15 @@ extension Gateway {
 }
 
 extension ProducerMessage {
-    /// Whether it could undo a later request, and so must be refused when it is late. A start can only if it has
-    /// `replace`, and any other event only if it has no revision.
+    /// Whether this request could undo a later one of its caller, and so must be refused when it is late. Of events,
+    /// that holds for a start with `replace`, and for an update or end without a revision.
     var mayUndoLaterOne: Bool {
         guard case .publish(let publish) = self else { return dependsOnOrder }
         return publish.replace || publish.revision == nil && !publish.isPushToStart
     }
 
-    /// Whether its effect depends on its order among its caller's requests.
+    /// Whether this request changes keys, tokens, devices or channels, so that its order among its caller's requests
+    /// matters.
     var dependsOnOrder: Bool {
         switch self {
         case .publish, .batch, .register, .unregister, .forget: true

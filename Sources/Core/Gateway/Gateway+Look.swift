@@ -3,7 +3,7 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Routes queries for documents to the node that they are about, or to the owner of the key that they are about.
+/// Routes each `DocumentQuery`, such as that of `carillon status`, to the node it is about or to the owner of its key.
 extension Gateway {
     mutating func look(_ query: DocumentQuery, _ call: Call, _ core: NodeCore, now: Moment) {
         var query = query
@@ -46,7 +46,7 @@ extension Gateway {
 }
 
 extension DocumentQuery {
-    /// The key that it is about; nil if it is about a node.
+    /// The key that the query is about; nil unless its subject is a single activity or channel.
     var name: Key? {
         if case .name(let target, _, _, _) = subject { return target.name }
         return nil

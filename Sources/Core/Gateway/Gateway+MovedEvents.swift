@@ -24,7 +24,8 @@ extension Gateway {
         }
     }
 
-    /// Turns a final status into the event's receipt. If the query is refused permanently, the outcome is `unknown`.
+    /// Handles the response to a `status` query about a moved event, and sends the event's receipt if the outcome is
+    /// final. If the query is refused permanently, the outcome is `unknown`.
     mutating func hearStatus(_ response: GatewayMessage, ofMoved number: UInt64) {
         var said: (outcome: Outcome, reason: String, counts: EventReport.Counts) =
             switch response {
@@ -34,9 +35,8 @@ extension Gateway {
             }
         guard let event = movedEvents.answered(number, isFinal: said.outcome.isFinal) else { return }
         guard said.outcome.isFinal, let session = sessions[event.session] else { return counters.receiptsLost += 1 }
-        // The new owner knows only its own attempts, so it cannot rule out that the former owner's push arrived.
-        // Refusals and lost channels stay failures, as they do with a single owner, because operators need their
-        // reasons.
+        // The former owner's push may have arrived, so turn the new owner's "not sent" outcomes into `unknown`. A
+        // refusal or a channel's failure stays `failed`, as with a single owner, because operators need the reason.
         let isRefused =
             event.key.kind == .channel || said.counts.failed > 0
             || EventOutcome.failed(reason: said.reason).blamesSettings

@@ -30,7 +30,7 @@ extension Gateway {
         }
         var held: Half = (publish, call)
         if let activity = publish.activity {
-            // The activity's half does not wait, or later events for the activity alone would overtake it.
+            // Publish to the activity now and hold only the channel's event, or later events could overtake it.
             let halves = split(publish, activity, call)
             held = halves.channel
             accept(halves.activity.publish, inspection, halves.activity.call, app: app, core, now: now)

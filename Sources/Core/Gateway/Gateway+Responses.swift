@@ -6,7 +6,8 @@ import Wire
 
 /// Returns responses to callers and receipts to producers.
 extension Gateway {
-    /// Passes the core's reply to the caller. The reply is dropped if the session is gone.
+    /// Sends the core's reply to the caller of the request `origin`. It is dropped if that request or its session is
+    /// gone.
     package mutating func reply(_ origin: UInt64, _ reply: Reply) {
         guard let request = requests.take(origin) else { return }
         if case .refused(let fault, _) = reply, fault.code == .producerLimit,
@@ -32,14 +33,15 @@ extension Gateway {
         if let request = requests.take(origin) { refuse(request, fault) }
     }
 
-    /// Answers a request with a document from the shell. `refusal` is recorded in the audit log.
+    /// Answers the request `origin` with a JSON report that the shell wrote, such as a status or the result of a
+    /// reload. A `refusal` is only recorded in the audit log.
     package mutating func finish(_ origin: UInt64, document: [UInt8], refusal: String? = nil) {
         guard var request = requests.take(origin) else { return }
         if let refusal, let audited = request.audited {
             effects.append(.command(audited, refusal: refusal))
             request.audited = nil
         }
-        // A trial reload is audited only when it fails, because `carillon reload` then never sends the real request.
+        // Skip the audit of a successful trial reload, because the real reload follows. Only a failed one is logged.
         if case .reload(let reload)? = request.audited?.request, reload.isTrial { request.audited = nil }
         finish(request, .nodeStatus(sequence: request.sequence, document: document))
     }
@@ -95,7 +97,7 @@ extension Gateway {
         effects.append(.response(.message(message), to: connection))
     }
 
-    /// Whether the request with this origin came from no session of this node.
+    /// Whether the request with this origin has no session on this node: another node or the gateway itself made it.
     package static func isForwarded(_ origin: UInt64) -> Bool { RequestTable.session(of: origin) == 0 }
 
     /// Tells the producer of an event what became of it, if it asked for receipts; best effort.

@@ -16,7 +16,8 @@ extension Gateway {
 
     // MARK: Events
 
-    /// Hands an inspected event to its owner. One for a channel and an activity with different owners becomes two.
+    /// Routes a checked event to its key's owner. An event for both a channel and an activity is split in two if their
+    /// owners differ, or if the activity is split on this node.
     mutating func accept(
         _ publish: Publish, _ inspection: Inspection, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
     ) {
@@ -53,7 +54,8 @@ extension Gateway {
     /// One of the two events into which an event for a channel and an activity is split.
     typealias Half = (publish: Publish, call: Call)
 
-    /// Splits an event for a channel and an activity. Its caller gets a response once both halves have one.
+    /// Splits an event for a channel and an activity into one event for each. Its caller gets a response once both have
+    /// one.
     mutating func split(_ publish: Publish, _ activity: Target, _ call: Call) -> (channel: Half, activity: Half) {
         let joint = joints.add(pending(publish.sequence, .publish, call))
         var channel = publish
@@ -128,7 +130,7 @@ extension Gateway {
 
     /// Routes a request whose caller's rights have already been checked.
     mutating func carry(_ request: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
-        // A request that names no app gets index 0, which is not used.
+        // A request that names no app gets the placeholder index 0, which nothing reads.
         guard let app = request.appBytes.map({ appIndex($0) }) ?? 0 else {
             return refuse(pending(request.sequence, .get, call), Fault(.unknownApp))
         }
@@ -225,7 +227,7 @@ extension Gateway {
             return refuse(pending(sequence, kind, call), fault)
         }
         if channel.action == .list {
-            // One more than a page tells whether another page follows.
+            // Ask for one channel more than a page holds, to learn whether another page follows.
             let limit = min(channel.limit ?? .max, ProducerProtocol.channelsPerAnswerMax) + 1
             return direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
                 .channel(.list(origin: origin, app: app, after: Array(channel.after.utf8), limit: limit))
@@ -297,7 +299,8 @@ extension Gateway {
             audited: call.audited, warnings: call.warnings)
     }
 
-    /// Remembers a request that this node's core answers.
+    /// Adds a request for this node's own core to `requests`, and returns its origin. It gets a timeout if its response
+    /// waits for replicas.
     private mutating func rememberOwn(
         _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false, now: Moment
     ) -> UInt64 {
@@ -317,7 +320,7 @@ extension Gateway {
         return origin
     }
 
-    /// Where receipts go: a session here, or another node.
+    /// Where a caller's receipts go: the serial of a session on this node (0 for none), or the forwarding node.
     private func home(of caller: Caller) -> (session: UInt32, peer: PeerCall?) {
         switch caller {
         case .session(let serial): (serial, nil)

@@ -9,7 +9,7 @@ import Wire
 
 /// Checks whom a start may reach, and converts its audience for the owner.
 extension Gateway {
-    /// Refuses a start that names nobody, or any user or topic that the session may not start.
+    /// Refuses a start that names no audience, or names a user or topic for which the session may not start activities.
     func refusal(ofStart publish: Publish, _ app: UInt16, _ session: Session) -> Nack? {
         guard publish.hasAudience else {
             let detail: String = "A start needs a topic, a user or a device (over ZeroMQ: `topics`, `user`, `device`)"
@@ -30,7 +30,8 @@ extension Gateway {
         return nil
     }
 
-    /// Applies the same rules to a start that another node has forwarded.
+    /// Whether `user` may start activities for every user and topic of a start that another node has forwarded. False
+    /// if the start is for a channel or names no audience.
     func allowsStart(_ publish: Publish, _ user: String) -> Bool {
         guard publish.target.name.kind == .activity, publish.hasAudience else { return false }
         let (access, app) = (settings.access, publish.target.name.app)
@@ -39,7 +40,7 @@ extension Gateway {
             && topics.allSatisfy { access.allowsForwarded(user: user, app: app, startsTopic: Array($0.utf8)) }
     }
 
-    /// Refuses an event while its owner may be a node that would ignore a part of it.
+    /// Refuses an event that uses a feature which not all nodes support yet, because an older owner would ignore it.
     func refusal(beforeUpgrade publish: Publish, _ inspection: Inspection, _ core: NodeCore, now: Moment) -> Nack? {
         guard let detail = Self.upgradeNeeded(by: publish, inspection, at: core.featureLevel) else { return nil }
         // A node that has just started does not know the cluster's version yet.
@@ -81,7 +82,8 @@ extension Publish {
 }
 
 extension PublishInput {
-    /// Sets `targets` unless the start is for a single user or device and has no translations.
+    /// Fills `targets` with a start's topics, recipients and localized alerts. Does nothing for a start that has
+    /// neither `audience` nor localized alerts.
     mutating func setTargets(of publish: Publish, _ inspection: Inspection) {
         guard publish.audience != nil || !inspection.alerts.isEmpty else { return }
         let topics: [[UInt8]] = (publish.audience?.topics ?? []).map { Array($0.utf8) }

@@ -16,7 +16,8 @@ extension Gateway {
 
     var takesEvents: Bool { stage != .finishing }
 
-    /// Whether a load balancer should send callers here. Requests that come before the start gate opens wait for it.
+    /// Whether a load balancer should send callers to this node. Requests that come before `StartGate` opens are
+    /// queued.
     package func isReady(_ core: NodeCore) -> Bool { stage == .serving && core.isReadyForCallers }
 
     /// Tells every session which other nodes to connect to, and has the core hand off its shards. With `isFinal` the

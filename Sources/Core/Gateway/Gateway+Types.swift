@@ -3,8 +3,8 @@ package import Wire
 
 /// Looks up the linter, with the app's types, that applies to a key.
 extension Gateway {
-    /// The linter now configured for a key. After a reload it may differ from the one that checked the key's newest
-    /// state.
+    /// The linter now configured for a key; nil if its app is unknown. After a reload it may differ from the one that
+    /// checked the key's newest state.
     package func currentLinter(of name: Key) -> PayloadLinter? {
         guard let app = settings.apps.firstIndex(of: name.app) else { return nil }
         return settings.linters.linter(app: UInt16(app), name: name.ownNameBytes)

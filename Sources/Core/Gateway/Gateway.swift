@@ -19,12 +19,13 @@ import Wire
 /// - A caller's rights are checked on its own node, and again on each node to which its request is forwarded.
 /// - `stage` only advances.
 package struct Gateway {
-    /// A longer gap between two calls of `noteTime` means that the node was paused, in milliseconds. It is less than
-    /// producers wait before they try another node.
+    /// The node counts as paused if two calls of `noteTime` are further apart than this. It is less than producers wait
+    /// before they try another node.
     private static let standstillMilliseconds: Int64 = 2000
-    /// The time allowed for draining the requests that were queued during a pause.
+    /// For how long after a pause of the node its listeners without `hello` refuse changes, while their queues drain.
     static let staleRequestsMilliseconds: Int64 = 500
-    /// How long a change may wait on this node before it is routed. Producers try another node after 3 s or more.
+    /// How long a request that `mayUndoLaterOne` may be queued on this node before it is refused. Producers try another
+    /// node after 3 s or more.
     static let waitMillisecondsMax: Int64 = 2500
 
     /// The current settings; `use` replaces them.
@@ -40,9 +41,9 @@ package struct Gateway {
     var movedEvents = MovedEvents()
     var newChannels = NewChannels()
     var listRelay: ListRelay = ListRelay()
-    /// Which living members this node does not reach.
+    /// The live members to which this node has no connection. Requests for them go through a relay.
     package var gaps = MeshGaps()
-    /// When a listener that can leave messages unread should do so.
+    /// Decides when a listener leaves messages unread for a moment under steady load, so that it reads more at once.
     package var gathering: Gathering
     var backpressure: Backpressure
     /// The placement version that forwarded requests were last checked against.
@@ -51,17 +52,17 @@ package struct Gateway {
     private var notedAt: Int64?
     /// Until when requests are assumed to have been queued during a pause, in milliseconds since boot.
     private(set) var staleRequestsUntil = Int64.min
-    /// When the message that is being taken reached this node, in milliseconds since boot.
+    /// When the message that `take` is handling reached this node, in milliseconds since boot.
     var arrivedAt: Int64 = 0
     var effects: [GatewayEffect] = []
-    /// Counts since the start.
+    /// The messages, refusals and forwards that were counted since the gateway was created.
     package internal(set) var counters = GatewayCounters()
     /// The stage of the node's shutdown.
     package internal(set) var stage = Stage.serving
     /// The shell's high-resolution clock. It is only echoed in `served`, to measure latency, and affects no decision.
     package var nanoseconds: Int64 = 0
 
-    /// Begins without sessions.
+    /// Creates a gateway with no sessions.
     package init(_ settings: GatewaySettings) {
         self.settings = settings
         apps = Self.indices(of: settings.apps)
@@ -104,7 +105,8 @@ package struct Gateway {
         return apps[Array(name)]
     }
 
-    /// A producer's limits. They also apply to forwarded requests, because keys are counted on their owner.
+    /// The limits configured for a user. They also apply to forwarded requests, because keys are counted on their
+    /// owner.
     func limits(of user: [UInt8]) -> CallerLimits { settings.limits(of: String(decoding: user, as: UTF8.self)) }
 
     /// The rate limit that all sessions of a user share.
@@ -120,7 +122,7 @@ package struct Gateway {
     /// Whether a connection has a session.
     package func hasSession(_ connection: UInt64) -> Bool { sessions.session(of: connection) != nil }
 
-    /// A connection has ended, and its session with it.
+    /// Closes the session of a connection that has ended, if it has one.
     package mutating func ended(_ connection: UInt64) {
         if let session = sessions.session(of: connection) { sessions.close(session) }
     }
@@ -161,7 +163,7 @@ package struct Gateway {
         return Self.outdated(request.sequence, because: "The request was queued on \(settings.node) for too long")
     }
 
-    /// The refusal of a change that a later one may have overtaken.
+    /// Makes the retryable refusal for a delayed request that a newer request of its caller may have overtaken.
     static func outdated(_ sequence: Int64, because reason: String) -> Nack {
         Nack(
             .overloaded, sequence: sequence, detail: "\(reason), so a newer request may have overtaken this one",
@@ -191,37 +193,38 @@ package struct Gateway {
 
     // MARK: Metrics
 
-    /// Open sessions.
+    /// The number of open sessions.
     package var sessionCount: Int { sessions.count }
     /// The number of pending requests, excluding the gateway's own queries about moved events.
     package var requestCount: Int { requests.count - movedEvents.askedCount }
-    /// Requests that other nodes are to answer.
+    /// The number of requests that were forwarded to other nodes and wait for a response.
     package var forwardCount: Int { forwards.count }
-    /// What each session may have unanswered now.
+    /// How many publishes each session may currently have unanswered.
     package var credit: Int { backpressure.credit }
 }
 
 /// What the gateway counts.
 package struct GatewayCounters: Hashable, Sendable {
-    /// Messages of all connections.
+    /// Messages received from all callers' connections.
     package var messages: UInt64 = 0
-    /// Events in them, alone or in batches.
+    /// Events received from callers, alone or in batches.
     package var events: UInt64 = 0
     /// Messages and batch items that could not be decoded.
     package var undecodable: UInt64 = 0
-    /// Batches.
+    /// Batch messages received from callers.
     package var batches: UInt64 = 0
-    /// Events refused during inspection.
+    /// Events refused before routing: for their app, rights, header or payload, or because the node is stopping.
     package var refused: UInt64 = 0
     /// Warnings returned with accepted events, by rule.
     package var warnings: [String: UInt64] = [:]
-    /// Events beyond their session's credit.
+    /// Events refused because their session already had as many unanswered publishes as its credit allows.
     package var overCredit: UInt64 = 0
-    /// Sessions ended because their certificate was revoked.
+    /// Sessions closed because their certificate or token was revoked.
     package var revoked: UInt64 = 0
-    /// Changes of the credit.
+    /// How many times `Backpressure` lowered or restored the sessions' credit.
     package var creditChanges: UInt64 = 0
-    /// Receipts for sessions that are gone, and for moved events that were not followed to their end.
+    /// Receipts that were dropped because their session is gone, or because polling for a moved event's outcome gave
+    /// up.
     package var receiptsLost: UInt64 = 0
     /// Requests for this node's own shards that timed out, because too few replicas confirmed the write.
     package var late: UInt64 = 0
@@ -231,9 +234,10 @@ package struct GatewayCounters: Hashable, Sendable {
     package var detours: UInt64 = 0
     /// Requests that other nodes have forwarded here.
     package var forwardsTaken: UInt64 = 0
-    /// Of these, requests that this node's configuration does not allow their caller.
+    /// Requests from other nodes that were refused because this node's configuration does not allow them to their
+    /// caller.
     package var forwardsNotAllowed: UInt64 = 0
-    /// Of these, changes that were refused because a stalled link may have held them for seconds.
+    /// Requests from other nodes that were refused because a stalled link may have delayed them for seconds.
     package var forwardsOutdated: UInt64 = 0
     /// Forwarded requests that timed out, or whose shard moved or whose node stopped before they got a response.
     package var forwardsUnanswered: UInt64 = 0

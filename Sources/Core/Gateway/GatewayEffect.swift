@@ -5,52 +5,53 @@ package import Wire
 /// An action that the gateway asks its caller to perform. Large cases are indirect, because copying any case costs as
 /// much as the largest.
 package enum GatewayEffect: Sendable {
-    /// Send to a connection; dropped if the connection is gone.
+    /// Send this response on a caller's connection, or drop it if the connection is gone.
     indirect case response(Response, to: Connection)
-    /// The same for a receipt, which is dropped when the connection's queue is full.
+    /// Send this receipt on a producer's connection, or drop it if the connection is gone or its queue is full.
     indirect case receipt(Response, to: Connection)
     /// Give this to the node's own core, before the turn ends.
     case input(NodeInput)
-    /// Send to a member, together with the turn's other messages for it. Report a `forward` that cannot be sent to
-    /// `unsent`.
+    /// Send this to a member, together with the turn's other messages for it. If a `forward` cannot be sent, pass its
+    /// request to `Gateway.unsent`.
     indirect case send(DataMessage, to: Member)
     /// Send to the node that forwarded the request; dropped if that node has restarted since.
     indirect case tell(Forwarded, to: PeerCall)
     /// An event was answered. The value is `Gateway.nanoseconds` at its arrival, for measuring latency.
     case served(takenAtNanoseconds: Int64)
-    /// Where an event is on its way, for `carillon trace`.
+    /// Record this step of an event for `carillon trace`.
     case step(eventID: [UInt8], Key, EventStep)
-    /// A caller asked for a session, and has one unless `refusal` is set.
+    /// Log that a caller opened a session or, if `refusal` is set, was refused one.
     indirect case session(Who, client: String, refusal: Code?)
-    /// A command that changes something was carried out or refused: for the audit log.
+    /// Write this command to the audit log. `refusal` is the error's slug, or nil if the command was carried out.
     case command(AuditedCommand, refusal: String?)
     /// A user was refused for exceeding this limit.
     case overLimit(user: String, CallerLimit)
-    /// Write a document about the node for a session.
+    /// Build the report that the query asks for, such as this node's status, and send it on the connection.
     indirect case document(DocumentQuery, for: Connection)
-    /// Write a document for a caller on this or another node, and pass it to `finish`.
+    /// Build the report that the query asks for, and pass it to `Gateway.finish` with `origin`. The caller may be on
+    /// another node.
     indirect case look(DocumentQuery, origin: UInt64, showsPayloads: Bool)
-    /// Read the configuration again, and give the report to `finish`.
+    /// Reload the configuration, or only check it if `isTrial`, and pass the report to `Gateway.finish` with `origin`.
     case reload(origin: UInt64, isTrial: Bool)
     /// An admin asked to accept data loss or to remove a member. Log it whatever the result.
     indirect case decision(ProducerMessage, by: [UInt8])
 }
 
-/// A step of an event that the gateway sees.
+/// A step of an event through the gateway, as `carillon trace` shows it.
 package enum EventStep: Hashable, Sendable {
-    /// It came from a session of this user.
+    /// The event came from a session of this user.
     case taken(from: String)
-    /// Another node has forwarded it here.
+    /// Another node forwarded the event to this one.
     case takenFromNode
-    /// This node owns its key.
+    /// This node owns the event's key, so the event went to its own core.
     case ownedHere
-    /// It was forwarded to the node of this name.
+    /// The event was forwarded to the node with this name.
     case handedOn(to: String)
 }
 
-/// A message for a caller, as it was made here or as another node wrote it.
+/// A message for a caller: either a value built on this node, or frames that another node has encoded.
 package enum Response: Sendable {
-    /// Made here.
+    /// A message that this node built, not yet encoded.
     case message(GatewayMessage)
     /// The frames of a message that another node wrote; most are passed on unread.
     case frames([[UInt8]])
@@ -75,7 +76,7 @@ package enum Response: Sendable {
         }
     }
 
-    /// Why it was refused, if it was.
+    /// The error's slug if the message is a `nack`; otherwise nil.
     var refusal: String? {
         guard case .nack(let nack) = message else { return nil }
         return nack.slug

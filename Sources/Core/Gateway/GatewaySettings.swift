@@ -8,17 +8,17 @@ package import Wire
 package struct GatewaySettings: Sendable {
     /// The node's name.
     package var node: String
-    /// What `ready` says of the program and its version.
+    /// The program's name and version, which the `ready` response to a `hello` reports.
     package var software: String
     /// The cluster's name.
     package var cluster: String
     /// The names of the apps, by index.
     package var apps: [String]
-    /// The apps that can send to a second APNs environment.
+    /// The APNs environments of each app that can send to both sandbox and production, by app index.
     package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// The apps that also send to Android.
     package var androidApps: Set<UInt16> = []
-    /// The attribute that has a card's link, for each app that sets `card_attribute`.
+    /// The name of the start attribute that holds a card's link, by app index, for the apps that set `card_attribute`.
     package var linkAttributes: [UInt16: String] = [:]
     /// Who may use which app and name.
     package var access: AccessControl
@@ -28,18 +28,18 @@ package struct GatewaySettings: Sendable {
     package var otherLimits = CallerLimits.unlimited
     /// The linters that check payloads.
     package var linters: AppLinters
-    /// Publishes that a session may have unanswered.
+    /// How many publishes a session may have unanswered, unless `Backpressure` has lowered that.
     package var credit = 1000
-    /// Most sessions.
+    /// The most sessions on this node (`limits.producers`). Authenticated readers and admins may exceed it.
     package var sessionsMax = 1000
     /// How many responses may wait for disk writes before events are refused. The credit shrinks earlier.
     package var waitingMax = 65_536
-    /// How long messages may be left to gather under a steady load, in milliseconds; 0: not at all.
+    /// How long a listener under steady load may leave messages unread, to read more at once; 0 turns that off.
     package var gatherMilliseconds: Int64 = 0
-    /// A deliberate bug, which the simulation must detect.
+    /// A deliberate bug to switch on, to test that the simulation detects it; nil in production.
     package var mutant: Mutant?
 
-    /// Makes settings with the defaults above.
+    /// Makes settings whose other properties have their defaults.
     package init(
         node: String, software: String, cluster: String, apps: [String], access: AccessControl, linters: AppLinters
     ) {
@@ -74,17 +74,17 @@ package struct GatewaySettings: Sendable {
 
 /// The limits of one caller on a node, over all its connections.
 package struct CallerLimits: Hashable, Sendable {
-    /// Most sessions.
+    /// The most sessions that the caller may have open (the `connections` setting).
     package var sessions: Int
-    /// Requests in a second.
+    /// The most requests per second. An expensive request counts as several (`ProducerMessage.weight`).
     package var requestsPerSecond: Int
     /// The most keys that the caller may create.
     package var names: Int
-    /// Most tokens that belong to devices.
+    /// The most device tokens, such as push-to-start tokens, that the caller may have registered.
     package var deviceTokens: Int
-    /// Most update tokens.
+    /// The most update tokens that the caller may have registered.
     package var updateTokens: Int
-    /// Most channels made and not deleted, on all nodes.
+    /// The most channels that the caller may have created and not deleted, in the whole cluster.
     package var channels: Int
 
     package init(

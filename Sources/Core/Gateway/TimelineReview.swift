@@ -9,10 +9,10 @@ final class TimelineReview {
     private let entries: [TimelineEntry]
     private let now: Int64
     private let orderFault: Fault?
-    /// For each entry, a report for each key of the event. Empty if the order is wrong.
+    /// The lint reports by timeline entry, and then by key (target, then activity). Empty if `orderFault` is set.
     private let reports: [[PayloadReport]]
 
-    /// Returns nil if the event has no timeline.
+    /// Lints the entries of the event's timeline; nil if the event has no timeline.
     init?(_ publish: Publish, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
         guard let entries = publish.timeline else { return nil }
         (self.publish, self.entries, now) = (publish, entries, nowMilliseconds)
@@ -30,7 +30,7 @@ final class TimelineReview {
         }
     }
 
-    /// `event` is the kind of the event that carries the timeline.
+    /// The refusal if the timeline is not allowed on this kind of event, is out of order or fails lint; otherwise nil.
     func refusal(on event: EventKind) -> Nack? {
         if event == .end, !entries.isEmpty { return badField("timeline", "An end cannot have a timeline") }
         if event == .update, publish.notBeforeMilliseconds != nil {
@@ -63,7 +63,8 @@ final class TimelineReview {
         }
     }
 
-    /// The warnings for the acknowledgement. Sizes assume that no other event follows `payload`, the event's own.
+    /// The timeline's warnings for the ack. `payload` is that of the event which carries the timeline, and the size
+    /// checks assume that no other event follows it.
     func warnings(after payload: [UInt8], reachesAndroid: Bool) -> [WireFinding] {
         var warnings: [WireFinding] = []
         var newest: [UInt8] = payload

@@ -18,14 +18,14 @@ public final class ProviderService: Sendable {
     }
 
     private let settings: APNsSettings
-    /// The list only grows.
+    /// The shared state of each app, by app index. A reload may append apps, but never removes one.
     private let known: Lock<[AppContext]>
     private var contexts: [AppContext] { known.withLock { $0 } }
     private let reporter: Reporter
     private let loops: [SendLoop]
     private var allLoops: [SendLoop] { loops + fcm.runningLoops }
     private let fence: SendFence
-    /// What the apps may send.
+    /// The apps' rate limits for APNs, which all sending loops share.
     package let budget: LockedSendBudget
     /// Takes the offers for Android devices.
     package let fcm: FCMService
@@ -61,8 +61,8 @@ public final class ProviderService: Sendable {
         management = ManagementLoop(contexts: contexts, settings: settings, resolver: resolver)
     }
 
-    /// Starts the threads. `onReports` gets what became of offers, in batches, on the threads `apns-0`…: it must not
-    /// block. Call once.
+    /// Starts the threads; later calls do nothing. `onReports` gets the outcomes of offers in batches. It runs on the
+    /// sending threads, so it must not block.
     public func start(onReports: @escaping @Sendable ([LaneReport]) -> Void) {
         let first = phase.withLock { phase in
             defer { if phase == .fresh { phase = .running } }
@@ -76,21 +76,21 @@ public final class ProviderService: Sendable {
         }
     }
 
-    /// Takes a batch in, and returns what did not fit because a loop's mailbox is full or the service is stopping:
-    /// offer it again later. One destination always goes to the same loop, in the order of the offers.
+    /// Passes offers to the sending loops. Returns those that were refused because a loop's mailbox is full or the
+    /// service is stopping, to be offered again later. Offers for one destination go to the same loop, in order.
     public func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
         guard batch.contains(where: { $0.destination.provider == .fcm }) else { return loops.offer(batch) }
         return loops.offer(batch.filter { $0.destination.provider == .apns })
             + fcm.offer(batch.filter { $0.destination.provider == .fcm })
     }
 
-    /// The most offers that wait for one sending loop.
+    /// The number of offers in the fullest mailbox of any sending loop.
     package var longestQueue: Int { allLoops.reduce(0) { max($0, $1.offers.count) } }
 
     /// Apps and their provider keys that were reloaded and validated, ready for `use`.
     public struct Keys: Sendable {
         fileprivate let contexts: [AppContext]
-        /// Nil leaves the service accounts as they are.
+        /// The reloaded FCM service accounts; nil keeps the current ones.
         package var fcm: FCMService.Keys?
     }
 
@@ -106,8 +106,8 @@ public final class ProviderService: Sendable {
         return Keys(contexts: try AppContext.make(settings, reporter, former: contexts, keeping: keeping))
     }
 
-    /// Serves these apps with these keys from now on. Connections on which an app has sent with another key or bundle
-    /// ID are replaced. Call it after `start`.
+    /// Switches to the apps and keys that `readKeys` returned. Connections on which an app has sent with another key or
+    /// bundle ID are replaced. Call it after `start`.
     public func use(_ keys: Keys) {
         if let accounts = keys.fcm { fcm.use(accounts) }
         known.withLock { (all: inout [AppContext]) in
@@ -143,9 +143,9 @@ public final class ProviderService: Sendable {
         return isTaken
     }
 
-    /// Carries out a channel operation of an app, within the sum of the connect and request timeouts.
+    /// Creates, reads, deletes or lists an app's APNs channels, within the sum of the connect and request timeouts.
     ///
-    /// Fails with a code of area A or H; `apns-answer-lost` means that a create may have made a channel.
+    /// If it throws `apns-answer-lost`, a create may have made a channel all the same.
     public func manage(_ operation: ChannelOperation, app: UInt16) async throws(Fault) -> ChannelAnswer {
         guard phase.withLock({ $0 }) == .running else { throw Fault(.apnsStopped) }
         let watch = Int(app) < contexts.count ? contexts[Int(app)].management : nil
@@ -159,7 +159,7 @@ public final class ProviderService: Sendable {
         }
     }
 
-    /// Requests under way on all loops, at most a tenth of a second ago.
+    /// The number of requests in flight on all loops. The value may be a tenth of a second old.
     public var inFlight: Int { allLoops.reduce(0) { $0 + $1.metrics.withLock(\.inFlight) } }
 
     /// Whether APNs is reachable, combined over all loops by `Reach.merged(with:)`.
@@ -176,7 +176,7 @@ public final class ProviderService: Sendable {
         allLoops.flatMap { loop in loop.responses.withLock { $0.filter { tickets.contains($0.subject.ticket) } } }
     }
 
-    /// What was done so far.
+    /// A snapshot of the counters, connections and problems of every app and sending loop.
     public func statistics() -> ProviderStatistics {
         let snapshots = loops.map { loop in loop.metrics.withLock { $0 } }
         var statistics = ProviderStatistics()

@@ -18,7 +18,8 @@ extension Admission {
         /// The slot of the first urgent key, which may use the reserve to go ahead of its turn.
         var firstUrgent: Int? { urgent.first.map { Int($0.slot) } }
 
-        /// Queues a key. A key that already has a turn keeps it, and any other gets its payer's next turn.
+        /// Queues a key for its app's budget. A key that was queued earlier in this wait keeps its `turn` (its position
+        /// in the fair queue), and any other gets its payer's next one.
         mutating func insert(_ slot: Int, _ entry: inout Entry, positions: inout [Int32]) {
             if isEmpty { turns.rest() }
             let turn = entry.turn ?? turns.take(entry.payer, cost: entry.cost)
@@ -53,7 +54,8 @@ extension Admission {
 
         mutating func refill(bootMilliseconds: Int64) { bucket.refill(bootMilliseconds: bootMilliseconds) }
 
-        /// Chooses the key that may go now, and debits its cost. The caller takes it out of its queue.
+        /// Chooses the key that may be released now and debits its cost; nil if the budget allows none. `isOutOfTurn`
+        /// means that the reserve paid for an urgent key. The caller removes the key from the queue.
         mutating func debitNext(_ entries: [Entry]) -> (slot: Int, isOutOfTurn: Bool)? {
             if let head = queue.head, bucket.sharedHolds(entries[head].cost) {
                 bucket.takeShared(entries[head].cost)
@@ -66,7 +68,7 @@ extension Admission {
             return (urgent, true)
         }
 
-        /// When a key may go at the earliest, in milliseconds since boot; `Int64.max` if none waits.
+        /// When the budget next allows a queued key's release, in milliseconds since boot; `Int64.max` if none waits.
         func deadline(_ entries: [Entry]) -> Int64 {
             guard let head = queue.head else { return .max }
             let time = bucket.availableAt(entries[head].cost, urgent: false)

@@ -1,7 +1,8 @@
 import CarillonPrimitives
 
 extension Admission {
-    /// What `Admission` knows about one key. `clock` is milliseconds since boot, and `interval` is the key interval.
+    /// What `Admission` knows about one key. In its methods, `clock` is the time in milliseconds since boot, and
+    /// `interval` is `AdmissionSettings.keyIntervalMilliseconds`.
     struct Entry: Sendable {
         /// The heap or queue that holds the key.
         enum Stage: Equatable, Sendable {
@@ -20,7 +21,7 @@ extension Admission {
         var waiting = false
         var stage = Stage.nowhere
         private(set) var order: UInt64 = 0
-        /// When the key's own limits allow its release, in milliseconds since boot.
+        /// When the key's interval, channel budget and `notBefore` allow its release, in milliseconds since boot.
         var readyAt: Int64 = 0
         /// The key's position in the app's fair queue; nil until it is first queued.
         var turn: Turns.Turn?
@@ -42,7 +43,7 @@ extension Admission {
             waiting && self.urgent == urgent && self.notBefore == notBefore && stage != .nowhere
         }
 
-        /// Stores the parameters of the key's latest request.
+        /// Stores the parameters of the latest call to `Admission.request` for this key.
         mutating func ask(payer: UInt32, cost: Int, urgent: Bool, notBefore: Int64?) {
             self.payer = payer
             self.cost = max(cost, 0)
@@ -50,7 +51,7 @@ extension Admission {
             self.notBefore = notBefore
         }
 
-        /// Starts a new wait, and forgets the turn and the deferrals of the previous one.
+        /// Marks the key as waiting, and clears the queue position and the deferrals of its previous wait.
         mutating func beginWaiting(order: UInt64) {
             waiting = true
             self.order = order
@@ -70,14 +71,14 @@ extension Admission {
                 (time, cause) = (available, .channel)
             }
             if let notBefore, notBefore > now.wallMilliseconds {
-                // The key is looked at again every minute, because the wall clock may be set meanwhile.
+                // Wait at most a minute and then check again, because the wall clock may be changed meanwhile.
                 let wait = notBefore - max(now.wallMilliseconds, notBefore - 60_000)
                 if clock + wait > time { (time, cause) = (clock + wait, .notBefore) }
             }
             return (time, cause)
         }
 
-        /// Notes what holds the key up; returns true if this cause is new for this release.
+        /// Records what delays the key. Returns true the first time that this cause occurs during the current wait.
         mutating func note(_ cause: Deferral) -> Bool {
             self.cause = cause
             let bit: UInt8 = 1 << cause.rawValue
@@ -86,7 +87,7 @@ extension Admission {
             return true
         }
 
-        /// Ends the wait and debits the key's own budget.
+        /// Marks the key as released, and charges one broadcast to its channel's budget unless `charge` is `free`.
         mutating func release(clock: Int64) {
             waiting = false
             releasedAt = clock

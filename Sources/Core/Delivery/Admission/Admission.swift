@@ -16,12 +16,12 @@ public import CarillonPrimitives
 /// - `index` has the slot of every known key, and at most `ticketsMax` of them. All other slots are in `free`.
 /// - `clock` never goes backwards.
 public struct Admission: Sendable {
-    /// The size up to which an empty table keeps its memory.
+    /// When the last key is forgotten, `entries` is freed if it has more slots than this.
     private static let slotsKept = 16_384
 
     /// The budgets and limits.
     public let settings: AdmissionSettings
-    /// Counts since this value was created.
+    /// The releases and deferrals that were counted since this `Admission` was created.
     public private(set) var counters = AdmissionCounters()
     /// How many keys have something to send.
     public private(set) var waitingCount = 0
@@ -30,13 +30,13 @@ public struct Admission: Sendable {
     private var free: [Int32] = []
     private var index = NumberMap<Int32>()
     private var positions: [Int32] = []
-    /// Keys that are not due yet.
+    /// Waiting keys whose interval, channel budget or `notBefore` still delays them, ordered by when that ends.
     private var due = SlotHeap()
     /// Idle keys, which are kept until their rate limit has reset. They set no deadline, and a later call removes them:
     /// waking the thread for each would add a third to the turns of a lightly loaded node.
     private var resting = SlotHeap()
-    /// Like `resting`, for released keys without a bucket, whose limits reset in the order of their releases. If a key
-    /// asks again, its entry stays in this queue and is skipped.
+    /// Released keys without a channel budget, kept until their key interval has passed. They expire in release order,
+    /// so a FIFO replaces the `resting` heap for them. The entry of a key that has asked again is skipped.
     private var cooling = FIFO<(until: Int64, slot: Int)>()
     private var apps: [App] = []
     /// The app that the next `release` starts with: the first that the previous call skipped because of `atMost`.
@@ -70,7 +70,7 @@ public struct Admission: Sendable {
     /// What held up a key that has just been released; nil when nothing did.
     public func lastDeferral(of ticket: UInt64) -> Deferral? { index[ticket].flatMap { entries[Int($0)].cause } }
 
-    /// What is left of the budget that a key has of its own; nil when its kind has none.
+    /// What is left of a channel's own broadcast budget; nil for an activity, which has no budget of its own.
     public func allowance(of ticket: UInt64, _ account: Account, now: Moment) -> BudgetLeft? {
         guard let budget = settings.key(account.scope) else { return nil }
         var left = Int64(budget.capacity)
@@ -81,7 +81,7 @@ public struct Admission: Sendable {
         return BudgetLeft(left: max(0, left), budget: budget)
     }
 
-    /// When `release` is due, in milliseconds since boot.
+    /// When to call `release` next, in milliseconds since boot; nil if no key waits.
     @inline(__always) public var nextDeadline: Int64? {
         var next = due.first?.key ?? .max
         for app in apps.indices { next = min(next, apps[app].deadline(entries)) }
@@ -103,7 +103,7 @@ public struct Admission: Sendable {
         notBeforeMilliseconds: Int64? = nil, charge: ChannelCharge = .broadcast, now: Moment
     ) -> Bool {
         advance(now)
-        // Keys that became due before this one line up before it.
+        // Queue the keys that are already due first, so that this key goes behind them.
         takeDue(now)
         guard let slot = slot(for: ticket, account) else {
             counters.overloaded += 1
@@ -137,10 +137,10 @@ public struct Admission: Sendable {
         remember(slot)
     }
 
-    /// Appends the tickets that may send now, and debits their budgets.
+    /// Appends the tickets of the keys that may send now to `released`, and debits their budgets.
     /// - Parameters:
-    ///   - atMost: the most keys to release. The rest stay due, and the next call starts with the next app.
-    ///   - destinations: it also stops after the key with which their audiences together reach this size.
+    ///   - atMost: the most keys to release. The rest keep waiting, and the next call starts with the next app.
+    ///   - destinations: releasing also stops once the released keys have this many destinations in total.
     public mutating func release(
         now: Moment, atMost: Int = .max, destinations: Int = .max, into released: inout [UInt64]
     ) {
@@ -189,7 +189,8 @@ public struct Admission: Sendable {
         waitingCount += 1
     }
 
-    /// Puts a waiting, detached key into `due` or its app's queue. `kept` is when it became ready, if it already was.
+    /// Puts a waiting key that is in no heap or queue into `due`, or into its app's queue if its own limits allow a
+    /// release now. `kept` is the `readyAt` to keep for a key that was ready before.
     private mutating func schedule(_ slot: Int, keeping kept: Int64?, _ now: Moment) {
         let (time, cause) = entries[slot].ownTime(clock: clock, interval: settings.keyIntervalMilliseconds, now)
         guard time <= clock else {
@@ -228,8 +229,8 @@ public struct Admission: Sendable {
         apps[app].queue.insert(slot, &entries[slot], positions: &positions)
     }
 
-    /// Returns the next key of an app and debits its budget. If the budget allows none, records that as the reason why
-    /// the first key and the first urgent key wait.
+    /// Returns the slot of the app's next key to release, and debits the app's budget. If the budget allows none, it
+    /// returns nil and records `Deferral.app` for the first queued key and the first urgent one.
     private mutating func next(_ app: Int) -> Int? {
         if let (slot, isOutOfTurn) = apps[app].debitNext(entries) {
             if isOutOfTurn { counters.releasedFromReserve += 1 }
@@ -298,7 +299,8 @@ public struct Admission: Sendable {
         entries[slot].stage = .nowhere
     }
 
-    /// Keeps an idle key until its interval has passed and its bucket is full, so that it cannot bypass either limit.
+    /// Keeps an idle key in `resting` until its interval has passed and its bucket is full, so that it cannot bypass
+    /// either limit. If both have happened, it forgets the key.
     private mutating func remember(_ slot: Int) {
         let until = entries[slot].limitsResetAt(clock: clock, interval: settings.keyIntervalMilliseconds)
         guard until > clock else {

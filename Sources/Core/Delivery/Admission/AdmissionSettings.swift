@@ -1,10 +1,11 @@
 /// Identifies the budgets that a key is charged to.
 public struct Account: Hashable, Sendable {
-    /// What kind of key it is, and so which budget of its own it has.
+    /// The kind of key, which decides whether it has a broadcast budget of its own, and which one.
     public enum Scope: UInt8, Hashable, Sendable {
-        /// Channel with policy 0, No Message Stored: APNs allows more (Docs/APNs.md 5.4).
+        /// A channel with APNs' storage policy 0, No Message Stored, which has the higher rate limit (Docs/APNs.md
+        /// 5.4).
         case channelUnstored
-        /// Channel with policy 1, Most Recent Message Stored: APNs allows less.
+        /// A channel with APNs' storage policy 1, Most Recent Message Stored, which has the lower rate limit.
         case channelStored
         /// An activity, which is sent to tokens. Only the key interval and the app's budget pace it here.
         case activity
@@ -33,16 +34,16 @@ public struct AdmissionSettings: Hashable, Sendable {
     public var apps: [Budget]
     /// Budget of an app without one of its own.
     public var appDefault: Budget
-    /// Budget of each channel with policy 0, in broadcasts.
+    /// The broadcast budget of each channel for which APNs stores no message (storage policy 0).
     public var channelUnstored: Budget
-    /// Budget of each channel with policy 1, in broadcasts.
+    /// The broadcast budget of each channel for which APNs stores the latest message (storage policy 1).
     public var channelStored: Budget
     /// The most keys in memory, including idle ones whose limits have not reset yet.
     public var ticketsMax: Int
     /// How many events of priority 10 a key may send in an hour before its plain updates go at 5; nil for no limit.
     package var priority10PerHour: Int?
 
-    /// The largest audience that is paid for before its release.
+    /// The largest audience for which `Admission` charges one request for each destination. A larger one costs 1.
     private static let prepaidMax: Int = 100
 
     /// The defaults.
@@ -56,8 +57,9 @@ public struct AdmissionSettings: Hashable, Sendable {
         ticketsMax = 1_000_000
     }
 
-    /// What a release to `count` destinations costs in `Admission`. A large audience costs 1, because its lanes wait
-    /// for `SendBudget` anyway. At its full cost it would hold up other keys, and pay again for each fresh timestamp.
+    /// What `Admission` charges the app for a release to `count` destinations: `count`, or 1 for a large audience.
+    /// `SendBudget` paces a large audience anyway. At its full cost it would hold up other keys, and pay again for each
+    /// fresh timestamp.
     package func cost(ofAudience count: Int, app index: UInt16) -> Int {
         count > 1 && count > min(Self.prepaidMax, app(index).capacity) ? 1 : count
     }
@@ -95,23 +97,23 @@ public enum Deferral: UInt8, Hashable, Sendable {
     case notBefore
 }
 
-/// The counters of `Admission`. A key counts once per release and cause, however often it asks.
+/// The counters of `Admission`. A deferral counts once for each cause while a key waits, however often the key asks.
 public struct AdmissionCounters: Hashable, Sendable {
-    /// Releases.
+    /// How many times a key was released.
     public var released = 0
     /// Releases of urgent events.
     public var releasedUrgent = 0
     /// Releases out of turn, from an app's reserve.
     public var releasedFromReserve = 0
-    /// Deferred by the key interval.
+    /// Releases that were delayed by the key interval.
     public var deferredByKey = 0
-    /// Deferred by a channel's budget.
+    /// Releases that were delayed by a channel's budget.
     public var deferredByChannel = 0
-    /// Deferred by an app's budget, counted for the key at the head of the queue.
+    /// Releases that were delayed by an app's budget. Only the first queued key and the first urgent key are counted.
     public var deferredByApp = 0
-    /// Deferred because the producer asked so.
+    /// Releases that were delayed by the producer's `not_before`.
     public var deferredByNotBefore = 0
-    /// Requests turned away because `ticketsMax` keys are held.
+    /// Calls to `Admission.request` that were refused because `ticketsMax` keys were already in memory.
     public var overloaded = 0
 
     /// All zero.

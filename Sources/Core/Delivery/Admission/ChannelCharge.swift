@@ -1,7 +1,7 @@
 /// How a release counts against the budget of the key's channel.
 public enum ChannelCharge: UInt8, Hashable, Sendable {
     case broadcast
-    /// A broadcast that waits until it leaves room for two more, so that an alert can follow at once.
+    /// A broadcast that waits until the channel's budget holds three, so that an alert can follow it at once.
     case routineBroadcast
     /// The release goes only to tokens, so the channel's budget is not charged.
     case free

@@ -9,7 +9,7 @@ struct ReservedBucket: Hashable, Sendable {
     private let rate: Int64
     private(set) var filledAt: Int64
 
-    /// `reservePermille` of capacity and rate is the reserve: 0 to 900.
+    /// Creates a full budget. The reserve gets `reservePermille` thousandths (0 to 900) of its capacity and rate.
     init(_ budget: Budget, reservePermille: Int, at bootMilliseconds: Int64) {
         let permille = Int64(min(max(reservePermille, 0), 900))
         let capacity = Int64(budget.capacity) * TokenBucket.unit
@@ -56,12 +56,13 @@ struct ReservedBucket: Hashable, Sendable {
         reserve.take(cost)
     }
 
-    /// Takes from the shared part if that holds it, else from the reserve.
+    /// Debits `cost` from the shared bucket if that can pay or there is no reserve, and otherwise from the reserve.
     mutating func take(_ cost: Int) {
         if sharedHolds(cost) || !hasReserve { takeShared(cost) } else { takeReserve(cost) }
     }
 
-    /// When a request may go, in milliseconds since boot, if nothing else is taken until then.
+    /// When the budget can pay `cost`, in milliseconds since boot, if nothing else is taken until then. Only an
+    /// `urgent` request may use the reserve.
     func availableAt(_ cost: Int, urgent: Bool) -> Int64 {
         min(filledAt + sharedWait(cost), urgent ? reserveAvailableAt(cost) : .max)
     }
@@ -69,14 +70,14 @@ struct ReservedBucket: Hashable, Sendable {
     /// When the reserve alone holds `cost`, in milliseconds since boot; `Int64.max` if there is no reserve.
     func reserveAvailableAt(_ cost: Int) -> Int64 { hasReserve ? filledAt + reserve.wait(cost) : .max }
 
-    /// When both parts will be full.
+    /// When the shared bucket and the reserve will both be full, in milliseconds since boot.
     var fullAt: Int64 { earnsAt(shared.missing + reserve.missing) }
 
     private func sharedWait(_ cost: Int) -> Int64 {
         let lacking = shared.need(cost) - shared.level
         guard lacking > 0 else { return 0 }
         guard reserve.rate > 0 || reserve.missing <= 0 else { return TokenBucket.ceiling(lacking, shared.rate) }
-        // Until the reserve is full the shared part gets its own rate, afterwards the whole of it.
+        // The shared bucket refills at its own rate until the reserve is full, and then at their combined rate.
         let alone = reserve.rate > 0 ? TokenBucket.ceiling(reserve.missing, reserve.rate) : 0
         let simple = TokenBucket.ceiling(lacking, shared.rate)
         guard simple > alone else { return simple }

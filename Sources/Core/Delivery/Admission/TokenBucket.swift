@@ -43,7 +43,7 @@ public struct TokenBucket: Hashable, Sendable {
         level -= Self.micro(cost)
     }
 
-    /// The bucket with no more than `amount` millionths of a token in it.
+    /// Returns a copy of the bucket whose level is capped at `amount` millionths of a token.
     func holding(atMost amount: Int64) -> TokenBucket {
         var bucket = self
         bucket.level = min(level, amount)
@@ -82,8 +82,8 @@ public struct TokenBucket: Hashable, Sendable {
         return overflow ? .max : elapsed
     }
 
-    /// Refills for a time span and returns the surplus. To avoid overflow, time after the bucket is full is ignored, so
-    /// the surplus is less than one millisecond's refill.
+    /// Adds what the rate earns in `milliseconds`, and returns the millionths of a token that did not fit. To avoid
+    /// overflow, time after the bucket is full is ignored.
     mutating func add(milliseconds: Int64, ratePerMillisecond: Int64) -> Int64 {
         let useful = min(milliseconds, Self.ceiling(missing, ratePerMillisecond))
         return add(useful * ratePerMillisecond)

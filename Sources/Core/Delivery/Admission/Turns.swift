@@ -1,6 +1,6 @@
-/// Start-time fair queueing among the payers that share an app's budget: every payer with something to send gets an
-/// equal share, however many keys it queues. A payer's cheap keys have a share of their own, so that a goal on its
-/// channel does not wait behind a hundred of its audiences.
+/// Start-time fair queueing among the producers (*payers*) that share an app's budget: each gets an equal share,
+/// however many keys it queues. A payer's keys with few destinations get a separate share, so that a goal on its
+/// channel does not wait behind a hundred of its larger activities.
 struct Turns: Sendable {
     /// A key's position in the queue, with the payer and cost that were charged for it. They are recorded here because
     /// the key's own may change while it waits.
@@ -12,15 +12,16 @@ struct Turns: Sendable {
         fileprivate var share: UInt64 { UInt64(payer) << 1 | (cost > Turns.cheapMax ? 1 : 0) }
     }
 
-    /// The highest cost of a cheap key: a channel, or the devices of one person.
+    /// The highest cost at which a key is queued in its payer's share for cheap keys. It covers a channel, or the
+    /// devices of one person.
     private static let cheapMax = 16
 
-    /// The latest turn that was released: the queue's virtual time.
+    /// The highest `Turn.number` that was released so far, which is the fair queue's virtual time.
     private var current: Int64 = 0
-    /// The next turn of each share. A payer has two shares, one for its cheap keys and one for the others.
+    /// The next `Turn.number` by `Turn.share`. A payer has two shares, one for its cheap keys and one for the others.
     private var next: [UInt64: Int64] = [:]
 
-    /// Returns the payer's next turn, and moves its following turn back by `cost`.
+    /// Returns the queue position for a payer's key, and delays the payer's following key by `cost`.
     mutating func take(_ payer: UInt32, cost: Int) -> Turn {
         var turn = Turn(payer: payer, cost: Int32(clamping: min(max(cost, 0), TokenBucket.costMax)))
         turn.number = max(current, next[turn.share] ?? current)

@@ -1,6 +1,6 @@
 import CarillonPrimitives
 
-/// One app's rate limits on one node. A request needs a token of each: `per_second`, the node's share of
+/// One app's rate limits on one node. A request must pass all three: the `per_second` setting, the node's share of
 /// `cluster_per_second`, and the reduced rate after 429 responses. Times are milliseconds since boot.
 struct AppBudget: Sendable {
     /// How many requests may leave now, and when to ask again if that is fewer than were wanted.
@@ -9,7 +9,7 @@ struct AppBudget: Sendable {
         var retryAt: Int64?
     }
 
-    /// The bounds of the wait before a sender asks again. Each retry also renews its claim.
+    /// The shortest and longest wait before a sender that lacked budget asks again, which also renews its claim.
     private static let retryMilliseconds: ClosedRange<Int64> = 2...100
     /// The shortest period over which demand is measured.
     private static let demandMilliseconds: Int64 = 200
@@ -52,7 +52,7 @@ struct AppBudget: Sendable {
         return Grant(count: count, retryAt: now + min(max(wait, bounds.lowerBound), bounds.upperBound))
     }
 
-    /// Takes back the tokens that a claimant found no request for, and ends its claim.
+    /// Returns `count` granted but unused requests to the budget, and removes the claimant's claim.
     mutating func refund(_ count: Int, from claimant: Int) {
         let amount = TokenBucket.micro(count)
         _ = (node.add(amount), cluster?.add(amount), throttled?.add(amount))
@@ -68,8 +68,8 @@ struct AppBudget: Sendable {
         throttle.noteThrottled(destination)
     }
 
-    /// Sets the share of the cluster ceiling. The cluster's burst is divided like its rate, and is at most one second
-    /// of that rate.
+    /// Sets this node's share of `cluster_per_second` (nil for no limit), valid until the lease ends at `end`. The
+    /// burst is divided among the nodes like the rate, and is at most one second of the share.
     mutating func use(_ share: CeilingShare?, until end: Int64, now: Int64) {
         advance(now)
         leaseEnd = end
@@ -79,7 +79,8 @@ struct AppBudget: Sendable {
         }
     }
 
-    /// The recent rate with room to grow, plus the rate that would clear the backlog in a third of a second.
+    /// Estimates the rate that the app could use on this node: 1.25 times its recent rate, plus the rate that would
+    /// clear its backlog in a third of a second, capped at the node's own limit.
     mutating func measureDemand(now: Int64) -> SendDemand {
         advance(now)
         if now - recent.since >= Self.demandMilliseconds {
@@ -113,7 +114,7 @@ struct AppBudget: Sendable {
         node.refill(bootMilliseconds: now)
         cluster?.refill(bootMilliseconds: now)
         throttled?.refill(bootMilliseconds: now)
-        // Other nodes may have been given the share of an expired lease, and its burst with it.
+        // After the lease has expired, other nodes may have this node's share, so keep at most one token of its burst.
         if now >= leaseEnd { cluster = cluster?.holding(atMost: TokenBucket.unit) }
         claims.expire(now: now)
         guard throttle.advance(now: now, limit: node.perSecond) else { return }

@@ -1,16 +1,16 @@
-/// The outlets that wait for one app's budget, on all sending threads. Scarce tokens are reserved for them in turn, so
-/// an outlet with a large audience cannot take them all by asking first.
+/// The `Outlet`s (groups of lanes) that wait for one app's budget, on all sending threads. Scarce budget is reserved
+/// for them in turn, so an outlet with a large audience cannot take it all by asking first.
 struct BudgetClaims: Sendable {
-    /// What one outlet of one thread asks for.
+    /// The budget that one `Outlet` of one sending thread asks for.
     struct Claim: Sendable {
         let claimant: Int
-        /// The requests that its connections have room for.
+        /// How many requests the outlet could send now, given the room on its connections.
         var wanted: Int
-        /// All its requests that are ready.
+        /// How many requests the outlet has ready, whether or not its connections have room.
         var waiting: Int
-        /// Those of them that are alerts, ends or important events.
+        /// How many of the `waiting` requests are alerts, ends or important events.
         var urgent: Int = 0
-        /// Those of them that are Android starts.
+        /// How many of the `waiting` requests are Android starts.
         var starts: Int = 0
     }
 
@@ -30,7 +30,8 @@ struct BudgetClaims: Sendable {
     var urgent: Int { entries.reduce(0) { $0 + min($1.claim.urgent, $1.claim.waiting) } }
     var starts: Int { entries.reduce(0) { $0 + min($1.claim.starts, $1.claim.waiting) } }
 
-    /// Returns how many of the available tokens the claim gets. The rest of it stays queued.
+    /// Returns how many of the `available` requests the claim may send now. If that is fewer than it wanted, the claim
+    /// stays queued for the rest.
     mutating func serve(_ claim: Claim, available: Int, now: Int64) -> Int {
         if entries.isEmpty, available >= claim.wanted { return claim.wanted }
         if let known = position(of: claim.claimant) {

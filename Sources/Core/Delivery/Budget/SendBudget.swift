@@ -7,17 +7,18 @@ package struct SendBudget: Sendable {
     package let provider: PushProvider
     /// Maps an app to the app whose budget it uses, because the two share a Firebase project.
     package var payers: [UInt16: UInt16] = [:]
-    /// The number of nodes among which the cluster ceilings are divided.
+    /// The number of nodes among which each app's `cluster_per_second` is divided.
     private(set) var members: Int = 1
     private let settings: AdmissionSettings
     private var apps: [AppBudget] = []
 
-    /// Makes full budgets without cluster ceilings.
+    /// Creates full budgets. No `cluster_per_second` applies until `use` passes in a lease.
     package init(_ settings: AdmissionSettings, provider: PushProvider = .apns) {
         (self.settings, self.provider) = (settings, provider)
     }
 
-    /// Applies the shares that came with a lease. An app without a share has no cluster ceiling.
+    /// Applies this node's shares of `cluster_per_second`, which come with its lease. An app without a share has no
+    /// cluster-wide limit.
     package mutating func use(_ lease: SendingLease, now: Int64) {
         let shares: [CeilingShare] = lease.shares.filter { $0.provider == provider }
         members = shares.first?.members ?? members
@@ -27,7 +28,7 @@ package struct SendBudget: Sendable {
         }
     }
 
-    /// What each app could use now, by app index.
+    /// The request rate that each app could use on this node now, by app index.
     package mutating func measureDemand(now: Int64) -> [SendDemand] {
         apps.indices.map { apps[$0].measureDemand(now: now) }
     }
@@ -50,9 +51,9 @@ package struct SendBudget: Sendable {
 /// The requests per second that one app could use on one node.
 package struct SendDemand: Hashable, Sendable {
     package let perSecond: Double
-    /// The part for alerts, ends and important events that are waiting.
+    /// The rate that the waiting alerts, ends and important events alone could use.
     package let urgentPerSecond: Double
-    /// The part for Android starts that are waiting.
+    /// The rate that the waiting Android starts alone could use.
     package let startsPerSecond: Double
 }
 
@@ -66,7 +67,7 @@ package protocol SendBudgetAccess: AnyObject {
 package final class UnlockedSendBudget: SendBudgetAccess {
     private var budget: SendBudget
 
-    /// Makes full budgets.
+    /// Creates a `SendBudget` in which every app has its full burst.
     package init(_ settings: AdmissionSettings, provider: PushProvider = .apns) {
         budget = SendBudget(settings, provider: provider)
     }
@@ -75,13 +76,13 @@ package final class UnlockedSendBudget: SendBudgetAccess {
     package func withBudget<Result: Sendable>(_ body: (inout SendBudget) -> Result) -> Result { body(&budget) }
 }
 
-/// One app's budget on one node.
+/// A snapshot of one app's rate limits on one node, and of how much of them it uses.
 package struct BudgetUsage: Hashable, Sendable {
-    /// The node's share of the cluster ceiling; nil without a ceiling.
+    /// The node's share of `cluster_per_second`: 0 after its lease has expired, and nil if the app has no such limit.
     package var sharePerSecond: Double?
     /// The reduced rate after 429 responses; nil if the rate is not reduced.
     package var throttledPerSecond: Double?
-    /// The lowest of these two and `per_second`.
+    /// The limit in force: the lowest of `sharePerSecond`, `throttledPerSecond` and the `per_second` setting.
     package var limitPerSecond: Double = 0
     /// Requests in the last full second.
     package var usedPerSecond: Int = 0

@@ -3,13 +3,14 @@
 /// It halves the measured rate, because the configured one may be far above what is sent. A few throttled destinations
 /// are left to the backoff of their lanes.
 struct Throttle: Sendable {
-    /// A second is congested if this many destinations got 429, in at least a tenth of its requests.
+    /// The rate is halved after a second in which at least this many destinations, and at least a tenth of all
+    /// requests, got 429.
     private static let destinationsMin: Int = 8
     private static let perSecondMin: Double = 4
-    /// The limit is lifted after this many seconds without congestion.
+    /// The reduced rate is lifted after at most this many seconds in which it did not have to be lowered again.
     private static let recoverySeconds: Int = 8
 
-    /// The reduced rate; nil if there is none.
+    /// The reduced rate in requests per second; nil while the app is not throttled.
     private(set) var perSecond: Double?
     private(set) var sentLastSecond: Int = 0
     private(set) var slowdowns: Int = 0
@@ -29,7 +30,8 @@ struct Throttle: Sendable {
         destinations.append(destination)
     }
 
-    /// Evaluates the seconds that have ended; returns false if none has. `limit` is the configured rate.
+    /// Lowers or raises `perSecond` for each whole second that has ended since the last call. Returns false if none
+    /// has. `limit` is the configured rate.
     mutating func advance(now: Int64, limit: Double) -> Bool {
         let seconds = (now - secondBegan) / 1000
         guard seconds > 0 else { return false }
@@ -44,7 +46,7 @@ struct Throttle: Sendable {
             calmSeconds = 0
             slowdowns += 1
         } else if let rate = perSecond {
-            // The first steps are small, to stay near the rate that APNs has just accepted.
+            // Raise the rate slowly at first, to stay near the rate that APNs has just accepted.
             calmSeconds += 1
             let raised = rate * (1 + Double(calmSeconds * calmSeconds) / 8)
             perSecond = calmSeconds < Self.recoverySeconds && raised < limit ? raised : nil

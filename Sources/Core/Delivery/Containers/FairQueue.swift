@@ -2,7 +2,7 @@ import CarillonPrimitives
 
 /// A queue in which senders take turns, one element each. The elements of one sender keep their order.
 public struct FairQueue<Sender: Hashable, Element> {
-    /// Only senders with something waiting have an entry.
+    /// The waiting elements of each sender. A sender with none has no entry.
     private var queues: [Sender: FIFO<Element>] = [:]
     private var turns = FIFO<Sender>()
 

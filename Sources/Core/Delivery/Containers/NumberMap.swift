@@ -1,7 +1,7 @@
-/// A dictionary for numbers that this process gives out, such as tickets. Every event passes through several of them.
+/// A fast dictionary whose keys are numbers that this process assigns, such as tickets.
 ///
 /// It hashes with two multiplications and keeps each key beside its value, where `Dictionary` runs SipHash and reads
-/// three places in memory. Keys that a caller can choose do not belong in it, because they could be made to collide.
+/// three places in memory. Do not use it for keys that a client can choose, because they could be made to collide.
 public struct NumberMap<Value> {
     @usableFromInline struct Slot {
         @usableFromInline var key: UInt64 = 0
@@ -20,7 +20,7 @@ public struct NumberMap<Value> {
 
     /// How many keys have a value.
     @inlinable public var count: Int { used }
-    /// Whether no key has one.
+    /// Whether the map has no entries.
     @inlinable public var isEmpty: Bool { used == 0 }
 
     /// Every key with its value, in no order.

@@ -32,7 +32,7 @@ struct SlotHeap: Sendable {
         siftUp(nodes.count - 1, &positions)
     }
 
-    /// When a slot is due; nil when it is not in the heap.
+    /// The value by which a slot is sorted, such as its due time; nil if the slot is in no heap.
     func key(of slot: Int, positions: [Int32]) -> Int64? {
         positions[slot] == Self.nowhere ? nil : nodes[Int(positions[slot])].key
     }
@@ -50,8 +50,7 @@ struct SlotHeap: Sendable {
         siftDown(Int(positions[Int(last.slot)]), &positions)
     }
 
-    // The loops work on the arrays' storage: checking on each write whether it is shared would cost more than the
-    // moves.
+    // `siftUp` and `siftDown` use unsafe buffers, because a copy-on-write check costs more than the write itself.
 
     private mutating func siftUp(_ start: Int, _ positions: inout [Int32]) {
         nodes.withUnsafeMutableBufferPointer { nodes in

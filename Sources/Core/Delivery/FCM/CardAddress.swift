@@ -42,12 +42,13 @@ package struct CardAddress: Hashable, Sendable {
         return Destination(kind: .token, app: device.app, address: address)
     }
 
-    /// A quick test of whether bytes can end with a card's address. Those that end with an APNs token cannot.
+    /// Whether the bytes may end with a card's address, judged only by the slash before the last 24 bytes. It is false
+    /// for bytes that end with an APNs token.
     package static func mayEnd(_ bytes: UnsafeRawBufferPointer) -> Bool {
         bytes.count > digitCount && bytes[bytes.count - digitCount - 1] == UInt8(ascii: "/")
     }
 
-    /// Where the FCM token ends in the destination's storage.
+    /// The offset in `destination.storage` at which the FCM token ends; nil for an APNs destination.
     fileprivate static func tokenEnd(of destination: Destination) -> Int? {
         guard destination.provider == .fcm else { return nil }
         let addressRange: Range<Int> = destination.addressRange
@@ -57,14 +58,15 @@ package struct CardAddress: Hashable, Sendable {
 }
 
 extension Destination {
-    /// The registered token behind an FCM destination; nil for APNs.
+    /// The device's FCM token as it was registered, without a `CardAddress` suffix; nil for an APNs destination.
     package var deviceToken: Destination? {
         CardAddress.tokenEnd(of: self).map {
             Destination(kind: .startToken, app: app, address: addressRange.lowerBound..<$0, in: storage)
         }
     }
 
-    /// Calls `body` with the token as FCM knows it, without the `@` and the card. It is empty for APNs.
+    /// Calls `body` with the bare FCM token, without the leading `@` and the `CardAddress` suffix. For an APNs
+    /// destination, `body` gets no bytes.
     package func withFCMToken<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         let token: Range<Int> = CardAddress.tokenEnd(of: self).map { addressRange.lowerBound + 1..<$0 } ?? 0..<0
         return storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[token])) }

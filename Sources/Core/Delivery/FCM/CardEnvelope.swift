@@ -9,7 +9,7 @@ package final class CardEnvelope: Hashable, Sendable {
         package var began: Int64?
         /// The payload of the start, which has the attributes; empty if that is no longer known.
         package var start: [UInt8] = []
-        /// Whether FCM is to store it for a minute only, because a newer state or a reminder will follow.
+        /// Whether FCM should store the message for only a minute, because a newer state or a resend will follow.
         package var isFleeting: Bool = false
 
         package init(activity: [UInt8], instance: UInt32, generation: UInt16, floor: UInt16) {

@@ -12,27 +12,29 @@ final class DevicePacer {
         case fleeting
     }
 
-    /// When a device's burst allowances will be full again, for all messages and for fleeting ones.
+    /// When a device's two burst allowances will be full again: that for all messages, and that for `fleeting` ones.
     private struct Refill {
         var all: Int64
         var fleeting: Int64
     }
 
-    /// A burst of 160 and 1.3 messages a second make at most 238 in a minute and 4,840 in an hour.
+    /// How many messages a device may get at once. With 1.3 more a second, that makes at most 238 in a minute and 4,840
+    /// in an hour.
     private static let burst: Int64 = 160
     private static let intervalMilliseconds: Int64 = 770
-    /// Plain updates leave a quarter of the burst to starts, alerts and ends.
+    /// The part of `burst` that plain updates may use. The last quarter is kept for starts, alerts and ends.
     private static let plainBurst: Int64 = 120
-    /// With this burst, FCM stores at most 75 fleeting messages at a time, which leaves room for 25 long-lived ones.
+    /// How many `fleeting` messages a device may get at once. With one more a second, FCM stores at most 75 of them,
+    /// which leaves room for 25 long-lived messages.
     private static let fleetingBurst: Int64 = 15
     private static let fleetingIntervalMilliseconds: Int64 = 1_000
-    /// The limits are divided among at most this many nodes, because a device rarely has busy activities on more. If it
+    /// A device's rate is divided among at most this many nodes, because it rarely has busy activities on more. If it
     /// does, FCM responds with 429, and only that device waits.
     private static let nodesMax: Int = 5
     private static let sweepMilliseconds: Int64 = 60_000
 
     var nodes: Int = 1
-    /// By the hash of a device's token.
+    /// The allowances of the devices that got a message recently, by the hash of their FCM token.
     private var refills: [Int: Refill] = [:]
     private var sweepAt: Int64 = .min
 

@@ -8,7 +8,7 @@ struct FCMBodies {
         let tail: [UInt8]?
     }
 
-    /// Several bodies are cached, because the starts, alerts and updates of several audiences are interleaved.
+    /// How many rendered bodies `recent` holds. One is not enough, because pushes to several audiences are interleaved.
     private static let keptMax: Int = 8
     private static let installationIDLength: Int = 22
     private static let tokenHead: [UInt8] = Array(#"{"message":{"token":""#.utf8)
@@ -16,7 +16,7 @@ struct FCMBodies {
 
     private var recent: [Rendered] = []
 
-    /// Nil if the message is too large for FCM.
+    /// Returns the JSON body that sends the item to a device; nil if it is too large for FCM or has no `envelope`.
     mutating func body(of item: PushItem, to destination: Destination, nowSeconds: Int64) -> [UInt8]? {
         guard let tail = tail(of: item, nowSeconds) else { return nil }
         return destination.withFCMToken { token in

@@ -2,19 +2,21 @@ import CarillonPrimitives
 
 /// Reads and classifies the responses of FCM's HTTP v1 API.
 package enum FCMClassifier {
-    /// Reasons that we define. FCM reveals the first three only in an error's message or details.
+    /// This and the next four reasons are Carillon's own. FCM has no error code for an invalid token or for a device's
+    /// or project's quota, and reveals them only in an error's message or details.
     package static let invalidToken: String = "INVALID_TOKEN"
     package static let deviceQuota: String = "DEVICE_QUOTA_EXCEEDED"
     package static let projectQuota: String = "PROJECT_QUOTA_EXCEEDED"
     package static let tooLarge: String = "too-large-for-fcm"
     package static let notConfigured: String = "fcm-not-configured"
-    /// The token is of another Firebase project, or of an iOS or web app.
+    /// The FCM errors that say that a token belongs to another Firebase project, or to an iOS or web app.
     package static let foreignTokenReasons: [String] = [otherProject, "THIRD_PARTY_AUTH_ERROR", "APNS_AUTH_ERROR"]
     package static let otherProject: String = "SENDER_ID_MISMATCH"
 
     private static let quotaWaitMilliseconds: Int64 = 60_000
 
-    /// The reason is FCM's own error code if there is one, and otherwise Google's general status.
+    /// Parses an FCM response. Its reason is `invalidToken`, `deviceQuota` or `projectQuota` if the body shows that, or
+    /// else FCM's error code or Google's general status. A 429 without `Retry-After` gets a wait of one minute.
     package static func read(status: UInt16, body: [UInt8], retryAfterMilliseconds: Int64?) -> ProviderResponse {
         let error: GoogleError = GoogleError(body)
         var reason: String? = error.code
@@ -49,7 +51,8 @@ package enum FCMClassifier {
 }
 
 extension LaneSettings {
-    /// Google asks for at least 10 s before a retry, and for none after an hour. Jitter can halve a wait.
+    /// The lane settings for FCM. Google asks for at least 10 s before a retry, and for no retry after an hour. The
+    /// backoffs begin at 20 s, because jitter can halve them.
     package static func fcm(lanesMax: Int) -> LaneSettings {
         var settings: LaneSettings = LaneSettings(lanesMax: lanesMax)
         settings.timestampAgeMaxMilliseconds = 3_600_000

@@ -3,18 +3,19 @@ package import LiveActivity
 
 /// The data message that stands for a Live Activity push on Android (Docs/Protocol/Android.md).
 package struct FCMMessage {
-    /// FCM's limit on all keys and values together.
+    /// FCM's limit on the total size of the keys and values in a message's `data`.
     package static let bytesMax: Int = 4_096
     package static let fleetingSeconds: Int64 = 60
-    /// An update that is this old gets its full TTL even if it is fleeting, because it may have missed the reminder
-    /// that would repeat it.
+    /// From this age on, an update gets its full TTL instead of `fleetingSeconds`, because the resend
+    /// (`Offer.Subject.reminder`) that would replace it may already have happened.
     private static let fleetingAgeSecondsMax: Int64 = 45
     /// For how long a phone keeps a card that gets no message.
     package static let cardSeconds: Int64 = 48 * 3_600
     private static let storedSecondsMax: Int64 = 2_419_200
-    /// A phone sounds an alert only for a card that it shows, so an end with an alert stays at least this long.
+    /// The shortest time for which a card stays after an end with an alert, because a phone sounds an alert only for a
+    /// card that it shows.
     private static let alertSeconds: Int64 = 15
-    /// The end of the year 9999.
+    /// The latest stale or dismissal date that is sent: the end of the year 9999, in seconds since 1970.
     private static let dateMax: Double = 253_402_300_799
     /// An upper bound on the bytes that a message's keys and numbers add to the payload.
     private static let additionsMax: Int = 250
@@ -90,7 +91,8 @@ package struct FCMMessage {
         data.append((key, String(decoding: value, as: UTF8.self)))
     }
 
-    /// A payload's date may be any JSON number, but phones take only digits.
+    /// Converts a payload's date, which may be any JSON number, to whole seconds in `0...dateMax`, because phones parse
+    /// only digits. Nil if it is missing or not a number.
     private static func seconds(_ date: [UInt8]?) -> Int64? {
         date.flatMap { Double(String(decoding: $0, as: UTF8.self)) }.map { Int64(min(max(0, $0), dateMax)) }
     }

@@ -19,8 +19,8 @@ struct GoogleError {
         return zip(words, words.dropFirst()).contains { $0 == "registration" && $1 == "token" }
     }
 
-    /// Google's API front end enforces the project's quota, and responds with an `ErrorInfo`. The subjects of FCM's own
-    /// `QuotaFailure` are not documented, so only the general form `project:ID` counts.
+    /// Whether the project's quota is exceeded. Google's API front end says so with an `ErrorInfo`. A `QuotaFailure`
+    /// counts only if its subject has the form `project:ID`, because FCM's own subjects are not documented.
     var blamesProject: Bool {
         details(".ErrorInfo").contains { $0["reason"]?.string == "RATE_LIMIT_EXCEEDED" }
             || violations.contains(where: Self.namesProject)

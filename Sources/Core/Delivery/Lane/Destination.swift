@@ -21,14 +21,14 @@ public struct Destination: Hashable, Sendable {
         case production = 2
     }
 
-    /// The bytes that the address is a part of. For a registered token they are its stored row.
+    /// The buffer that contains the address, at `addressRange`. For a registered token it is the token's stored row.
     public let storage: SplicedBytes
     /// How many bytes of `storage` come before and after the address.
     private let before: UInt16
     private let after: UInt16
     /// Index of the app in the node's configuration; chooses credentials, hosts and pool.
     public let app: UInt16
-    /// The kind in the low four bits, then the environment and the provider. A second byte would enlarge every token.
+    /// Packs `kind` (bits 0 to 3), `environment` (bits 4 and 5) and `provider` (bit 7), to keep every token small.
     @usableFromInline var tag: UInt8
 
     /// The kind of request.
@@ -41,7 +41,8 @@ public struct Destination: Hashable, Sendable {
         }
     }
 
-    /// The token's environment; nil for the app's own. It selects the host, and is not part of the token's identity.
+    /// The token's APNs environment, or nil for the one that its app is configured with. It selects the host, and `==`
+    /// ignores it.
     package var environment: Environment? {
         get { Environment(rawValue: tag >> 4 & 3) }
         set { if provider == .apns { tag = tag & 0xF | (newValue?.rawValue ?? 0) << 4 } }
@@ -56,7 +57,7 @@ public struct Destination: Hashable, Sendable {
         provider == .fcm ? "fcm" : kind == .startToken ? "start" : kind == .ordinaryToken ? "ordinary" : "update"
     }
 
-    /// The same token in another environment.
+    /// Returns a copy with `environment` replaced.
     package func with(_ environment: Environment?) -> Destination {
         var copy: Destination = self
         copy.environment = environment
@@ -74,7 +75,8 @@ public struct Destination: Hashable, Sendable {
         self.init(kind: kind, app: app, address: address, in: SplicedBytes(storage))
     }
 
-    /// The same for bytes that may be spliced.
+    /// Makes a destination whose address is a range of `storage`, without copying it. Fewer than 64 KiB may lie on each
+    /// side of the range.
     package init(kind: Kind, app: UInt16, address: Range<Int>, in storage: SplicedBytes) {
         let isFCM: Bool = !address.isEmpty && storage.withUnsafeBytes { $0[address.lowerBound] == UInt8(ascii: "@") }
         tag = kind.rawValue | (isFCM ? 0x80 : 0)
@@ -102,7 +104,7 @@ public struct Destination: Hashable, Sendable {
             }
     }
 
-    /// Hashes the address as one run of bytes: byte by byte it would cost more than all the rest of a lane's work.
+    /// Hashes kind, app and address. The address is hashed in one call, because hashing it byte by byte is slow.
     public func hash(into hasher: inout Hasher) {
         withAddress { hasher.combine(bytes: $0) }
         hasher.combine(UInt32(app) << 8 | UInt32(kind.rawValue))

@@ -18,7 +18,8 @@ final class Lane {
     /// would lose one, so each has its own lane.
     struct Key: Equatable, Sendable {
         let destination: Destination
-        /// A token whose environment is corrected gets a new lane.
+        /// Whether the token belongs to the APNs environment that is not its app's default. It is part of the key, so
+        /// that a token whose environment is corrected gets a new lane.
         let isInOtherEnvironment: Bool
         let startTicket: UInt64
         /// A hash of the destination, kept because a lane is looked up several times for each request.
@@ -38,25 +39,25 @@ final class Lane {
     struct Current: Sendable {
         let shared: SharedItem
         var item: PushItem { shared.item }
-        /// It has replaced an unsent item of priority 10, and is sent with that priority.
+        /// Whether the item is sent with priority 10 because it replaced an unsent item of that priority.
         var inheritsPriority: Bool = false
         var unprocessed = 0
         /// Set when APNs refused the item for an unknown reason: the outcome to report if a newer item replaces it.
         var refusal: LaneReport.Outcome?
-        /// The response to an attempt was lost, so later attempts to APNs omit the alert.
+        /// Whether the response to an attempt was lost. Later attempts to APNs then omit the alert.
         var mayHaveArrived = false
         var sends = 0
-        /// This node no longer owns the key: the request is neither reported nor retried.
+        /// Whether this node has stopped owning the item's key. The request is then neither reported nor retried.
         var isWithdrawn = false
-        /// The core has recalled the item. Its outcome is still reported, but it is not sent again.
+        /// Whether the core has taken the item back (`PushItem.isRecall`). It is still reported, but not sent again.
         var isRecalled = false
     }
 
     /// Where the lane is in its cycle.
     enum Phase: Sendable {
-        /// Nothing to do. The table forgets the lane, or keeps it in its idle list if it `remembersProblem`.
+        /// The lane has no item. The table forgets it, or keeps it in its `idle` list if it `remembersProblem`.
         case idle
-        /// In a ready queue.
+        /// The lane waits in its outlet's `ReadyLanes` for a connection and for budget.
         case ready
         /// A request is in flight.
         case flying
@@ -71,15 +72,16 @@ final class Lane {
         /// Responses were lost repeatedly. A newer item ends the backoff, as does a success of another lane of the
         /// outlet.
         case losses
-        /// The item was refused for an unknown reason. Ends like `losses`, but trials are less frequent.
+        /// The item was refused for an unknown reason. A newer item or another lane's success ends the backoff.
         case unclear
-        /// Connections fall silent even when they carry only this lane. Never ends early, so other lanes get a turn.
+        /// Connections stop responding even when they carry only this lane's request. The backoff never ends early, so
+        /// that other lanes get to use the connections.
         case silence
         /// APNs asked us to wait, or the request was repeatedly left unprocessed. Never ends early.
         case asked
         /// APNs responded with a server error. A success of another lane of the outlet ends the backoff.
         case serverError
-        /// APNs refused the credentials or topic. Ends like `serverError`, but trials are less frequent.
+        /// APNs refused the credentials or topic. A success of another lane of the outlet ends the backoff.
         case refusal
         /// The device has reached its rate limit. An urgent item ends the backoff, because it may use the reserve.
         case paced
@@ -88,7 +90,8 @@ final class Lane {
         var isShared: Bool { self != .replay && self != .asked && self != .silence && self != .paced }
         /// Whether a newer item ends the backoff.
         var yieldsToNews: Bool { self == .replay || self == .losses || self == .unclear }
-        /// Whether trials must be infrequent, because repeating refused requests looks like an attack to APNs.
+        /// Whether early retries use the longer `refusedTrialMilliseconds`, because repeating refused requests looks
+        /// like an attack to APNs.
         var isRefusal: Bool { self == .refusal || self == .unclear }
     }
 
@@ -96,11 +99,11 @@ final class Lane {
     /// The lane's index in the table, by which requests and the backoff heap refer to it.
     let slot: Int
     var phase = Phase.idle
-    /// The index of the lane's outlet, chosen each time the lane becomes ready.
+    /// The `Outlet.index` of the connections that the lane sends on, chosen each time the lane becomes ready.
     var outlet: Int
-    /// `PushItem.registrant` of the item offered last.
+    /// The producer that supplied the token (`PushItem.registrant` of the latest offer); 0 once APNs has accepted it.
     var registrant: UInt32 = 0
-    /// Where the lane waits while it is ready.
+    /// Which queue of its outlet's `ReadyLanes` the lane is in while its phase is `ready`.
     var readyPosition: ReadyLanes.Position = ReadyLanes.Position()
     var flight: UInt64 = 0
     /// The number of consecutive refusals and lost responses, which sets the length of the backoff.
@@ -133,7 +136,7 @@ final class Lane {
 
     var destination: Destination { key.destination }
 
-    /// Ends whatever phase the lane is in; returns whether it has work left.
+    /// Sets the phase to `idle`, and returns whether the lane still has an item to send.
     func pause() -> Bool {
         phase = .idle
         return hasWork
@@ -148,23 +151,24 @@ final class Lane {
         return current?.mayHaveArrived
     }
 
-    /// Notes that the request's connection fell silent. `servedAt` is when APNs last accepted a request of any lane:
-    /// silences during a general outage are not blamed on this lane.
+    /// Counts in `silences` that the request's connection stopped responding. `servedAt` is when APNs last accepted a
+    /// request of any lane, so that a general outage is not blamed on this lane.
     func noteSilence(_ now: Moment, servedAt: Int64) {
         if silences == 0 || servedAt >= silencedAt { silences += 1 }
         silencedAt = now.bootMilliseconds
     }
 
-    /// Whether connections fall silent even when they carry only this lane's request.
+    /// Whether the lane's request seems to make connections stop responding, even those that carry nothing else.
     var isSilencer: Bool { silences > 2 }
 
-    /// Whether its next request depends on how earlier ones fared, so that it is worth keeping without work.
+    /// Whether the lane has `failures`, `silences` or `hasWaitedItsTurn`. These affect its next request, so the table
+    /// keeps it for a while after its last item.
     var remembersProblem: Bool { failures > 0 || silences > 0 || hasWaitedItsTurn }
 
     /// Resets `silences`, because APNs has responded.
     func noteResponse() { silences = 0 }
 
-    /// Whether this request is the one in flight.
+    /// Whether the lane has a request in flight whose `SendID.rawValue` is `flight`.
     func isFlying(_ flight: UInt64) -> Bool {
         guard self.flight == flight, case .flying = phase else { return false }
         return true
@@ -196,7 +200,7 @@ final class Lane {
     /// Whether the request in flight belongs to a key that this node no longer owns.
     var isWithdrawn: Bool { current?.isWithdrawn == true }
 
-    /// Whether the current item is a start or an ordinary notification. Neither is resent if it may have arrived.
+    /// Whether the current item must not be resent after a lost response: a start or an ordinary notification to APNs.
     var isSentOnce: Bool {
         guard !destination.provider.deduplicates else { return false }
         return destination.kind == .startToken || destination.kind == .ordinaryToken || current?.item.event == .start
@@ -218,7 +222,8 @@ final class Lane {
 
     // MARK: Offering
 
-    /// Makes an unexpired item the waiting one. The item that it replaces is reported as superseded.
+    /// Makes an unexpired item the waiting one. The item that waited before is reported as superseded, unless it is
+    /// important and can become the current one.
     func place(_ item: SharedItem, into reports: inout [LaneReport]) {
         var inherits = false
         if let old = waiting {
@@ -233,7 +238,8 @@ final class Lane {
         (waiting, waitingInheritsPriority) = (item, inherits)
     }
 
-    /// Gives back the waiting item if a recall names it, and marks the current one for `finishRecalled`.
+    /// Takes back the items that `recall` covers: those of its ticket, up to its offer number. The waiting item is
+    /// reported as superseded, and the current one is marked for `finishRecalled`.
     func recall(_ recall: PushItem, _ reports: inout [LaneReport]) {
         func isMeant(_ item: PushItem?) -> Bool {
             item.map { $0.ticket == recall.ticket && $0.offer.number <= recall.offer.number } ?? false
@@ -242,13 +248,13 @@ final class Lane {
         if isMeant(current?.item) { current?.isRecalled = true }
     }
 
-    /// Ends the current item if it was recalled and is not in flight.
+    /// Removes the current item if it was recalled and is not in flight, and reports it as `superseded` or `unknown`.
     func finishRecalled(_ reports: inout [LaneReport]) {
         guard let held = current, held.isRecalled, !isFlying(flight) else { return }
         finish(held.mayHaveArrived ? .unknown : .superseded, &reports)
     }
 
-    /// Ends the item that waits.
+    /// Removes the waiting item, if any, and reports it with this outcome.
     func finishWaiting(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
         guard let old = waiting.take() else { return }
         reports.append(LaneReport(old.item, to: destination, outcome))
@@ -273,14 +279,13 @@ final class Lane {
         return nil
     }
 
-    /// Why the current item ends without another request; nil if it is to be sent.
+    /// The outcome with which to drop the current item instead of sending it; nil if it should be sent.
     private func reasonNotToSend(now: Moment, _ timestampAgeMax: Int64) -> LaneReport.Outcome? {
         guard let held = current else { return nil }
         // If the item may have arrived, `unknown` is more informative than `expired`.
         if held.item.isExpired(now) { return held.mayHaveArrived ? .unknown : .expired }
         if let waiting, let outcome = held.outcome(before: waiting.item) { return outcome }
-        // This provider's devices accept an old timestamp, so the item needs no fresh one. Its age only ends the
-        // retries.
+        // Android accepts an old timestamp, so the item needs no fresh one. It expires once it is too old to retry.
         if destination.provider.deduplicates { return held.item.isStale(now, timestampAgeMax) ? .expired : nil }
         // An ordinary notification has no timestamp that its device would look at.
         return destination.kind != .ordinaryToken && held.item.isStale(now, timestampAgeMax) ? .stale : nil
@@ -297,7 +302,7 @@ final class Lane {
 
     // MARK: Outcomes
 
-    /// Ends the current item.
+    /// Removes the current item and reports it with this outcome. A withdrawn item gets no report.
     func finish(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
         guard let held = current.take(), !held.isWithdrawn else { return }
         reports.append(LaneReport(held.item, to: destination, outcome, mayHaveArrived: held.mayHaveArrived))
@@ -328,10 +333,11 @@ final class SharedItem: Sendable {
 extension Lane.Current {
     private static let repeatsMax: Int = 2
 
-    /// Whether an alert whose response was lost goes again before a newer item. Only Android drops a repeated alert.
+    /// Whether to resend this item after a lost response although a newer one waits. That holds for an important item
+    /// to Android, which drops duplicates, for up to `repeatsMax` resends.
     private var isWorthRepeating: Bool { item.envelope != nil && item.important && sends <= Self.repeatsMax }
 
-    /// How the item ends because a newer one waits; nil if the newer one has to wait for it.
+    /// The outcome with which this item is dropped in favor of `newer`; nil if it must still be sent first.
     fileprivate func outcome(before newer: PushItem) -> LaneReport.Outcome? {
         let isEnded = newer.event == .end && newer.ticket == item.ticket
         // An `end` is retried until it is confirmed, even if the next instance waits.

@@ -1,9 +1,9 @@
 /// Identifies one request of a lane until it gets a response or fails. A table never reuses an ID.
 public struct SendID: RawRepresentable, Hashable, Sendable {
-    /// Opaque.
+    /// The lane's slot and a serial number. Only `LaneTable` interprets it.
     public let rawValue: UInt64
 
-    /// Wraps a value that came from a table.
+    /// Wraps the `rawValue` of an ID that a `LaneTable` issued.
     public init(rawValue: UInt64) {
         self.rawValue = rawValue
     }
@@ -17,7 +17,7 @@ public struct Outlet: Hashable, Sendable {
         case proven
         /// APNs has not accepted a request for the token yet.
         case new
-        /// Like `new`, and the token's producer has supplied many bad tokens.
+        /// APNs has not accepted a request for the token yet, and the token's producer has supplied many bad tokens.
         case doubtful
         /// Connections repeatedly fell silent while the lane's request was open, so the request may be the cause.
         case stuck
@@ -27,7 +27,7 @@ public struct Outlet: Hashable, Sendable {
 
     /// Index of the app in the node's configuration.
     public var app: UInt16
-    /// Whether it is the broadcast host (channels) or the device host (tokens); by default both are one host.
+    /// Whether its lanes send to channels rather than tokens. An app may use a separate host for channels.
     public var broadcast: Bool
     /// Which class of lanes uses the outlet. Channels count as proven from the start.
     public var trust: Trust
@@ -39,7 +39,7 @@ public struct Outlet: Hashable, Sendable {
         self.trust = trust
     }
 
-    /// The outlet that leads to a destination.
+    /// The `proven` outlet of a destination's app: the one for channels or the one for tokens.
     public init(_ destination: Destination) {
         self.init(app: destination.app, broadcast: destination.kind == .channel)
     }
@@ -53,7 +53,7 @@ public struct Outlet: Hashable, Sendable {
 
 /// An action that a lane table asks its caller to perform.
 public enum LaneEffect: Hashable, Sendable {
-    /// Make this request now; exactly one `answered` or `failed` must follow.
+    /// Send this request now, and then call exactly one of `LaneTable.answered` and `LaneTable.failed`.
     case send(SendID, Destination, PushItem)
     /// Pass this report to the core.
     case report(LaneReport)
@@ -65,6 +65,6 @@ public enum SendFailure: UInt8, Hashable, Sendable {
     case unprocessed
     /// The request may or may not have been processed: connection lost, time-out, or reset with another code.
     case unknown
-    /// Like `unknown`, and the connection was closed because it stopped responding.
+    /// The request may or may not have been processed, and its connection was closed because it stopped responding.
     case silenced
 }

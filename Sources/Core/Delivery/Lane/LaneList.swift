@@ -11,7 +11,7 @@ struct LaneList {
         last = lane
     }
 
-    /// Does nothing for a lane that is in no list.
+    /// Unlinks the lane, which must be in this list or in none.
     mutating func remove(_ lane: Lane) {
         guard lane.previous != nil || first === lane else { return }
         if let previous = lane.previous { previous.next = lane.next } else { first = lane.next }
@@ -25,7 +25,7 @@ struct OutletLanes {
     var ready = ReadyLanes()
     /// Lanes whose backoff another lane's success can end (`Lane.Rest.isShared`), longest waiting first.
     var failing = LaneList()
-    /// When the first lane in `failing` is tried ahead of its back-off, in milliseconds since boot.
+    /// When the first lane in `failing` retries early to test for a recovery, in milliseconds since boot.
     var tryAt = Int64.max
     /// When the current run of failures began, in milliseconds since boot; nil after a success.
     var failingSince: Int64?

@@ -1,4 +1,4 @@
-/// What a lane tells the core, in batches.
+/// What became of one `PushItem` on one destination. Lanes send these reports to the core in batches.
 public struct LaneReport: Sendable, Hashable {
     /// What became of an item on one destination.
     public enum Outcome: Sendable, Hashable {
@@ -17,29 +17,29 @@ public struct LaneReport: Sendable, Hashable {
         /// The item was sent and the response was lost. It is not sent again, because there is a newer item, it has
         /// expired, or it is a start or an ordinary notification, which APNs gets at most once.
         case unknown
-        /// Not taken: the loop holds as many lanes as it may and all are busy. Offer it again later.
+        /// The item was refused because the `LaneTable` is full and has no idle lane to evict. Offer it again later.
         case overloaded
         /// The item could not be sent yet and will be tried again; `reason` says why. This outcome is not final.
         case deferred(reason: String)
-        /// The app's other environment cannot be used now. The lane does not retry, so that no event waits for it.
-        /// Only tokens can be of that environment.
+        /// The token belongs to the app's other APNs environment (sandbox or production), which is failing. The lane
+        /// does not retry, so that no event waits for it. The owner offers the item again later.
         case environmentUnavailable
     }
 
     /// The lane's destination.
     public var destination: Destination
-    /// `PushItem.ticket`.
+    /// Identifies the item's key (`PushItem.ticket`).
     public var ticket: UInt64
-    /// `PushItem.sequence`.
+    /// The item's version within its key (`PushItem.sequence`).
     public var sequence: UInt64
-    /// `PushItem.offer`.
+    /// A copy of `PushItem.offer`, by which the core matches this report to its offer.
     public var offer: Offer
-    /// What became of it.
+    /// What became of the item.
     public var outcome: Outcome
     /// Whether the device may have received the item and shown its alert, because a response was lost.
     public var mayHaveArrived: Bool
-    /// Whether a deferred item no longer holds up newer ones, even if it is important: it may have arrived, or may be
-    /// the reason why APNs refuses.
+    /// For a deferred item: whether the core may offer newer items although this one is important. That holds if it may
+    /// have arrived already, or may itself be the reason why APNs refuses.
     public var givesWay = false
 
     /// Whether this is the last report for the item.

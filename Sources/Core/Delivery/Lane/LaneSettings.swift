@@ -16,18 +16,19 @@ public struct LaneSettings: Hashable, Sendable {
     public var immediateRetriesMax: Int
     /// The backoff after a lost response.
     public var replay: BackOff
-    /// After more than `immediateRetriesMax` unprocessed attempts.
+    /// The backoff after APNs has left an item unprocessed more than `immediateRetriesMax` times.
     public var unprocessed: BackOff
-    /// After 429 and refused credentials.
+    /// The backoff after a 429 or refused credentials.
     public var throttled: BackOff
-    /// After 5xx. Apple names 15 minutes; live state starts lower and grows to that.
+    /// The backoff after a 5xx. Apple suggests 15 minutes, which is too long for live state, so it only grows to that.
     public var serverError: BackOff
     /// The backoff after a refusal that only an operator can fix.
     public var configuration: BackOff
-    /// The interval between trials, in which one of an outlet's lanes retries early after a 5xx. If it succeeds, they
-    /// all do.
+    /// While lanes of an outlet back off after a 5xx, one of them retries early at this interval. If it succeeds, the
+    /// others retry too.
     public var trialMilliseconds: Int64
-    /// The trial interval after refused credentials or topics. It is longer, so as not to look like an attack.
+    /// The interval between early retries of one lane per outlet after a refusal, such as of the credentials or topic.
+    /// It is longer than `trialMilliseconds`, so as not to look like an attack.
     public var refusedTrialMilliseconds: Int64
     /// How long an outlet must have had only failures for a success to count as the end of an outage.
     public var problemMillisecondsMin: Int64
@@ -38,7 +39,7 @@ public struct LaneSettings: Hashable, Sendable {
     /// The provider to which all lanes of the table send.
     package var provider: PushProvider = .apns
 
-    /// The defaults. All back-off numbers are our choice; Apple publishes none but the 15 minutes.
+    /// Creates the default settings. Apple publishes no backoff except 15 minutes after a 5xx, so the rest are ours.
     public init(lanesMax: Int = 200_000) {
         self.lanesMax = lanesMax
         timestampAgeMaxMilliseconds = 10_000
@@ -77,11 +78,11 @@ public struct LaneCounters: Hashable, Sendable {
     public var overloaded = 0
     /// Items dropped without a report because this node no longer owns their key.
     public var withdrawn = 0
-    /// How often withdrawals made the table look at all its lanes.
+    /// How many times `LaneTable.withdraw` scanned all lanes.
     public var scans = 0
     /// Idle lanes forgotten early to make room.
     public var evicted = 0
-    /// Responses and failures for requests that this table does not wait for.
+    /// Responses and failures that were ignored because their request was not in flight.
     public var ignored = 0
 
     /// All zero.

@@ -36,7 +36,7 @@ public final class LaneTable {
     /// Counts since the table was created.
     public private(set) var counters = LaneCounters()
 
-    /// What the caller has not taken yet.
+    /// The requests to send and the reports to pass on, which `takeEffects` has not returned yet.
     public private(set) var effects: [LaneEffect] = []
 
     /// The lanes by `Lane.slot`.
@@ -56,7 +56,7 @@ public final class LaneTable {
     private var idle = LaneList()
     /// The item of the last offer. The offers of one event arrive together, so their lanes can share it.
     private var lastItem: SharedItem?
-    /// How many offers of huge audiences have come.
+    /// The total number of offers whose item `isHuge`. `BatchSizer` uses it to detect a flood of offers.
     private(set) var hugeOffers: Int = 0
     private var serial: UInt64 = 0
     private var random: SplitMix64
@@ -65,7 +65,7 @@ public final class LaneTable {
     private let trust: TokenTrust
     private var otherEnvironments: [UInt16: Destination.Environment] = [:]
 
-    /// Nil unless the provider limits each device.
+    /// Enforces FCM's rate limits for each device; nil for APNs.
     let pacer: DevicePacer?
 
     private static let slotBits: UInt64 = 24
@@ -81,7 +81,7 @@ public final class LaneTable {
         pacer = settings.provider == .fcm ? DevicePacer() : nil
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending requests and reports in order, and clears them.
     public func takeEffects() -> [LaneEffect] {
         defer { effects = [] }
         return effects
@@ -90,23 +90,23 @@ public final class LaneTable {
     /// The number of lanes in memory: those with work, and those that had a problem recently.
     public var count: Int { index.count }
 
-    /// How many lanes of an outlet have something to send now: what its pool needs room for.
+    /// How many lanes of an outlet are ready to send, and wait only for a connection or for budget.
     public func readyCount(_ outlet: Outlet) -> Int {
         guard outlet.index < outlets.count else { return 0 }
         return outlets[outlet.index].ready.count
     }
 
-    /// Those of `readyCount` that are not of a large audience.
+    /// How many ready lanes of the outlet have an item that is not for a large audience (`PushItem.isBulk`).
     func smallReadyCount(_ outlet: Outlet) -> Int {
         outlet.index < outlets.count ? outlets[outlet.index].ready.smallCount : 0
     }
 
-    /// Those of `readyCount` that have this rank.
+    /// How many ready lanes of the outlet have this rank.
     func readyCount(_ outlet: Outlet, of rank: ReadyLanes.Rank) -> Int {
         outlet.index < outlets.count ? outlets[outlet.index].ready.count(of: rank) : 0
     }
 
-    /// When `tick` is due, in milliseconds since boot.
+    /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
     public var nextDeadline: Int64? {
         var next = resting.first?.key ?? .max
         if let lane = idle.first { next = min(next, lane.idleSince + settings.lingerMilliseconds) }
@@ -116,7 +116,7 @@ public final class LaneTable {
 
     // MARK: Inputs
 
-    /// Gives an app a share of the table. Apps are numbered from 0 without gaps.
+    /// Counts an app among those that share `lanesMax` (see `makeRoom`). Apps are numbered from 0 without gaps.
     func addApp(_ app: UInt16) { appCount = max(appCount, Int(app) + 1) }
 
     /// Gives the app's tokens of this environment an outlet of their own.
@@ -124,7 +124,7 @@ public final class LaneTable {
         otherEnvironments[app] = environment
     }
 
-    /// Reports everything that waits for the outlet as `environmentUnavailable`.
+    /// Drops the items of all ready lanes of the outlet, and reports them as `environmentUnavailable`.
     func abandon(_ outlet: Outlet, now: Moment) {
         while readyCount(outlet) > 0, let lane = nextReady(outlet.index) {
             abandon(lane)
@@ -132,7 +132,8 @@ public final class LaneTable {
         }
     }
 
-    /// Takes an item for a destination. It is sent by a later `dispatch`, or reported.
+    /// Puts an item into the destination's lane for a later `dispatch`, or reports it at once as `expired` or
+    /// `overloaded`. An item that `isRecall` takes earlier items back instead.
     public func offer(_ item: PushItem, to destination: Destination, now: Moment) {
         guard !item.isRecall else { return recall(item, from: destination, now) }
         counters.offered += 1
@@ -202,7 +203,7 @@ public final class LaneTable {
         finishRequest(lane, now)
     }
 
-    /// A request ended without a response.
+    /// Handles a request that ended without a response: its lane retries, backs off or reports the item.
     public func failed(_ id: SendID, _ failure: SendFailure, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
         if failure == .silenced {
@@ -249,7 +250,7 @@ public final class LaneTable {
         if lane.isIdle {
             retire(lane, now)
         } else if lane.current?.isRecalled == true {
-            // A handoff waits for the recalled item, so give it back now rather than after the backoff.
+            // A shard handoff may be waiting for the recalled item's report, so report it now, not after the backoff.
             giveBackRecalled(lane, now)
         }
         flush()
@@ -292,7 +293,8 @@ public final class LaneTable {
         goOn(lane, again: false)
     }
 
-    /// Handles the response for a withdrawn key. It matters only to other items that wait for the destination.
+    /// Handles the response to a request whose key this node no longer owns. The item gets no report, but a dead
+    /// destination or a backoff still applies to the lane's waiting item.
     private func endWithdrawn(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
         switch verdict.reaction {
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
@@ -354,7 +356,7 @@ public final class LaneTable {
         lane.failures = min(lane.failures + 1, 64)
         let wait = pace.delay(failures: lane.failures, random: &random)
         if let asked = verdict.response.waitMilliseconds {
-            // Nothing ends this backoff early, so limit our own delay unless the response was a 429.
+            // An `asked` backoff never ends early, so cap the lane's own delay unless the response was a 429.
             let own = verdict.response.status == 429 ? wait : min(wait, settings.newsWaitMilliseconds)
             return sleep(lane, milliseconds: max(own, asked), .asked, now)
         }
@@ -362,7 +364,7 @@ public final class LaneTable {
         case .configuration: sleep(lane, milliseconds: wait, .refusal, now)
         case .unclear: sleep(lane, milliseconds: wait, .unclear, now)
         case _ where verdict.pace == .serverError || verdict.response.status >= 500:
-            // The core offers nothing newer while an important update waits, so no offer would shorten this backoff.
+            // The core offers nothing newer while an important update waits, so cap the backoff as a newer item would.
             let holdsNews = lane.current.map { $0.item.important && $0.item.event == .update } ?? false
             sleep(lane, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverError, now)
         default: sleep(lane, milliseconds: wait, .asked, now)
@@ -390,7 +392,7 @@ public final class LaneTable {
             let isEnd = lane.current?.item.event == .end
             // A superseded item needs no replay; `choose` reports it.
             if !isEnd, !lane.isSilencer { return goOn(lane, again: false) }
-            // Another key's `end` may delay newer items only for `replaysMax` replays.
+            // The waiting item belongs to another key. An unconfirmed `end` may delay it only for `replaysMax` replays.
             if isEnd, further > 0 { return conclude(lane, .unknown) }
         }
         deferCurrent(lane, "answer lost")
@@ -534,7 +536,7 @@ public final class LaneTable {
         while let lane = outlets[outlet].failing.first { goOnAfterRest(lane, now) }
     }
 
-    // MARK: What an operator looks at
+    // MARK: Status for operators
 
     /// The recent successes and refusals of an outlet; nil before its first request.
     public func record(of outlet: Outlet) -> RefusalRecord? {
@@ -598,13 +600,13 @@ public final class LaneTable {
         return lane
     }
 
-    /// Returns whether the app may have a new lane, for which an idle one may have to go. The last tenth of the table
+    /// Returns whether the app may have a new lane, and evicts an idle lane if necessary. The last tenth of the table
     /// is kept for apps below an equal share, because an app that cannot send would otherwise shut out all others.
     private func makeRoom(for app: Int) -> Bool {
         let hasShare = countByApp[app] * appCount >= settings.lanesMax
         let limit = settings.lanesMax - (hasShare && appCount > 1 ? settings.lanesMax / 10 : 0)
         guard index.count >= limit else { return true }
-        // Beyond its limit an app replaces only its own lanes, or it would take the last tenth one lane at a time.
+        // Above `limit`, an app may evict only its own lanes, or it would take over the reserved tenth lane by lane.
         guard let oldest = idle.first, index.count == limit || oldest.destination.app == app else { return false }
         counters.evicted += 1
         forget(oldest)

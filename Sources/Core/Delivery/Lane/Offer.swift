@@ -2,11 +2,11 @@
 public struct Offer: Sendable, Hashable {
     /// What is offered.
     public enum Subject: Sendable {
-        /// A published event, or a start or notification that stands for it.
+        /// A published event, or the start or fallback notification that is sent in its place.
         case event
         /// The end that removes one card after a sign-out or a renewal. It belongs to no event.
         case dismissal
-        /// A copy of the newest state for the provider to store. Nothing waits for its report.
+        /// A resend of the newest state, so that FCM stores it for offline devices. Nothing waits for its report.
         case reminder
     }
 
@@ -17,7 +17,7 @@ public struct Offer: Sendable, Hashable {
     public var number: UInt64
     /// Whether the outcome counts for the event's receipt.
     public var counts: Bool
-    /// Decides which part of the owner gets the report.
+    /// What kind of push was offered, which decides which part of the owner gets the report.
     public var subject: Subject
 
     /// Makes an offer; the defaults belong to no event.

@@ -1,9 +1,9 @@
-/// Released offers on their way to the sending threads. Handing over a large audience takes a good part of a second,
-/// so it queues apart, and the offers of other keys pass it.
+/// Released offers on their way to the sending threads. Handing over a large audience takes a good part of a second, so
+/// it has a separate queue, and the offers of other keys overtake it.
 package struct OfferBacklog: Sendable {
     private static let smallAudienceMax: Int = 4_096
-    /// If more large offers of one key wait, the backlog is full, so that further events conflate in the core. The
-    /// limit is per key, because one event of a split activity comes from several partitions at once.
+    /// The backlog `isFull` once one key has queued more large audiences than this, so that further events conflate in
+    /// the core. The limit is per key, because one event of a split activity comes from several partitions at once.
     private static let largeCountMax: Int = 2
 
     private var fast: OfferQueue = OfferQueue()
@@ -11,7 +11,7 @@ package struct OfferBacklog: Sendable {
     /// The keys with offers in `slow`, each with the number of its large offers since `slow` was last empty. To keep
     /// their order, later offers of these keys go to `slow` too, as do offers to the tokens in `recalled`.
     private var slowTickets: [UInt64: Int] = [:]
-    /// The highest of those numbers.
+    /// The highest value in `slowTickets`: the most large audiences that one key has queued since `slow` was empty.
     private var largeCount: Int = 0
     private var recalled: Set<Destination> = []
 
@@ -19,7 +19,7 @@ package struct OfferBacklog: Sendable {
 
     package var isEmpty: Bool { fast.isEmpty && slow.isEmpty }
 
-    /// Whether the core should release nothing more.
+    /// Whether the core should stop releasing keys until more of the backlog has been handed over.
     package var isFull: Bool { !fast.isEmpty || largeCount > Self.largeCountMax }
 
     package mutating func add(_ item: PushItem, _ destinations: [Destination]) {
@@ -34,7 +34,8 @@ package struct OfferBacklog: Sendable {
         slow.add(item, destinations)
     }
 
-    /// Takes out at most `count` offers. Those of large audiences come last, and only if `includesLarge`.
+    /// Removes up to `count` offers and passes each to `body`. Offers in the queue for large audiences are taken only
+    /// if the other queue is empty and `includesLarge` is true.
     package mutating func take(
         atMost count: Int, includesLarge: @autoclosure () -> Bool, _ body: (PushItem, Destination) -> Void
     ) {

@@ -19,7 +19,7 @@ public struct OfferQueue: Sendable {
     /// Whether everything has been taken out.
     public var isEmpty: Bool { entries.isEmpty }
 
-    /// Adds an event with everyone it is for.
+    /// Queues one offer of the item for each of the destinations.
     public mutating func add(_ item: PushItem, _ destinations: [Destination]) {
         guard !destinations.isEmpty else { return }
         entries.append(Entry(item: item, destinations: destinations))

@@ -1,10 +1,10 @@
 public import LiveActivity
 
-/// One version of a record on its way to one or many destinations: everything a request needs except the destination.
+/// One version of an event, ready to be sent to one or many destinations: all that a request needs but the destination.
 public struct PushItem: Sendable, Hashable {
     /// The core's identifier for the key; opaque here.
     public var ticket: UInt64
-    /// Repeated in every report on the item.
+    /// Identifies the core's offer. Lanes copy it into every `LaneReport` on the item.
     public var offer = Offer()
     /// Identifies the producer that supplied the destinations' tokens; 0 if APNs has accepted them before.
     public var registrant: UInt32 = 0
@@ -16,21 +16,22 @@ public struct PushItem: Sendable, Hashable {
     public var sequence: UInt64
     /// `aps.timestamp`, in whole seconds since 1970.
     public var timestampSeconds: Int64
-    /// update or end (or start for a push-to-start token).
+    /// The kind of event: start, update or end.
     public var event: EventKind
-    /// Whether the lane sends and retries it even if a newer item waits, unless that is the end of its key.
+    /// Whether the lane sends and retries the item even if a newer one waits. Only an end of the same key overtakes it.
     public var important: Bool
     /// Whether to send it without its alert, so that a replay does not alert the user twice.
     public var quiet: Bool
     /// Whether it goes to so many destinations that its lanes queue apart from the others (`ReadyLanes`).
     public var isBulk = false
-    /// Whether sending it takes many key intervals, so that a newer item is likely to overtake it.
+    /// Whether its audience is so large that sending takes many key intervals, so a newer item is likely to overtake
+    /// it.
     package var isHuge: Bool = false
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8
     /// `apns-expiration` in seconds since 1970; 0 is one attempt, not stored.
     public var expirationSeconds: Int64
-    /// When the event is of no more use, in milliseconds since 1970; nil: never.
+    /// When the event expires and is no longer sent, in milliseconds since 1970; nil if it never does.
     public var expiresAtMilliseconds: Int64?
     /// The payload as the producer wrote it.
     public var payload: [UInt8]
@@ -44,7 +45,8 @@ public struct PushItem: Sendable, Hashable {
     /// lane neither starts nor retries their requests, and reports nothing on the recall itself.
     public private(set) var isRecall = false
 
-    /// Makes a recall. It travels like any item, so that it cannot pass the offers that it is about.
+    /// Makes a request to take back a key's offers up to `number`. It travels through the same queues as those offers,
+    /// so it cannot overtake them.
     public init(recalling ticket: UInt64, upTo number: UInt64) {
         self.init(
             ticket: ticket, sequence: 0, timestampSeconds: 0, event: .update, important: false, quiet: true,

@@ -1,22 +1,23 @@
 import CarillonPrimitives
 
-/// The slots of an outlet's lanes that have something to send.
+/// The queues of an outlet's lanes that have something to send. Each lane is stored as its `Lane.slot`.
 ///
-/// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. Its lanes
-/// therefore queue apart, and so does each rank. The queues take turns so that none starves. A large audience gets few
-/// turns while another one of a higher rank waits, and so do all plain updates while a start waits.
+/// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. So each
+/// `Rank` has two queues, one for large audiences and one for the rest. The queues take turns so that none starves. A
+/// large audience gives most of its turns to a large audience of a higher rank, and plain updates give most of theirs
+/// to starts.
 struct ReadyLanes {
-    /// What a lane has to send, from the most pressing down.
+    /// The priority of what a lane has to send, highest first.
     enum Rank: UInt8 {
         /// An end or an important event.
         case urgent
-        /// A start without which its device gets no update. Few are offered at a time, so if each waited behind all
-        /// plain updates, a large audience would take many rounds of the quota.
+        /// An Android start, before which its device gets no update. The core offers few at a time, so a large audience
+        /// would start very slowly if each waited behind all plain updates.
         case start
         case plain
     }
 
-    /// Where a lane waits.
+    /// Selects the queue that a ready lane waits in, and the `Line` within that queue.
     struct Position {
         var isBulk: Bool = false
         var rank: Rank = .plain
@@ -64,17 +65,17 @@ struct ReadyLanes {
     private static let startBulk: Int = Position(isBulk: true, rank: .start).queue
     private static let plainSmall: Int = Position().queue
     private static let plainBulk: Int = Position(isBulk: true).queue
-    /// How many consecutive turns a queue gives to one of a higher rank before it takes one itself.
+    /// How many consecutive turns a queue gives to a queue of a higher rank before it uses a turn itself.
     private static let yieldsMax: Int = 15
 
-    /// Two for each queue, by `Position.line`.
+    /// The waiting lanes, indexed by `Position.line`. Each queue has a line for `isAgain` lanes and one for the others.
     private var lines: [Line] = Array(repeating: Line(), count: 2 * queues)
     private var nextQueue: Int = 0
     /// How many consecutive turns each queue has given away.
     private var yields: [Int] = Array(repeating: 0, count: queues)
     private(set) var count: Int = 0
 
-    /// How many are not of a large audience.
+    /// How many ready lanes have an item that is not for a large audience.
     var smallCount: Int { stride(from: 0, to: Self.queues, by: 2).reduce(0) { $0 + count(in: $1) } }
 
     func count(of rank: Rank) -> Int {

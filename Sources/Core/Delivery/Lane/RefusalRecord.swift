@@ -5,13 +5,13 @@ import CarillonPrimitives
 public struct RefusalRecord: Hashable, Sendable {
     /// The refusals since the last success.
     public struct Streak: Hashable, Sendable {
-        /// When the first of them came, in milliseconds since boot.
+        /// When the first refusal came, in milliseconds since boot.
         public var since: Int64
-        /// When the last one came.
+        /// When the latest refusal came, in milliseconds since boot.
         public var last: Int64
         /// The reason of the last refusal.
         public var reason: String
-        /// Whether they concern more than one device or one event of a channel.
+        /// Whether the refusals hit more than one destination, or more than one event of a channel.
         public var isWide = false
 
         fileprivate var destination: Destination
@@ -42,7 +42,7 @@ public struct RefusalRecord: Hashable, Sendable {
         }
         known.last = now.bootMilliseconds
         known.reason = reason
-        // A channel has many devices, so its next event counts like another device.
+        // A channel stands for many devices, so refusals of two of its events count like refusals for two tokens.
         let isOther = (known.ticket, known.sequence) != (item.ticket, item.sequence)
         if known.destination != destination || destination.kind == .channel && isOther { known.isWide = true }
         streak = known

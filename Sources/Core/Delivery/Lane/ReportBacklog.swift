@@ -20,7 +20,7 @@ package struct ReportBacklog {
         count += batch.count
     }
 
-    /// Takes out one turn's batches, in order.
+    /// Removes as many batches as one turn of the core loop should handle, and passes each to `body`, oldest first.
     package mutating func takeTurn(_ body: ([LaneReport]) -> Void) {
         let rest: Int = count - max(Self.perTurnMin, count / Self.parts)
         while count > rest, let batch = batches.removeFirst() {

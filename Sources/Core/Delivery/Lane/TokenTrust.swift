@@ -29,17 +29,18 @@ final class TokenTrust {
 
     /// The burst and rate of bad tokens tolerated per producer. Some always go bad between an app's builds.
     static let badTokenBudget = Budget(capacity: 20, refillMillitokensPerSecond: 100)
-    /// How long a producer stays doubtful after it last exceeded `badTokenBudget`, in milliseconds.
+    /// How long a producer's new tokens use the `doubtful` outlet after it last exceeded `badTokenBudget`.
     static let distrustMilliseconds: Int64 = 600_000
     static let registrantsMax = 4096
 
     private var provenDeviceTokens = Proven(hashesPerSetMax: 1 << 19)
-    /// The core remembers which update tokens were accepted. These cover the offers that it made before it knew.
+    /// The update tokens that APNs accepted recently. The set is small, because the core remembers accepted update
+    /// tokens itself. It only covers the offers that the core made before it got the report.
     private var provenUpdateTokens = Proven(hashesPerSetMax: 12_000)
     private var registrants: [UInt32: Registrant] = [:]
     /// The latest time passed in, in milliseconds since boot.
     private var now = Int64.min
-    /// When false, all tokens are treated as proven.
+    /// Whether new tokens get separate outlets (`LaneSettings.provesTokens`). If not, all count as proven.
     private let isUsed: Bool
 
     init(isUsed: Bool) { self.isUsed = isUsed }
@@ -51,7 +52,7 @@ final class TokenTrust {
         if lane.key.isInOtherEnvironment {
             return Outlet(app: lane.destination.app, broadcast: false, trust: .otherEnvironment).index
         }
-        // One silence hits every lane on the connection, but a lane that is hit repeatedly may be the cause.
+        // A connection that stops responding hits all its lanes, but a lane that is hit repeatedly may be the cause.
         if lane.silences > 1 {
             let isChannel = lane.destination.kind == .channel
             return Outlet(app: lane.destination.app, broadcast: isChannel, trust: .stuck).index
@@ -84,7 +85,7 @@ final class TokenTrust {
     private func accepted(_ lane: Lane) {
         guard lane.destination.kind == .token else { return provenDeviceTokens.insert(lane.key.mark) }
         provenUpdateTokens.insert(lane.key.mark)
-        // Record it in the lane too: in a large audience, the hash may be evicted before the lane's next item is sent.
+        // Mark the lane as proven too: in a large audience, the hash may be evicted before its next item is sent.
         lane.registrant = 0
     }
 

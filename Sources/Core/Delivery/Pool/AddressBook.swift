@@ -3,9 +3,9 @@ public import CarillonPrimitives
 /// Remembers which addresses of a host recently worked or failed, and orders them for the next connection. All
 /// connections to the host share one book.
 public struct AddressBook<Address: Hashable & Sendable>: Sendable {
-    /// How long an address that failed comes after the others.
+    /// For how long after a failure an address is sorted behind the others.
     private static var memoryMilliseconds: Int64 { 600_000 }
-    /// Bounds memory if DNS keeps returning new addresses. Far more than a real host has.
+    /// The size at which `failedAt` is cleared, which bounds memory if DNS keeps returning new addresses.
     private static var addressesMax: Int { 256 }
 
     /// The address that connected last. It stays first after a lost connection, which need not be its fault.
@@ -31,7 +31,7 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
         failedAt[address].map { now.bootMilliseconds - $0 < Self.memoryMilliseconds } ?? false
     }
 
-    /// The first of each family, then the second of each, and so on.
+    /// Interleaves the address families (IPv4 and IPv6): the first address of each, then the second of each, and so on.
     private static func inTurns(_ addresses: [Address], _ family: (Address) -> Int32) -> [Address] {
         var counts: [Int32: Int] = [:]
         let turns = addresses.map { address in

@@ -6,7 +6,7 @@ public import CarillonPrimitives
 /// The best address is tried first. If it does not respond soon, the next is tried in parallel, and the first to be
 /// ready wins. At most two attempts run at once, because unused connections look like an attack (Docs/APNs.md 1.6).
 public struct AddressRace<Address: Hashable & Sendable>: Sendable {
-    /// What is to be done now.
+    /// An action that the race asks its caller to perform.
     public enum Step: Hashable, Sendable {
         /// Start connecting to the address.
         case open(Address)
@@ -22,18 +22,19 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
 
     /// How long an address that has not responded is tried before a second attempt starts.
     public static var aloneMilliseconds: Int64 { 250 }
-    /// That delay for an address that has responded; also the least time before an attempt may be dropped.
+    /// How long an address that has responded is tried before a second attempt starts. It is also the shortest time for
+    /// which an attempt runs before it is dropped.
     public static var timeoutMilliseconds: Int64 { 1_000 }
 
     private var waiting: ArraySlice<Address>
-    /// At most two, the older one first.
+    /// The connection attempts in progress: at most two, the older one first.
     private var running: [Runner] = []
     private var pausesUntil = Int64.min
 
-    /// `addresses` in the order in which they are to be tried, each once.
+    /// Creates a race that tries each address once, in the given order.
     public init(_ addresses: [Address]) { waiting = addresses[...] }
 
-    /// Whether nothing is under way and nothing is left to be tried.
+    /// Whether the race has failed: no attempt is running and no address is left to try.
     public var isLost: Bool { waiting.isEmpty && running.isEmpty }
 
     /// When `step` is next due, in milliseconds since boot; nil if no address is waiting.

@@ -7,21 +7,22 @@ struct Circuit: Sendable {
     enum State: Sendable, Equatable {
         /// Requests are sent; `refusals` counts consecutive refusals.
         case closed(refusals: Int)
-        /// Nothing is sent until then.
+        /// Nothing is sent until this time, in milliseconds since boot.
         case open(untilMilliseconds: Int64)
         /// One request at a time tests the credentials.
         case trying
     }
 
     private(set) var state = State.closed(refusals: 0)
-    /// Times in a row that it opened; decides the wait.
+    /// How many times the circuit has opened since the credentials were last accepted, which sets the backoff.
     private var openings = 0
 
     var isOpen: Bool { if case .open = state { true } else { false } }
     var isTrying: Bool { state == .trying }
     var deadline: Int64? { if case .open(let until) = state { until } else { nil } }
 
-    /// Notes a refusal; returns the wait in milliseconds when the circuit opens now.
+    /// Notes that APNs refused the credentials. If the circuit opens now, returns for how many milliseconds; else nil.
+    /// With `once`, it opens without waiting for `refusalsMax` refusals.
     mutating func refused(_ now: Moment, at once: Bool, settings: PoolSettings, random: inout SplitMix64) -> Int64? {
         switch state {
         case .open: return nil
@@ -36,7 +37,7 @@ struct Circuit: Sendable {
         }
     }
 
-    /// Notes that APNs accepted the credentials; returns true if that ends a trial.
+    /// Notes that APNs accepted the credentials. Returns true if that closes a circuit that was `trying`.
     mutating func noteAccepted() -> Bool {
         // A response to a request that was sent before the circuit opened does not show that the credentials work now.
         guard !isOpen else { return false }
@@ -46,12 +47,12 @@ struct Circuit: Sendable {
         return ended
     }
 
-    /// Starts a trial once the wait is over.
+    /// Moves an open circuit to `trying` once its wait is over.
     mutating func tick(_ now: Moment) {
         if let deadline, deadline <= now.bootMilliseconds { state = .trying }
     }
 
-    /// Starts a trial immediately, because the credentials have changed.
+    /// Moves an open circuit to `trying` at once, because the credentials have changed.
     mutating func renew() {
         if isOpen { state = .trying }
     }

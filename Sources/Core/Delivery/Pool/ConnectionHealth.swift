@@ -8,7 +8,7 @@ public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
     case resets
     /// It answers PING, but not its requests, or much too slowly.
     case late
-    /// It allows no stream.
+    /// The peer has set MAX_CONCURRENT_STREAMS to 0 while requests wait.
     case noStreams
 
     /// A description for operators.
@@ -21,7 +21,7 @@ public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The text for when the whole pool has this degradation.
+    /// The `PoolProblem.reason` that operators see for this degradation.
     var problem: String {
         switch self {
         case .serverErrors: "APNs returns server errors"
@@ -44,13 +44,13 @@ public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
 
 /// Judges a connection by the recent outcomes of its requests, because a degraded one may still answer every PING.
 struct ConnectionHealth: Sendable {
-    /// Requests that were not served since the last one that was.
+    /// How many requests in a row have failed with a server error, a reset or a timeout.
     private(set) var failures = 0
     private var failedSince: Int64 = 0
-    /// Requests that were served since the last one that was not.
+    /// How many requests were served (`Verdict.isServed`) since the last failure.
     private(set) var servedInARow = 0
     private var cause = Degradation.serverErrors
-    /// Expected resets after the peer lowered its stream limit. They do not count as failures (Docs/APNs.md 1.3).
+    /// How many more stream resets are excused because the peer lowered its stream limit (Docs/APNs.md 1.3).
     private var expectedResets = 0
 
     // Late requests are detected without a timestamp per request. Time is divided into laps. If more requests had
@@ -61,7 +61,8 @@ struct ConnectionHealth: Sendable {
     private var failed = Marked()
     private var ended = 0
 
-    /// A counter, with its values at the start of this lap and of the one before.
+    /// A counter, with its values at the start of this lap and of the previous one. A lap is a period of
+    /// `lateAfterMilliseconds`.
     private struct Marked: Sendable {
         var now = 0
         var before = 0
@@ -88,10 +89,10 @@ struct ConnectionHealth: Sendable {
         lapEndsAt = now.bootMilliseconds + settings.lateAfterMilliseconds
     }
 
-    /// Requests served since it was opened.
+    /// How many requests the connection has served since it was opened.
     var servedCount: Int { served.now }
 
-    /// A lower bound on the open requests that have waited for longer than a lap.
+    /// A lower bound on the number of open requests that have waited longer than `lateAfterMilliseconds`.
     private var late: Int { max(0, started.longBefore - ended) }
 
     mutating func start(_ now: Moment, _ settings: PoolSettings) {
@@ -99,7 +100,7 @@ struct ConnectionHealth: Sendable {
         started.now += 1
     }
 
-    /// A request ended in a way that says nothing about the connection.
+    /// Counts a request as ended, but neither as served nor as failed.
     mutating func end(_ now: Moment, _ settings: PoolSettings) {
         turn(now, settings)
         ended += 1
@@ -124,7 +125,7 @@ struct ConnectionHealth: Sendable {
         cause = degradation
     }
 
-    /// The peer allows fewer streams than are open: it may reset those above.
+    /// Excuses the next `resets` stream resets, because the peer lowered its limit below the number of open streams.
     mutating func expectResets(_ resets: Int) { expectedResets = max(0, resets) }
 
     /// What is wrong with the connection, if anything.
@@ -137,7 +138,7 @@ struct ConnectionHealth: Sendable {
         return late > 0 && late * 4 >= served.recent ? .late : nil
     }
 
-    /// When time alone may change the diagnosis.
+    /// When to call `diagnose` again even if no request ends, in milliseconds since boot; nil if there is no need.
     func deadline(_ settings: PoolSettings) -> Int64? {
         let lateness = started.now > ended ? lapEndsAt : nil
         guard failures > 1 else { return lateness }

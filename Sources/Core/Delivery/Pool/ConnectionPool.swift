@@ -48,7 +48,8 @@ public final class ConnectionPool {
     private var connectNotBefore = Int64.min
     /// Since when there is no connection that is open, in milliseconds since boot; nil while there is one.
     private var lostAt: Int64?
-    /// Since when connecting has failed in a way that `noteMissed` counts; nil otherwise.
+    /// Since when connecting has failed while requests waited or after an earlier connection had opened, in
+    /// milliseconds since boot. Nil once a connection opens.
     private var missedAt: Int64?
     private var hasBeenOpen = false
     private var churn: TokenBucket
@@ -65,7 +66,7 @@ public final class ConnectionPool {
     public private(set) var problem: PoolProblem?
     private static let unreachable = "no connection can be made"
     private var random: SplitMix64
-    /// What the caller has not taken yet.
+    /// The actions for the caller to perform, which `takeEffects` has not returned yet.
     public private(set) var effects: [PoolEffect] = []
 
     /// Makes a pool without connections; `seed` decides the jitter of its waits.
@@ -75,7 +76,7 @@ public final class ConnectionPool {
         churn = TokenBucket(settings.churn, bootMilliseconds: now.bootMilliseconds)
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending actions in order, and clears them.
     public func takeEffects() -> [PoolEffect] {
         defer { effects = [] }
         return effects
@@ -91,12 +92,13 @@ public final class ConnectionPool {
         return circuit.isTrying ? min(sum, max(0, 1 - openInUse)) : sum
     }
 
-    /// The part of `room` that large audiences may use.
+    /// How many more requests for large audiences may start now: `room`, without that of the `SpareConnection`.
     var bulkRoom: Int {
         max(0, room - (spareIndex.map { connections[$0].room(settings) } ?? 0))
     }
 
-    /// The index of the spare connection. There is none during a trial of the credentials, which any request may make.
+    /// The index of the connection that is kept free of large audiences; nil if there is none. There is none while the
+    /// circuit is `trying`, because any request may test the credentials.
     private var spareIndex: Int? { circuit.isTrying ? nil : spare.index(in: connections, settings) }
 
     /// Whether an open connection is healthy. Degraded ones get requests only if none is.
@@ -120,14 +122,14 @@ public final class ConnectionPool {
     /// Whether nothing is sent because APNs refuses the credentials.
     public var isRefused: Bool { circuit.isOpen || circuit.isTrying }
 
-    /// Whether APNs can be reached, by connections that are open and have not been given up as silent.
+    /// Whether APNs is reachable from this pool, judged by whether a connection is open and still responds.
     public var reach: Reach {
         guard let lostAt else { return isStarted ? .reached : .idle }
         guard isStarted, !isShuttingDown, !isRefused, liveCount > 0 || wantsConnection else { return .idle }
         return .lost(since: lostAt, missedSince: missedAt)
     }
 
-    /// Streams that a connection may carry now; nil for one that the pool does not know.
+    /// The most concurrent requests that a connection may carry now; nil if the pool does not know the connection.
     public func allowed(_ id: ConnectionID) -> Int? {
         connections.first { $0.id == id }?.allowed(settings)
     }
@@ -151,7 +153,7 @@ public final class ConnectionPool {
         return best.map { connections[$0.at].id }
     }
 
-    /// When `tick` is due, in milliseconds since boot.
+    /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
     public var nextDeadline: Int64? {
         var next = circuit.deadline
         func consider(_ time: Int64?) {
@@ -175,7 +177,7 @@ public final class ConnectionPool {
 
     // MARK: Inputs from the lanes
 
-    /// How many requests wait for a connection; opens connections as needed. Cheap to call often.
+    /// Tells the pool how many requests wait for a connection, and opens connections as needed. Cheap to call often.
     public func need(waiting: Int, now: Moment) {
         self.waiting = max(0, waiting)
         if waiting > 0 { isStarted = true }
@@ -185,8 +187,9 @@ public final class ConnectionPool {
         grow(now)
     }
 
-    /// Call before dispatching requests. A connection that was idle for a while may have died unnoticed, so it gets no
-    /// request until the peer sends something. It is pinged if no other connection has room, or if it is the spare.
+    /// Checks for idle connections, which may have died unnoticed. Call it before dispatching requests. Such a
+    /// connection gets no request until the peer sends something. It is pinged if no other has room, or if it is the
+    /// spare.
     public func wake(now: Moment) {
         spare.expire(now: now.bootMilliseconds)
         for at in connections.indices { connections[at].noteSilence(now, settings) }
@@ -206,10 +209,10 @@ public final class ConnectionPool {
         grow(now)
     }
 
-    /// Notes that the pool also carries pushes that are not for large audiences.
+    /// Notes a push to a small audience, which makes the pool keep a `SpareConnection` for the next minute.
     func noteSmallPush(now: Moment) { spare.noteSmallPush(now: now.bootMilliseconds) }
 
-    /// A request was handed to a connection that `choose` named.
+    /// Notes that a request was started on a connection that `choose` returned.
     public func requestStarted(_ id: ConnectionID, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].room(settings) == 0 { counters.overcommitted += 1 }
@@ -221,7 +224,7 @@ public final class ConnectionPool {
         }
     }
 
-    /// A request ended while its connection lives on.
+    /// Notes how a request ended, updates the health of its connection, and frees its stream.
     public func requestFinished(_ id: ConnectionID, _ end: RequestEnd, now: Moment) {
         guard let at = find(id), connections[at].inUse > 0 else { return counters.ignored += 1 }
         connections[at].inUse -= 1
@@ -256,7 +259,7 @@ public final class ConnectionPool {
         grow(now)
     }
 
-    /// New SETTINGS changed MAX_CONCURRENT_STREAMS.
+    /// Notes that a SETTINGS frame changed the connection's MAX_CONCURRENT_STREAMS to `limit`.
     public func peerLimit(_ id: ConnectionID, _ limit: Int, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
@@ -264,7 +267,7 @@ public final class ConnectionPool {
         grow(now)
     }
 
-    /// Bytes came in: the connection lives.
+    /// Notes that bytes arrived on the connection, which shows that it is alive.
     public func heard(_ id: ConnectionID, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
@@ -276,14 +279,14 @@ public final class ConnectionPool {
         forgiveConnections()
     }
 
-    /// Clears a problem that affected no request. An idle pool may not see a success to clear it for hours.
+    /// Clears `problem` if it affected no request. An idle pool might otherwise wait hours for a success to clear it.
     private func forgiveConnections() {
         if problem?.metRequests == false { problem = nil }
     }
 
-    /// The peer said GOAWAY.
+    /// Handles a GOAWAY frame: the connection takes no more requests, and is replaced if needed.
     /// - Parameters:
-    ///   - reason: of its debug data, if that could be read.
+    ///   - reason: the reason in the frame's debug data; nil if that could not be read.
     ///   - calm: whether the error code was ENHANCE_YOUR_CALM, which asks us to reduce the load.
     public func goAway(_ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment) {
         guard let at = find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
@@ -297,7 +300,7 @@ public final class ConnectionPool {
         grow(now)
     }
 
-    /// A connection has ended, and with it every request on it; also when it could not be opened.
+    /// Removes a connection that has closed or could not be opened. All requests on it count as ended.
     public func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].isOpen { refundOpening(at, now) }
@@ -316,7 +319,7 @@ public final class ConnectionPool {
 
     // MARK: Inputs from time and operator
 
-    /// Time passed: call at `nextDeadline`.
+    /// Handles the timeouts, PINGs, shrinking and reconnecting that are due. Call it at `nextDeadline`.
     public func tick(now: Moment) {
         circuit.tick(now)
         for at in connections.indices { check(at, now) }
@@ -324,8 +327,8 @@ public final class ConnectionPool {
         grow(now)
     }
 
-    /// The credentials were replaced: every connection is bound to the old ones, so all are drained; a stopped pool
-    /// tries at once.
+    /// Drains all connections, because they are bound to the old credentials. If APNs was refusing those, the pool
+    /// tries the new ones at once.
     public func credentialsChanged(now: Moment) {
         circuit.renew()
         failures = 0
@@ -335,7 +338,7 @@ public final class ConnectionPool {
         grow(now)
     }
 
-    /// Ends everything: no new connections, those there finish their requests.
+    /// Stops opening connections, and closes each existing one once its requests have finished.
     public func shutDown(now: Moment) {
         isShuttingDown = true
         drainAll(now)
@@ -422,8 +425,8 @@ public final class ConnectionPool {
         lostAt = time
     }
 
-    /// Records since when the host has been unreachable, if requests wait or it was reachable before. The second
-    /// condition makes idle nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
+    /// Sets `missedAt` if connecting has failed, and either requests wait or the host was reachable before. The latter
+    /// makes idle nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
     private func noteMissed(_ now: Moment) {
         guard missedAt == nil, lostAt != nil, misses > 0, waiting > 0 || hasBeenOpen else { return }
         missedAt = now.bootMilliseconds
@@ -431,7 +434,7 @@ public final class ConnectionPool {
 
     private func noteFailure(_ now: Moment, isReached: Bool) {
         counters.failedConnects += 1
-        // Count the two separately, so that the first failure after a long outage does not get a long back-off.
+        // Count `failures` and `misses` apart, so that the first failure after a long outage gets a short backoff.
         if isReached { failures = min(failures + 1, 64) } else { misses = min(misses + 1, 64) }
         var wait = settings.connect.delay(failures: isReached ? failures : misses, random: &random)
         if !isReached { wait = min(wait, settings.unreachableWaitMilliseconds) }
@@ -468,7 +471,8 @@ public final class ConnectionPool {
         }
     }
 
-    /// APNs may report a bad certificate only in a GOAWAY (Docs/APNs.md 1.4), so its reason is classified too.
+    /// Opens the circuit if the reason in a GOAWAY blames the credentials. APNs may report a bad certificate only there
+    /// (Docs/APNs.md 1.4).
     private func considerGoAway(_ reason: Reason, _ now: Moment) {
         let verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 400, reason: reason))
         guard case .configuration(.credentials) = verdict.reaction else { return }
@@ -480,7 +484,7 @@ public final class ConnectionPool {
         counters.refusals += 1
         effects.append(.report(.credentialsRefused(reason: reason, retryInMilliseconds: wait)))
         noteProblem("APNs refuses the credentials: \(reason)", now)
-        // Prefer a new connection for the trial, but back off so as not to reconnect every few seconds for days.
+        // Test the credentials on a new connection, but back off so as not to reconnect every few seconds for days.
         guard now.bootMilliseconds >= replaceNotBefore else { return }
         pauseReplacement(now)
         drainAll(now)
@@ -498,7 +502,8 @@ public final class ConnectionPool {
         if problem != nil { problem = nil }
     }
 
-    /// Refunds a rate limit token for a connection that served well: only unused connections look like an attack.
+    /// Gives back the `churn` token of a connection that has served `proofOfHealth` requests, because only unused
+    /// connections look like an attack.
     private func refundOpening(_ at: Int, _ now: Moment) {
         guard connections[at].claimRefund(settings), now.bootMilliseconds >= nextRefundAt else { return }
         nextRefundAt = now.bootMilliseconds + settings.refundIntervalMilliseconds
@@ -506,7 +511,7 @@ public final class ConnectionPool {
         churn.give()
     }
 
-    /// A request was not served, for which its connection may be to blame.
+    /// Counts a failed request against the connection at index `at`, and replaces the connection if it is degraded.
     private func blame(_ at: Int, _ degradation: Degradation, _ response: ProviderResponse?, _ now: Moment) {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }

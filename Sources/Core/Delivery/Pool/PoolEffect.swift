@@ -3,7 +3,7 @@ public struct ConnectionID: RawRepresentable, Hashable, Sendable {
     /// Counts up from 1.
     public let rawValue: UInt64
 
-    /// Wraps a value that came from a pool.
+    /// Wraps the `rawValue` of an ID that a `ConnectionPool` issued.
     public init(rawValue: UInt64) {
         self.rawValue = rawValue
     }
@@ -13,7 +13,7 @@ public struct ConnectionID: RawRepresentable, Hashable, Sendable {
 public enum PoolEffect: Hashable, Sendable {
     /// Resolve the host anew and open a connection; `opened` or `closed` must follow.
     case connect(ConnectionID)
-    /// Close it now, whatever is under way on it; `closed` must follow.
+    /// Close the connection now, even with requests in flight, and then call `closed`.
     case close(ConnectionID, CloseReason)
     /// Send a PING; `pong` may follow.
     case ping(ConnectionID)
@@ -25,11 +25,11 @@ public enum PoolEffect: Hashable, Sendable {
 
 /// Why a pool closes a connection.
 public enum CloseReason: UInt8, Hashable, Sendable {
-    /// Its last request has ended.
+    /// It was draining, and its last request has ended.
     case drained
-    /// Its last requests took longer than a draining connection may.
+    /// It was draining, and still had requests in flight after `drainTimeoutMilliseconds`.
     case drainTimeout
-    /// It was not ready in time.
+    /// It did not finish opening before the connect timeout.
     case connectTimeout
     /// A PING was not answered.
     case silent
@@ -43,7 +43,7 @@ public enum CloseReason: UInt8, Hashable, Sendable {
 public enum CloseCause: UInt8, Hashable, Sendable {
     /// A failure of DNS, TCP or TLS, the end of the stream, or a reset. A new connection may work.
     case transient
-    /// The pool asked for it.
+    /// The pool asked for it with `PoolEffect.close`.
     case asked
     /// The peer refused our certificate in the handshake.
     case credentialsRefused
@@ -51,9 +51,9 @@ public enum CloseCause: UInt8, Hashable, Sendable {
 
 /// How a request ended, as far as its connection is concerned.
 public enum RequestEnd: Hashable, Sendable {
-    /// With a response.
+    /// A response arrived, and was classified as this verdict.
     case answered(Verdict)
-    /// Reset by the peer, unprocessed or not.
+    /// The peer reset the request's stream, whether or not it had processed the request.
     case reset
     /// Cancelled by us after it timed out.
     case timedOut
@@ -63,15 +63,15 @@ public enum RequestEnd: Hashable, Sendable {
 
 /// What an operator should know about a pool.
 public enum PoolReport: Hashable, Sendable {
-    /// APNs refuses the credentials: nothing is sent until a trial succeeds. `reason` in Apple's words.
+    /// APNs refuses the credentials, so nothing is sent until a test request succeeds. `reason` is Apple's.
     case credentialsRefused(reason: String, retryInMilliseconds: Int64)
-    /// A trial succeeded.
+    /// APNs accepts the credentials again after refusing them, and sending resumes.
     case credentialsAccepted
-    /// A connection has so many errors that it is used less.
+    /// A connection got so many error responses that it is limited to a quarter of its streams.
     case distrusted(ConnectionID)
-    /// It is used fully again.
+    /// A connection that was `distrusted` has recovered, and may use all its streams again.
     case trusted(ConnectionID)
-    /// A connection is needed, but too many were opened lately.
+    /// A connection is needed, but the rate limit on new connections (`PoolSettings.churn`) delays it.
     case churnLimited
     /// A degraded connection is being replaced. `response` is its last response, if any.
     case replaced(ConnectionID, Degradation, response: String?)
@@ -83,7 +83,7 @@ public struct PoolProblem: Hashable, Sendable {
     public var sinceBootMilliseconds: Int64
     /// What went wrong last, in words.
     public var reason: String
-    /// When that was, in milliseconds since boot.
+    /// When the latest failure happened, in milliseconds since boot.
     public var lastBootMilliseconds: Int64
     /// Whether requests were affected. If not, the problem ends as soon as a connection works.
     var metRequests: Bool
@@ -97,7 +97,8 @@ public struct PoolProblem: Hashable, Sendable {
         bootMilliseconds - lastBootMilliseconds <= Self.recentMilliseconds
     }
 
-    /// Longer than the longest pause between two attempts plus the duration of an attempt.
+    /// For how long after its last failure a problem is still reported. It exceeds the longest pause between two
+    /// attempts plus the duration of an attempt.
     static let recentMilliseconds: Int64 = 60_000
 }
 
@@ -111,11 +112,11 @@ public struct PoolCounters: Hashable, Sendable {
     public var goAways = 0
     /// Requests started.
     public var started = 0
-    /// Requests started on a connection that had no room: the shell did not ask `choose`.
+    /// Requests that were started on a connection without room, which means that the caller bypassed `choose`.
     public var overcommitted = 0
     /// Inputs for connections that the pool does not know or has given up.
     public var ignored = 0
-    /// Times that the circuit opened.
+    /// How many times the pool stopped sending because APNs refused the credentials.
     public var refusals = 0
     /// Connections replaced because they were degraded, indexed by the raw value of the `Degradation`.
     public var replaced = [Int](repeating: 0, count: Degradation.allCases.count)

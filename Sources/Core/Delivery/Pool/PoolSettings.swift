@@ -5,7 +5,8 @@ public struct PoolSettings: Hashable, Sendable {
     /// Most connections that take requests or are being opened. Draining ones are not counted: their replacement
     /// must not wait.
     public var connectionsMax: Int
-    /// The pool shrinks to what its peak demand needed in a period of this length, in which `churn` refills.
+    /// At this interval, the pool closes the connections that the interval's peak demand did not need. It is long
+    /// enough for `churn` to refill.
     var shrinkAfterMilliseconds: Int64 = 60_000
     /// The pool does not shrink below this size.
     var connectionsKept: Int { max(2, connectionsMin) }
@@ -15,8 +16,8 @@ public struct PoolSettings: Hashable, Sendable {
     public var requestsPerConnectionMax: Int
     /// Most time for TCP, TLS and the first SETTINGS.
     public var connectTimeoutMilliseconds: Int64
-    /// The time-out of the first attempt. It doubles with each failure up to `connectTimeoutMilliseconds`, so that one
-    /// lost packet does not cost the full time-out.
+    /// The timeout of the first connection attempt. It doubles with each failure up to `connectTimeoutMilliseconds`, so
+    /// that one lost packet does not cost the full timeout.
     public var firstConnectTimeoutMilliseconds: Int64
     /// How long an idle connection may be silent before it gets a PING. This keeps NAT mappings alive. Apple finds an
     /// hour fine, and libraries ping every 15 to 60 s (Docs/APNs.md 1.6).
@@ -24,14 +25,14 @@ public struct PoolSettings: Hashable, Sendable {
     /// Idle time after which the next request waits for a PING to be answered. That costs a round trip, but a request
     /// sent into a dead connection would be seconds late and, since it may have arrived, replayed without its alert.
     public var quietAfterMilliseconds: Int64
-    /// How long that request waits at most; then another connection is opened for it.
+    /// How long a request waits for an idle connection to answer its PING. The connection is then closed and replaced.
     public var wakeTimeoutMilliseconds: Int64
     /// Silence with requests in flight after which a PING is sent. Together with `pongTimeoutMilliseconds` it is below
     /// the request time-out, so that a dead connection is found before its requests time out one by one.
     public var pingAfterSilenceMilliseconds: Int64
-    /// Time for the response to a PING; then the connection is closed.
+    /// How long to wait for the response to a PING before closing the connection.
     public var pongTimeoutMilliseconds: Int64
-    /// Time for the last requests of a connection that takes no new ones; then it is closed.
+    /// How long a draining connection may take to finish its requests before it is closed.
     public var drainTimeoutMilliseconds: Int64
     /// How long the peer may allow no stream while requests wait, before the connection counts as degraded.
     public var starvedAfterMilliseconds: Int64
@@ -57,17 +58,18 @@ public struct PoolSettings: Hashable, Sendable {
     public var unreachableWaitMilliseconds: Int64
     /// The rate limit for new connections. APNs treats frequent reconnecting as an attack (Docs/APNs.md 1.6).
     public var churn: Budget
-    /// Replacing a connection that served well is not charged to `churn`, at most once in this interval.
+    /// The shortest time between two refunds to `churn`. A connection earns one by serving `proofOfHealth` requests.
     public var refundIntervalMilliseconds: Int64
-    /// Refused credentials in a row after which the pool stops.
+    /// How many consecutive refusals of the credentials make the pool stop sending.
     public var refusalsMax: Int
-    /// The back-off between trials of refused credentials. It starts low, since the connection may be at fault.
+    /// The backoff between test requests while APNs refuses the credentials. It starts low, because only the connection
+    /// may be at fault.
     public var circuit: BackOff
     /// The number of errors, minus successes, at which a connection is limited to a quarter of its streams. A bad
     /// device token counts as four errors.
     public var penaltyMax: Int
 
-    /// The defaults; all our choice.
+    /// Creates the default settings. All values are our choice, not Apple's.
     public init() {
         connectionsMin = 1
         connectionsMax = 4
@@ -113,7 +115,7 @@ public struct PoolSettings: Hashable, Sendable {
 }
 
 extension PoolSettings {
-    /// Turns the settings of an app's pool for proven lanes into those for another class of lanes.
+    /// Adapts settings meant for `proven` lanes to the pool for `trust`, which keeps fewer connections.
     mutating func narrow(for trust: Outlet.Trust) {
         if trust != .proven { connectionsMin = 0 }
         // APNs closes a connection after some tens of bad tokens. Reconnect slowly, so as not to look like an attack.

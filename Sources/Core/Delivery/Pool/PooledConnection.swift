@@ -21,18 +21,18 @@ struct PooledConnection: Sendable {
     private(set) var started = 0
     private var heardAt: Int64
     var pingedAt: Int64?
-    /// The connection has been idle for so long that it takes no request until the peer sends something.
+    /// Whether the connection was idle for `quietAfterMilliseconds`. It then takes no request until the peer is heard.
     private var isQuiet = false
     /// Since when a request has waited for this quiet connection to answer a PING.
     private(set) var wokenAt: Int64?
     private(set) var starvedSince: Int64?
-    /// Errors less successes, never negative.
+    /// A score that error responses raise and successes lower, never below 0. At `penaltyMax`, `isDistrusted` is set.
     var penalty = 0
     var isDistrusted = false
     var health: ConnectionHealth
     /// Why the connection is unhealthy. The pool uses it only while no healthy one exists.
     var degradation: Degradation?
-    /// Whether the connection was already considered for a refund of its rate limit token.
+    /// Whether `claimRefund` has already succeeded for this connection.
     private var isRewarded = false
     /// When the pool began to drain it because it is degraded.
     var givenUpAt: Int64?
@@ -47,9 +47,9 @@ struct PooledConnection: Sendable {
     var isOpen: Bool { phase == .open }
     var isConnecting: Bool { if case .connecting = phase { true } else { false } }
     var isDraining: Bool { if case .draining = phase { true } else { false } }
-    /// The connection drains, and its last request has ended.
+    /// Whether the connection is draining and its last request has ended, so that it can be closed.
     var isDrained: Bool { isDraining && inUse == 0 }
-    /// Counted against the maximum: it takes requests now or soon.
+    /// Whether the connection is open or being opened, and so counts against `connectionsMax`.
     var isLive: Bool { isOpen || isConnecting }
 
     /// The most concurrent requests that the connection may carry now.
@@ -75,7 +75,7 @@ struct PooledConnection: Sendable {
         health.start(now, settings)
     }
 
-    /// Takes the peer's MAX_CONCURRENT_STREAMS; `limit` is nil when the peer names none.
+    /// Stores the peer's MAX_CONCURRENT_STREAMS; `limit` is nil if the peer sets no limit.
     mutating func setLimit(_ limit: Int?, _ now: Moment) {
         if let limit, limit < inUse { health.expectResets(inUse - limit) }
         peerLimit = limit.map { max(0, $0) }
@@ -120,7 +120,8 @@ struct PooledConnection: Sendable {
 
     // MARK: Health and trust
 
-    /// Notes a served request. Returns true if it came in time on an open connection, which cures any degradation.
+    /// Notes a served request. If the connection is open and has no late request, clears `degradation` and returns
+    /// true.
     mutating func serve(_ now: Moment, _ settings: PoolSettings) -> Bool {
         let isInTime = health.serve(now, settings)
         guard isOpen, isInTime else { return false }
@@ -134,7 +135,8 @@ struct PooledConnection: Sendable {
         return degradation
     }
 
-    /// Claims the refund of the connection's rate limit token. The claim succeeds once, after it has served well.
+    /// Returns true, only once, when the connection has served `proofOfHealth` requests. The pool may then refund what
+    /// opening it cost in `PoolSettings.churn`.
     mutating func claimRefund(_ settings: PoolSettings) -> Bool {
         guard !isRewarded, health.servedCount >= settings.proofOfHealth else { return false }
         isRewarded = true

@@ -1,11 +1,11 @@
 /// Whether APNs can be reached from here, as one pool sees it, or several together.
 public enum Reach: Hashable, Sendable {
-    /// Not relevant: no connection is wanted, or APNs refuses the credentials, which would affect other nodes too.
+    /// The pool cannot tell: it wants no connection, or APNs refuses the credentials, as it would on any node.
     case idle
     /// There is a connection that answers, as far as is known.
     case reached
-    /// A connection is wanted, but none has been open from `since` on. `missedSince` is when attempts began to fail
-    /// while requests waited or after an earlier connection; nil otherwise. Both are in milliseconds since boot.
+    /// A connection is wanted, but none has been open from `since` on. `missedSince` is when connecting began to fail;
+    /// it is nil unless requests waited or the pool had been connected before. Both are in milliseconds since boot.
     case lost(since: Int64, missedSince: Int64? = nil)
 
     /// Combines two pools' views. `reached` wins, and of two losses the later counts. But a loss with `missedSince`

@@ -1,7 +1,7 @@
 /// Keeps one connection of a busy pool clear of large audiences, so that other pushes do not queue behind their
 /// requests in socket buffers. Times are in milliseconds since boot.
 struct SpareConnection {
-    /// A pool that has had no other push for so long uses all its connections.
+    /// For how long after the last push to a small audience a connection is kept spare.
     private static let keepMilliseconds: Int64 = 60_000
     /// A connection is kept spare only if this many others remain, so large audiences keep four fifths of the streams.
     private static let othersMin: Int = 4

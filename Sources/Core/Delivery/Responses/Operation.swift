@@ -15,7 +15,7 @@ public enum Operation: UInt8, Sendable, CaseIterable {
     /// `GET /1/apps/<bundle id>/all-channels`.
     case listChannels
 
-    /// The operation a lane of this kind performs.
+    /// The operation that sends a push to this kind of destination.
     public init(_ kind: Destination.Kind) {
         switch kind {
         case .channel: self = .broadcast

@@ -6,7 +6,7 @@ public struct ProviderResponse: Hashable, Sendable {
     public var status: UInt16
     /// `reason` of the body; nil when there was none or it could not be read.
     public var reason: Reason?
-    /// `retry-after` in milliseconds. No Apple page mentions it; honoured when it comes.
+    /// The `retry-after` header in milliseconds; nil if absent. Apple does not document it, but it is honored.
     public var retryAfterMilliseconds: Int64?
     /// `timestamp` of a 410 body: when APNs knew the token was dead, in milliseconds since 1970.
     public var sinceMilliseconds: Int64?
@@ -21,7 +21,7 @@ public struct ProviderResponse: Hashable, Sendable {
         self.sinceMilliseconds = sinceMilliseconds
     }
 
-    /// How long the `retry-after` is honoured; nil when there is none.
+    /// How long to wait because of `retry-after`, capped at an hour; nil if the response had no such header.
     var waitMilliseconds: Int64? {
         retryAfterMilliseconds.map { min(max($0, 0), ResponseClassifier.retryAfterMillisecondsMax) }
     }

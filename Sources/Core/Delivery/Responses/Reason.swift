@@ -16,7 +16,8 @@ public struct Reason: Hashable, Sendable, CustomStringConvertible {
     /// The reason's text.
     public var description: String { text }
 
-    /// Whether the App ID lacks the Broadcast capability. APNs sends the first name; Apple documents the second.
+    /// Whether the App ID lacks the Broadcast capability. APNs sends `BroadcastFeatureNotEnabled` for that, although
+    /// Apple documents `FeatureNotEnabled`.
     public var isBroadcastDisabled: Bool { text == "BroadcastFeatureNotEnabled" || text == "FeatureNotEnabled" }
 
     private static func cleaned(_ text: String) -> String {

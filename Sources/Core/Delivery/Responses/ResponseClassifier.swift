@@ -8,7 +8,7 @@ public enum ResponseClassifier {
     /// Our own reason, not Apple's: the payload does not match its layout, so the timestamp cannot be inserted.
     public static let layoutMismatch = "LayoutMismatch"
 
-    /// What `response` to `operation` calls for. Total: every status and every reason has a verdict.
+    /// Returns how the lane and the pool should react to a response. Every status and every reason has a verdict.
     public static func classify(_ operation: Operation, _ response: ProviderResponse) -> Verdict {
         if (200..<300).contains(response.status) { return verdict(response, .accepted, .none) }
         if let reason = response.reason, let known = byReason(operation, reason.text, response) { return known }
@@ -31,7 +31,7 @@ public enum ResponseClassifier {
         case "CannotCreateChannelConfig": verdict(response, .channelLimit)
         case "TopicDisallowed", "BroadcastFeatureNotEnabled", "FeatureNotEnabled", "TopicMismatch":
             verdict(response, .configuration(.topic), pace: .configuration)
-        // Apple: never retry.
+        // Apple says never to retry `Forbidden`, so this verdict has no retry pace.
         case "Forbidden": verdict(response, .configuration(.topic))
         // Lanes wait only briefly: the pool stops sending anyway, and they should be ready when it resumes.
         case "InvalidProviderToken", "MissingProviderToken":
@@ -75,7 +75,7 @@ public enum ResponseClassifier {
         verdict(response, .later(milliseconds: response.waitMilliseconds), .error, pace: pace)
     }
 
-    /// Drops the token. If the request had no token, the response is treated as a bug of ours.
+    /// The verdict for a response that says that a token is dead: `dropToken`, or `fix` if the request had no token.
     private static func token(_ operation: Operation, _ response: ProviderResponse, _ burden: Verdict.Burden) -> Verdict
     {
         guard operation.namesToken else { return verdict(response, .fix) }

@@ -18,7 +18,7 @@ public enum Reaction: Hashable, Sendable {
     case later(milliseconds: Int64?)
     /// The channel is gone. Stop sending, and create it again if it is still wanted.
     case channelGone
-    /// The app has 10 000 channels: delete stale ones first.
+    /// The app has reached APNs' limit of 10,000 channels. Unused ones must be deleted before another is created.
     case channelLimit
 
     /// What a wrong configuration affects.
@@ -32,44 +32,45 @@ public enum Reaction: Hashable, Sendable {
 
 /// Everything that follows from one response, for the lane, the pool and the operator.
 public struct Verdict: Hashable, Sendable {
-    /// How much a response counts against its connection: APNs allows fewer streams after errors and closes on many.
+    /// How much a response counts against its connection. APNs allows fewer streams after errors, and closes a
+    /// connection that has many.
     public enum Burden: UInt8, Sendable {
-        /// Not at all: for a success, and for 410, which Apple does not count as an error.
+        /// The response does not count, as for a success or a 410, which Apple does not treat as an error.
         case none
-        /// As one error.
+        /// The response counts as one error.
         case error
-        /// As several: APNs closes a connection sooner over bad device tokens.
+        /// The response counts as four errors, because APNs closes a connection sooner over bad device tokens.
         case heavy
     }
 
-    /// How the lane waits before it sends again.
+    /// Whether the lane retries the request, and after which backoff.
     public enum Pace: UInt8, Sendable {
-        /// Never: it is done or will not succeed.
+        /// Do not retry: the request has succeeded, or never will.
         case never
         /// Retry at once. The request was not processed, so it keeps its alert.
         case immediately
-        /// After seconds: for too many requests, and for refused credentials, which the pool also paces.
+        /// Retry after `LaneSettings.throttled`, which begins at about a second. Used for a 429 or refused credentials.
         case throttled
-        /// After a server error: from seconds up to the 15 minutes that Apple names.
+        /// Retry after `LaneSettings.serverError`, which grows from seconds to the 15 minutes that Apple suggests.
         case serverError
-        /// An operator has to act on this topic: about a minute or more.
+        /// Retry after `LaneSettings.configuration`, about a minute or more, because an operator has to fix something.
         case configuration
     }
 
-    /// The response.
+    /// The response that was classified.
     public var response: ProviderResponse
-    /// What to do.
+    /// What to do with the request and its destination.
     public var reaction: Reaction
     /// How much it counts against the connection.
     public var burden: Burden
     /// Whether the connection must take no further requests and be closed.
     public var closesConnection: Bool
-    /// How the lane goes on.
+    /// Whether the lane retries the request, and after which backoff.
     public var pace: Pace
 
     /// Whether the same request may succeed later without being changed.
     public var retryable: Bool { pace != .never }
-    /// Whether APNs took it.
+    /// Whether the request succeeded.
     public var isAccepted: Bool { reaction == .accepted }
     /// Whether APNs accepted or rejected the request on its merits, which shows that the connection works.
     public var isServed: Bool {

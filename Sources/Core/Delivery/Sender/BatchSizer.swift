@@ -1,19 +1,20 @@
 /// Decides how many requests of an outlet leave in one dispatch.
 struct BatchSizer {
-    /// A small batch stays in the CPU's cache until it is written, and puts no more requests in flight than APNs'
-    /// latency calls for.
+    /// The number of requests in a normal dispatch. So few stay in the CPU's cache until they are written, and put no
+    /// more requests in flight than APNs' latency calls for.
     private static let usualSize: Int = 1_024
-    /// Batches grow with the offers, so that frequent updates of many audiences leave time for sending.
+    /// A dispatch may send one request for every this many offers since the previous one, up to `largestSize`, so that
+    /// a high rate of offers leaves time for sending.
     private static let offersPerRequest: Int = 4
     private static let largestSize: Int = 4_096
-    /// While this many offers of a huge audience arrive between two dispatches, few requests leave. The offers still to
-    /// come may replace what waits in the lanes. Smaller audiences are faster if sending begins at once.
+    /// If at least this many offers for huge audiences (`PushItem.isHuge`) arrived since the previous dispatch, only
+    /// `sizeInFlood` requests leave, because the offers still to come may replace what waits in the lanes.
     private static let floodMin: Int = 8_192
     private static let sizeInFlood: Int = 256
 
     private var last: (offers: Int, hugeOffers: Int) = (0, 0)
 
-    /// Takes the totals since the start, and returns the size for the next dispatch.
+    /// Returns the most requests that the next dispatch may send. The arguments are the `LaneTable`'s running totals.
     mutating func nextSize(offers: Int, hugeOffers: Int) -> Int {
         defer { last = (offers, hugeOffers) }
         guard hugeOffers - last.hugeOffers < Self.floodMin else { return Self.sizeInFlood }

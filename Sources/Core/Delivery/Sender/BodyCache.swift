@@ -12,7 +12,8 @@ struct BodyCache {
     private var source: Source?
     private var body: [UInt8] = []
 
-    /// Returns nil if the item's layout does not fit its payload.
+    /// Returns the item's payload with its timestamp inserted, and without its alert if it is `quiet`. Nil if the
+    /// item's layout does not match its payload.
     mutating func body(of item: PushItem) -> [UInt8]? {
         guard item.isBulk else { return Self.render(item) }
         let wanted: Source = Source(
@@ -21,7 +22,7 @@ struct BodyCache {
             guard let rendered = Self.render(item) else { return nil }
             body = rendered
         }
-        // Keep the latest array even if it is equal, because identical arrays are compared without being read.
+        // Store `wanted` even if it is equal, so that the next comparison sees the same payload buffer and is fast.
         source = wanted
         return body
     }

@@ -1,9 +1,12 @@
-/// Limits how long pushes wait for an app's other environment, and remembers why it failed. Events and start windows
-/// are shared with the app's own environment, so they must not wait out an outage. Times are milliseconds since boot.
+/// Limits how long pushes wait for an app's other APNs environment (sandbox or production), and remembers why it
+/// failed. Such pushes share their events with the app's default environment, which must not wait out an outage of the
+/// other. Times are milliseconds since boot.
 package struct EnvironmentWatch: Sendable {
-    /// Enough for DNS, TLS and the first response.
+    /// How long pushes wait for the environment before they are given up. It allows for DNS, TLS and the first
+    /// response.
     private static let timeoutMilliseconds: Int64 = 4_000
-    /// Enough to notice a recovery. A connection that takes longer to open serves the next attempt.
+    /// How long pushes wait while the environment is known to fail. A connection that takes longer to open serves the
+    /// next attempt.
     private static let failingTimeoutMilliseconds: Int64 = 1_000
 
     /// When to give up the waiting pushes; nil if none waits.
@@ -31,7 +34,8 @@ package struct EnvironmentWatch: Sendable {
 }
 
 extension Verdict {
-    /// Whether neither the token nor the payload is at fault, and an immediate retry would not help.
+    /// Whether the response points to a failure of the APNs environment: neither the token nor the payload is at fault,
+    /// and an immediate retry would not help.
     var blamesEnvironment: Bool {
         switch reaction {
         case .accepted, .dropToken, .channelGone, .fix, .channelLimit: false

@@ -15,9 +15,9 @@ struct FlightTable {
         var operation: Operation
         var link: LinkID
         var departure: Departure
-        /// In milliseconds since boot.
+        /// When the request was sent, in milliseconds since boot.
         var departedAt: Int64
-        /// Size of the payload.
+        /// The size of the request's payload.
         var bytes = 0
         var subject: PushSubject?
         /// The request timed out and was cancelled, but the connection has not reported the stream's end yet.
@@ -35,7 +35,7 @@ struct FlightTable {
     private static let slotsKept: Int = 1_024
 
     private var slots: [Slot] = []
-    /// The highest serial before the last `trim`.
+    /// The serial at which new slots begin: the highest before the last `trim`, so that no `FlightID` is repeated.
     private var serialBase: UInt32 = 0
     private var free: [Int32] = []
     private var oldest: Int32 = -1
@@ -70,7 +70,7 @@ struct FlightTable {
         return flight
     }
 
-    /// Frees a large table that is empty.
+    /// Frees the table's memory if no request is in flight and it has more than `slotsKept` slots.
     mutating func trim() {
         guard count == 0, slots.count > Self.slotsKept else { return }
         serialBase = slots.reduce(0) { max($0, $1.serial) }

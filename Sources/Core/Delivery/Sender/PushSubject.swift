@@ -1,8 +1,8 @@
 /// Which version of which key a request carries, and to where.
 public struct PushSubject: Sendable {
-    /// `PushItem.ticket`.
+    /// Identifies the key that the request is for (`PushItem.ticket`).
     public let ticket: UInt64
-    /// `PushItem.sequence`.
+    /// The version of the key that the request carries (`PushItem.sequence`).
     public let sequence: UInt64
     /// The token or channel.
     public let destination: Destination

@@ -8,20 +8,20 @@ public final class Route {
     public let app: UInt16
     /// Whether it leads to a host that the app uses only for broadcasts.
     public let isBroadcastHost: Bool
-    /// The class of its lanes.
+    /// The class of lanes that this route serves, such as those with proven tokens or with new ones.
     public let trust: Outlet.Trust
-    /// The lanes that are sent from here.
+    /// The groups of lanes whose requests use this route's pool.
     public let outlets: [Outlet]
     /// The connections. The shell reports their events to the pool directly, except that finished requests and closed
     /// connections go through `Sender`.
     public let pool: ConnectionPool
     /// When APNs last accepted a request, in milliseconds since boot.
     var acceptedAt = Int64.min
-    /// Which outlet goes first; it changes with every dispatch.
+    /// Selects which of `outlets` is served first. It advances with every dispatch, so that they take turns.
     var turn = 0
     /// When to ask the budget again, in milliseconds since boot; nil unless lanes wait for it.
     var budgetRetryAt: Int64?
-    /// Set if the route leads to the app's other environment.
+    /// Limits how long pushes wait for this route; nil unless it leads to the app's other APNs environment.
     package internal(set) var watch: EnvironmentWatch?
     /// Whether the pool was last told that lanes wait. If not, it opens no connection for them.
     private(set) var knowsOfNeed = false

@@ -25,13 +25,13 @@ public final class Sender {
     /// How many consecutive requests of a large batch use the same connection, which saves system calls.
     private static let runLength: Int = 128
 
-    /// What waits for each destination.
+    /// The lanes, which hold the items that wait for each destination. Offer new items here.
     public let lanes: LaneTable
-    /// The routes of all apps. An index stays valid for ever.
+    /// The routes of all apps. They are only appended, so an index stays valid.
     public private(set) var routes: [Route] = []
 
     private let timeoutMilliseconds: Int64
-    /// Nil if the rate is not limited.
+    /// The node's rate limits, to which every request is charged; nil if the rate is not limited.
     private var budget: (any SendBudgetAccess)?
     private var loopNumber: Int = 0
     private var flights = FlightTable()
@@ -39,7 +39,8 @@ public final class Sender {
     private var dialect: Dialect
     /// Connections that are being closed because they stopped answering.
     private var silenced: Set<LinkID> = []
-    /// By app, for those whose large requests may be getting lost.
+    /// What is known about large requests getting lost on the network, by app index. An app has an entry only from a
+    /// suspicious loss until a request of that size arrives.
     private var sizeLimits: [UInt16: SizeLimit] = [:]
     private var laneTickedAt = Int64.min
     private var random: SplitMix64
@@ -78,7 +79,8 @@ public final class Sender {
         return first..<routes.count
     }
 
-    /// Adds a route for the app's tokens of another environment. It connects on demand.
+    /// Adds and returns a route for the app's tokens of the APNs environment that is not its default. The route
+    /// connects on demand.
     package func addOtherEnvironment(
         _ environment: Destination.Environment, app: UInt16, pool: PoolSettings, now: Moment
     ) -> Route {
@@ -91,7 +93,7 @@ public final class Sender {
 
     // MARK: Outputs
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending actions for the shell in order, and clears them.
     public func takeEffects() -> [SenderEffect] {
         for index in routes.indices where !routes[index].pool.effects.isEmpty {
             for effect in routes[index].pool.takeEffects() { pass(effect, of: index) }
@@ -100,10 +102,10 @@ public final class Sender {
         return effects
     }
 
-    /// Returns what has become of items, in order, and forgets it.
+    /// Returns the lanes' pending reports for the core in order, and clears them.
     public func takeReports() -> [LaneReport] {
         if !lanes.effects.isEmpty { reports.reserveCapacity(reports.count + lanes.effects.count) }
-        // Lanes make requests only in `dispatch`, which has taken them all.
+        // Only reports can be left: lanes emit `send` only during `dispatch`, which consumes them all.
         for case .report(let report) in lanes.takeEffects() { reports.append(report) }
         defer { reports = [] }
         return reports
@@ -127,10 +129,10 @@ public final class Sender {
     /// How many requests are under way.
     public var inFlight: Int { flights.count }
 
-    /// What a request carries; nil if it is not in flight.
+    /// The key, version and destination of a request; nil if the request is not in flight.
     public func subject(of id: FlightID) -> PushSubject? { flights.subject(of: id) }
 
-    /// When `tick` is due, in milliseconds since boot.
+    /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
     public var nextDeadline: Int64? {
         var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .max
         if let departure = flights.oldestDeparture { next = min(next, departure + timeoutMilliseconds) }
@@ -156,13 +158,14 @@ public final class Sender {
         return ready == 0 ? 0 : min(ready, route.pool.room, route.pool.bulkRoom + lanes.smallReadyCount(outlet))
     }
 
-    /// Whether APNs is reached. Only proven routes count: the others use the same hosts but connect only on demand.
+    /// Whether APNs is reachable, judged by the `proven` routes. The others connect only on demand, so they are
+    /// ignored.
     public var reach: Reach {
         routes.reduce(.idle) { $1.trust == .proven ? $0.merged(with: $1.pool.reach) : $0 }
     }
 
-    /// A route's problem, if it concerns the whole app. That of a doubtful, stuck or other-environment route never
-    /// does. That of the route for new tokens does not if its host has accepted a request of the app since.
+    /// The problem of a route's pool if it concerns the whole app, and otherwise nil. It never does for a doubtful,
+    /// stuck or other-environment route. For new tokens, it does until their host accepts another request of the app.
     public func problem(of route: Route) -> PoolProblem? {
         guard route.trust != .otherEnvironment else { return nil }
         guard let problem = route.pool.problem, route.trust != .proven else { return route.pool.problem }
@@ -175,7 +178,7 @@ public final class Sender {
 
     // MARK: Time
 
-    /// Wakes lanes and pools whose time has come, and cancels requests whose time is over.
+    /// Ends the backoffs and waits that are over, and cancels requests that have timed out. Call it at `nextDeadline`.
     public func tick(now: Moment) {
         lanes.pacer?.sweep(now: now.bootMilliseconds)
         if lanes.nextDeadline ?? .max <= now.bootMilliseconds {
@@ -233,8 +236,8 @@ public final class Sender {
         route.watch?.note(isWaiting: isWaiting, now: now.bootMilliseconds)
     }
 
-    /// The backlog to report to the pool, which decides whether it opens more connections. It is at most one second of
-    /// the budget, and at most 1 while the pool has unused streams.
+    /// The number of waiting requests to report to the pool, which decides from it whether to open more connections. It
+    /// is capped at one second of the budget, and at 1 while the pool has unused streams.
     private func streamsNeeded(by route: Route, _ now: Moment) -> Int {
         let waiting = route.budgetRetryAt == nil ? waiting(for: route) : 0
         if waiting > 1, route.pool.bulkRoom > 0 { return 1 }
@@ -243,7 +246,7 @@ public final class Sender {
         return min(waiting, max(1, Int(usage.limitPerSecond)))
     }
 
-    /// Lets an outlet's lanes make the requests that the budget pays for.
+    /// Asks the budget for up to `room` requests, has the outlet's lanes choose that many, and refunds what they leave.
     private func chooseRequests(_ outlet: Outlet, of route: Route, room: Int, _ now: Moment) {
         let (ready, boot) = (lanes.readyCount(outlet), now.bootMilliseconds)
         guard room > 0 else { return }
@@ -299,8 +302,8 @@ public final class Sender {
         effects.append(.request(PushRequest(id: id, link: link, destination: destination, item: item, body: body)))
     }
 
-    /// APNs has answered a request. Returns what the response means and how the request left; nil if the request is not
-    /// under way.
+    /// Handles the response to a request, and informs its lane and its pool. Returns the verdict and the `Departure`
+    /// that the request was sent with; nil if the request is not in flight.
     @discardableResult
     public func answered(_ id: FlightID, _ response: ProviderResponse, now: Moment) -> (
         verdict: Verdict, departure: Departure
@@ -326,10 +329,10 @@ public final class Sender {
         return (verdict, flight.departure)
     }
 
-    /// A request has ended without a response. Returns false if it was not under way.
+    /// Handles a request that ended without a response. Returns false if it was not in flight.
     /// - Parameters:
-    ///   - mayHaveArrived: false only if APNs has certainly not processed it.
-    ///   - isCutOff: whether it ended with its connection, rather than by a reset of its stream.
+    ///   - mayHaveArrived: false only if APNs has certainly not processed the request.
+    ///   - isCutOff: whether the request ended with its connection, rather than by a reset of its stream.
     @discardableResult
     public func failed(_ id: FlightID, mayHaveArrived: Bool, isCutOff: Bool, now: Moment) -> Bool {
         guard let flight = flights.remove(id) else { return false }
@@ -348,7 +351,7 @@ public final class Sender {
         return true
     }
 
-    /// A connection has ended, after all its requests have; or it could not be opened.
+    /// Notes that a connection has closed or could not be opened. Call `failed` for each of its requests first.
     public func closed(_ link: LinkID, _ cause: CloseCause, now: Moment) {
         silenced.remove(link)
         routes[link.route].pool.closed(link.connection, cause, now: now)

@@ -2,10 +2,10 @@
 public struct LinkID: Hashable, Sendable {
     /// The index of its route in `Sender.routes`.
     public var route: Int
-    /// What the route's pool calls it.
+    /// The connection's ID within the route's pool.
     public var connection: ConnectionID
 
-    /// Names the connection of a route.
+    /// Makes the ID of a connection in a route's pool.
     public init(route: Int, connection: ConnectionID) {
         self.route = route
         self.connection = connection
@@ -14,16 +14,16 @@ public struct LinkID: Hashable, Sendable {
 
 /// Identifies one request of a sender until it gets a response or fails. A sender never reuses an ID.
 public struct FlightID: RawRepresentable, Hashable, Sendable {
-    /// Opaque.
+    /// The request's slot and serial number in the `FlightTable`, which alone interprets it.
     public let rawValue: UInt64
 
-    /// Wraps a value that came from a sender.
+    /// Wraps the `rawValue` of an ID that a `Sender` issued.
     public init(rawValue: UInt64) {
         self.rawValue = rawValue
     }
 }
 
-/// What the shell knows when requests leave, and gets back with the response of each.
+/// Values that the shell attaches to a batch of requests when they are sent, and gets back with each response.
 public struct Departure: Hashable, Sendable {
     /// The serial of the provider token that the requests carry.
     public var tokenSerial: UInt32
@@ -39,13 +39,13 @@ public struct Departure: Hashable, Sendable {
 
 /// A request that is ready to be written.
 public struct PushRequest: Hashable, Sendable {
-    /// Exactly one `Sender.answered` or `Sender.failed` must name it.
+    /// Identifies the request. The shell must pass it to exactly one of `Sender.answered` and `Sender.failed`.
     public var id: FlightID
     /// The connection that is to carry it.
     public var link: LinkID
-    /// Where it goes.
+    /// The token or channel that the request is sent to.
     public var destination: Destination
-    /// What its headers are made from.
+    /// The item that is sent, from which the shell builds the request's headers.
     public var item: PushItem
     /// The payload with its timestamp, and without its alert if it is a replay.
     public var body: [UInt8]
@@ -67,6 +67,6 @@ public enum SenderEffect: Hashable, Sendable {
     case tell(route: Int, PoolReport)
     /// Large requests get lost on this connection's path, while small ones arrive.
     case sizesLost(LinkID, SizeLimit.Finding)
-    /// A request as large as those that were lost has arrived on the route.
+    /// A request as large as those reported by `sizesLost` has got a response, so that warning can be cleared.
     case sizesArrive(route: Int)
 }

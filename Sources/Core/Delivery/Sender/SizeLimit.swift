@@ -12,16 +12,18 @@ public struct SizeLimit: Hashable, Sendable {
     private var lostMin = Int.max
     private var arrivedMax = 0
 
-    /// Makes an empty record. Create it at the first loss, because the path may have changed since earlier successes.
+    /// Makes a tracker with no losses. Create it at the first loss, because earlier successes may have used another
+    /// path.
     public init() {}
 
-    /// A request got no response although it was alone on its connection.
+    /// Notes that a request with a payload of `bytes` got no response, although it was alone on its connection.
     public mutating func lost(_ bytes: Int) {
         lostCount += 1
         lostMin = min(lostMin, bytes)
     }
 
-    /// The record after an answered request; nil if it was as large as a lost one, so that size is not the cause.
+    /// Returns a copy that notes a response to a request of `bytes`. Returns nil if that is as large as a lost request,
+    /// which shows that size is not the cause.
     public func arrived(_ bytes: Int) -> SizeLimit? {
         guard bytes < lostMin else { return nil }
         var result = self
@@ -29,7 +31,7 @@ public struct SizeLimit: Hashable, Sendable {
         return result
     }
 
-    /// The finding, once two requests were lost and a smaller one arrived; nil before.
+    /// The sizes that show that large requests get lost; nil until two requests were lost and a smaller one arrived.
     public var finding: Finding? {
         lostCount > 1 && arrivedMax > 0 ? Finding(lost: lostMin, arrived: arrivedMax) : nil
     }

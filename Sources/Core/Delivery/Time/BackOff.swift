@@ -1,9 +1,9 @@
 internal import CarillonRandomness
 
-/// Exponential waiting between attempts: the n-th failure in a row waits between half of and the whole of
-/// `base * 2^(n-1)`, never more than `max`. The spread keeps many lanes from coming back in the same instant.
+/// An exponential backoff with jitter. After the n-th failure in a row, the wait is between 50% and 100% of
+/// `baseMilliseconds * 2^(n-1)` or of `maxMilliseconds`, whichever is less. Jitter keeps lanes from retrying together.
 public struct BackOff: Hashable, Sendable {
-    /// Wait after the first failure, in milliseconds; at least 1.
+    /// The longest wait after the first failure; at least 1. Jitter can halve it.
     public let baseMilliseconds: Int64
     /// Longest wait, in milliseconds; at least the base.
     public let maxMilliseconds: Int64

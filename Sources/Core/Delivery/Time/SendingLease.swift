@@ -6,14 +6,15 @@ public import CarillonPrimitives
 /// checked too: the lease ends as soon as it has expired on either clock. A step of the wall clock invalidates the
 /// lease until the coordinator has verified the clock again.
 public struct SendingLease: Hashable, Sendable {
-    /// A larger jump of the wall clock against the boot clock means that it was set or the machine was paused.
+    /// The most by which the wall clock may jump against the boot clock before the lease is invalid. A larger jump
+    /// means that the clock was set or the machine was paused.
     public static let stepMilliseconds: Int64 = 500
 
-    /// When it ends, in milliseconds since boot; `Int64.max`: never.
+    /// When the lease ends, in milliseconds since boot; `Int64.max` if it never does.
     public var untilBootMilliseconds: Int64
-    /// The agreed time minus the boot clock, in milliseconds; nil if clocks are not checked.
+    /// The offset to add to the boot clock to get the cluster's agreed time; nil if clocks are not checked.
     public var clockMilliseconds: Int64?
-    /// The node's shares of the cluster ceilings, which end with the lease.
+    /// This node's share of each app's cluster-wide rate limit. The shares expire with the lease.
     package var shares: [CeilingShare] = []
 
     /// Makes a lease; without `clockMilliseconds` the wall clock counts as right, whatever it shows.

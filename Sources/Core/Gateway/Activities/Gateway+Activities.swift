@@ -10,11 +10,12 @@ import Wire
 
 /// Routes requests about single cards and scheduled starts, and asks all owners for a page of activities.
 extension Gateway {
-    /// Checks the rights that these requests need in addition to the right to their activity.
+    /// Returns a fault if the caller may not restart this user's cards, or may not list this app's activities; else
+    /// nil. The right to the activity itself is checked separately.
     func refusal(ofActivities request: DeviceRequest, by user: String, isAdmin: Bool) -> Fault? {
         let (access, role): (AccessControl, Role) = (settings.access, isAdmin ? .admin : .producer)
         switch request.action {
-        // The phone listener has confined its request to the device in the JWT.
+        // Phones are exempt, because the phone listener has already restricted the request to the device in the JWT.
         case .operate(_, .restartCards) where user != ProducerProtocol.phoneCaller:
             let owner: [UInt8] = Array(request.user.utf8)
             if access.allows(user: user, role: role, app: request.app, startsFor: owner) { return nil }
@@ -46,7 +47,7 @@ extension Gateway {
             case .moveStarts, .cancelStarts: .schedule
             }
         guard core.featureLevel.supports(.cardControl) else {
-            // A phone would retry a refused check, and its tokens would wait behind it.
+            // Tell a phone to keep its card: it would retry a refused check, and delay its token registrations.
             guard operation.isCheck, !way.isNowhere else {
                 return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
             }

@@ -1,9 +1,10 @@
 import CarillonActivityTypes
 import Wire
 
-/// Keeps the audiences of other producers' starts out of listings.
+/// Hides the users and topics of a start from callers that have no right to them.
 extension Gateway {
-    /// Removes the users and topics that the caller may neither start nor manage.
+    /// Returns the reply without the users and topics that the caller may neither start activities for nor manage. Only
+    /// activity listings and activity reports are changed.
     func hidingAudiences(in reply: Reply, from request: PendingRequest) -> Reply {
         switch (reply, request.kind) {
         case (.activities(var part), .listing(let app)):

@@ -11,8 +11,8 @@ import Wire
 /// A node knows about a split while it serves any of its parts, which nearly every node does. Any other node forwards
 /// the request to the activity's owner as usual, whose gateway then directs it.
 extension Gateway {
-    /// Returns the request that the caller must still route, or nil if it has been passed on to its parts. The request
-    /// is addressed to one part if `call` names one, and is otherwise unchanged.
+    /// Passes a request about a split activity's devices on to its parts, and returns nil. Any other request is
+    /// returned for the caller to route, addressed to one part if `call.part` is set.
     mutating func directToParts(
         _ request: ProducerMessage, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment
     ) -> ProducerMessage? {
@@ -47,8 +47,8 @@ extension Gateway {
         finish(pending(request.message.sequence, .activity, request.call), response)
     }
 
-    /// Sends each share to its part. A token that moves is registered in its new part before it is removed from the old
-    /// one, so that a refusal leaves it where it was.
+    /// Sends each `Share` of a divided request to its part of the activity. A token that moves is registered in its new
+    /// part before it is removed from the old one, so that a refusal leaves it where it was.
     private mutating func pass(
         _ division: RequestDivider.Division, of request: SplitRequest, _ core: NodeCore, now: Moment
     ) {
@@ -106,7 +106,7 @@ struct SplitRequest {
 }
 
 extension ProducerMessage {
-    /// The activity of a request that concerns its tokens or cards.
+    /// The activity whose tokens or cards this request concerns; nil for any other request.
     fileprivate var targetOfDevices: Target? {
         switch self {
         case .activity(let query): return query.target
@@ -119,8 +119,8 @@ extension ProducerMessage {
         }
     }
 
-    /// The update tokens that it registers or removes; nil for other requests. A removal by user or device names no
-    /// tokens, but goes through the same search so that it does not overtake a registration.
+    /// The update tokens that this request registers or removes; nil for other requests. A removal by user or device
+    /// gives an empty list, so that it also waits for a `TokenSearch` and cannot overtake a registration.
     fileprivate var updateTokens: [[UInt8]]? {
         switch self {
         case .register(let registration), .unregister(let registration): return [registration.token.digits]

@@ -13,7 +13,8 @@ final class ListingCall: Hashable {
         (self.request, self.listing, missing) = (request, listing, partCount)
     }
 
-    /// Returns the response once every owner has responded or timed out.
+    /// Records one owner's response. Returns the merged page or a refusal once every owner has responded or timed out,
+    /// and nil until then.
     func take(_ message: GatewayMessage) -> GatewayMessage? {
         if case .nack(let nack) = message { refusal = nack }
         if let document = message.devicesDocument { parts.append(ActivityListPart(document)) }

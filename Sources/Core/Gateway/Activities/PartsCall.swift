@@ -3,7 +3,8 @@ import Wire
 
 /// Adds up the responses that the parts of a split activity give to one request.
 ///
-/// If any part refuses, so does the whole. Others may have applied their share, which a retry leaves as it is.
+/// If any part refuses, the whole request is refused. Other parts may have applied their share, which is safe to
+/// repeat.
 final class PartsCall: Hashable {
     let request: PendingRequest
     private let lineNumbers: [[Int]?]
@@ -14,7 +15,8 @@ final class PartsCall: Hashable {
         responses = Array(repeating: nil, count: lineNumbers.count)
     }
 
-    /// Returns the response once every part has responded or timed out.
+    /// Records the response of the part at `index`. Returns the combined response once every part has responded or
+    /// timed out, and nil until then.
     func take(_ message: GatewayMessage, of index: Int) -> GatewayMessage? {
         responses[index] = message
         let all: [GatewayMessage] = responses.compactMap(\.self)

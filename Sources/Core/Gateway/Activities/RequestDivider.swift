@@ -4,18 +4,20 @@ import CarillonOwner
 import LiveActivity
 import Wire
 
-/// Decides which parts of a split activity get a request, or which lines of it.
+/// Decides which parts of a split activity (its partitions and the activity itself) get a request. For a batch of
+/// tokens, it decides which part gets each line.
 struct RequestDivider {
     struct Share {
-        /// Nil for the activity itself.
+        /// The shard of the partition that gets the request; nil for the activity itself.
         let part: UInt16?
         let request: ProducerMessage
-        /// For a batch: the number that each of its lines has in the whole.
+        /// For a batch: the 1-based number that each line of `request` had in the caller's batch. Nil for other
+        /// requests.
         var lineNumbers: [Int]?
     }
 
     struct Division {
-        /// There is at least one share. The first one's response is the basis of the combined response.
+        /// The requests to send, at least one. The response to the first is the basis of the combined response.
         var shares: [Share] = []
         /// The tokens that move to another part, each with its new part and registration.
         var moves: [[UInt8]: HeldToken] = [:]
@@ -23,7 +25,8 @@ struct RequestDivider {
 
     private let request: SplitRequest
     private let owner: OwnerCore
-    /// Where the request's tokens are. Nil in a cluster with nodes of 0.4, which cannot be searched.
+    /// The registrations that a `TokenSearch` found for each of the request's tokens, with the part that has each. Nil
+    /// while the cluster has nodes of release 0.4, which cannot be searched.
     private let held: [[UInt8]: [HeldToken]]?
 
     init(_ request: SplitRequest, _ owner: OwnerCore, held: [[UInt8]: [HeldToken]]?) {
@@ -112,7 +115,8 @@ struct RequestDivider {
         return division
     }
 
-    /// Returns the token as it will be after it is registered for `given`, and whether another part has it now.
+    /// Returns the token's part and names as they will be after it is registered for the device `given`. `isMove` says
+    /// whether another part has the token now.
     private func place(_ digits: [UInt8], of given: DeviceName) -> (token: HeldToken, isMove: Bool) {
         let known: [HeldToken] = held?[digits] ?? []
         let staying: HeldToken? = known.first { stays($0, as: given) }
@@ -132,8 +136,8 @@ struct RequestDivider {
         return isSamePhone ? name.isNamed && owner.mayTakeOverGuest(given) : isOfPhone
     }
 
-    /// Fills in the fields that the line omits from the token's existing registration, which the new part does not
-    /// know.
+    /// Returns a batch line for a token that moves to another part, with omitted fields filled in from its existing
+    /// registration, which the new part does not have.
     private static func complete(_ line: TokenLine, from token: HeldToken, instance: UInt32?) -> [UInt8] {
         let texts: [(String, String)] = [
             ("token", text(line.digits)), ("user", text(token.name.user)), ("device", text(token.name.device)),

@@ -7,8 +7,8 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Asks one node which of the given update tokens are in its parts of a split activity. The user and device in a
-/// request do not determine the part, because the token may have been registered with others.
+/// Asks one node which of the given update tokens are in its parts of a split activity. A request's user and device do
+/// not determine the part, because the token may have been registered with another user or device, or with none.
 struct TokenSearch {
     /// The first frame, which distinguishes a search from a caller's request, whose first frame names its protocol.
     private static let marker: [UInt8] = Array("CRLT".utf8)
@@ -48,7 +48,7 @@ struct TokenSearch {
 }
 
 extension TokenSearch {
-    /// Nil if the frames are anything else.
+    /// Decodes a search from forwarded frames; nil if they are not a valid `TokenSearch`.
     init?(_ frames: [[UInt8]]) {
         guard frames.count == 2, frames[0] == Self.marker else { return nil }
         var (sequence, app, name, shards, tokens): (Int64, String, String, [UInt16], [[UInt8]]) = (0, "", "", [], [])
@@ -60,7 +60,8 @@ extension TokenSearch {
 }
 
 extension Gateway {
-    /// Asks the owners of all parts for the tokens, and calls `next` with those that they have.
+    /// Asks the owners of all parts of a split activity which of the tokens they have, and calls `next` with the
+    /// registrations found for each token.
     ///
     /// If a node fails to respond and `needsAll` is set, the request is refused. Otherwise that node is skipped, so
     /// that its failover delays only its own parts.

@@ -12,7 +12,7 @@ final class DeviceCall {
     private let limits: CallerLimits
     private let rights: DeviceRights
     private var result: BulkResult = BulkResult()
-    /// The line of each item that the core was given.
+    /// For each token or device update passed to the core, its 1-based line number in the request.
     private var lineNumbers: [Int] = []
 
     init(_ request: DeviceRequest, app: UInt16, _ rights: DeviceRights, _ limits: CallerLimits) {
@@ -21,7 +21,7 @@ final class DeviceCall {
 
     var isReadOnly: Bool { request.isReadOnly }
 
-    /// Parses the lines, if there are any. Call it once, on the owner.
+    /// Builds the core's input, and notes the lines that are invalid or not allowed. Call it once, on the owner.
     func input(origin: UInt64) -> OwnerInput {
         let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
         var query = DeviceQuery(app: app)

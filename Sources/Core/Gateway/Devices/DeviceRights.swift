@@ -4,14 +4,15 @@ import Wire
 /// What one caller may do with the devices and topics of one app.
 struct DeviceRights {
     let caller: String
-    /// Prefixes of user IDs.
+    /// The caller may manage the devices of users whose ID begins with one of these prefixes.
     let users: [[UInt8]]
-    /// Prefixes of topics.
+    /// The caller may use the topics that begin with one of these prefixes.
     let topics: [[UInt8]]
 
     func covers(topic: [UInt8]) -> Bool { topics.contains { topic.starts(with: $0) } }
 
-    /// Checks the header of a request to the device registry. The lines are checked when they are parsed.
+    /// Why the caller may not make this request to the device registry; nil if it may. The lines of a batch are checked
+    /// separately, when they are parsed.
     func refusal(of request: DeviceRequest) -> Fault? {
         let user = Array(request.user.utf8)
         switch request.action {
@@ -19,7 +20,7 @@ struct DeviceRights {
         case .update: return users.isEmpty ? refusal(user: []) : nil
         case .topic(let topic): return refusal(topic: Array(topic.utf8), field: "topic")
         case .list(let topic, _, _) where !topic.isEmpty:
-            // The registry hides the devices of other users.
+            // A whole topic may be listed with a right to any user: the registry omits other users' devices.
             let isWholeTopic = user.isEmpty && request.device.isEmpty && !users.isEmpty
             return refusal(topic: Array(topic.utf8), field: "topic") ?? (isWholeTopic ? nil : refusal(user: user))
         case .list, .remove, .erase, .removeDeviceTokens, .tokens, .removeUpdateTokens, .operate, .listActivities:

@@ -21,7 +21,7 @@ extension Gateway {
         if takeRoutineList(request, app, rights, call, core, now: now) { return }
         let state = DeviceCall(request, app: app, rights, limits(of: call.user))
         let way = request.target.map { core.route($0.name, now: now) } ?? core.routeRegistry(now: now)
-        // An older owner would only say that it does not know the command.
+        // An owner of an older release would respond with `unknownCommand`, so give the real reason here.
         if case .node = way, !core.featureLevel.supports(.deviceProfiles) {
             let nack = Nack(.upgradeIncomplete, sequence: request.sequence)
             return finish(pending(request.sequence, .devices(state), call), .nack(nack))
@@ -32,8 +32,8 @@ extension Gateway {
         direct(.devices(request), .devices(state), call, way, core, now: now) { .request(state.input(origin: $0)) }
     }
 
-    /// Refuses lines that a node of 0.3 would not understand. Card statuses get the same error as from such a node,
-    /// after which the kit sends its list without them.
+    /// Returns a fault if a device update uses a feature that a node of 0.3 lacks; else nil. A card's `status` gets the
+    /// same error as from such a node, after which CarillonKit sends its list of cards without statuses.
     private static func refusal(beforeCardControl request: DeviceRequest) -> Fault? {
         guard case .update(let lines) = request.action else { return nil }
         for index in 0..<lines.count {

@@ -7,10 +7,11 @@ import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// Acknowledges a phone's routine list of cards at once, and passes it to the owners without storing it
-/// (Docs/Internals/Registry.md).
+/// Handles a phone's *routine* list of the cards that it shows, which the device registry need not store. The list is
+/// acknowledged at once and passed to the owners of the activities (Docs/Internals/Registry.md).
 extension Gateway {
-    /// Handles a routine list. Returns false for any other request, which must go to the registry's owner.
+    /// If the request is only a phone's list of cards that need not be stored (`OwnerCore.isRoutine`), acknowledges it,
+    /// passes it to all nodes and returns true. Any other request must go to the device registry's owner.
     mutating func takeRoutineList(
         _ request: DeviceRequest, _ app: UInt16, _ rights: DeviceRights, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Bool {
@@ -41,7 +42,7 @@ extension Gateway {
         }
     }
 
-    /// Takes the lists that another node has relayed.
+    /// Passes to the core the phones' lists of cards that another node has relayed. No response is sent.
     mutating func takeLists(_ forward: Forward, now: Moment) {
         guard case .frames(let frames) = forward.content,
             case .success(.devices(let request)) = ProducerMessage.decode(frames),
@@ -55,7 +56,7 @@ extension Gateway {
         effects.append(.input(.cardLists(lists)))
     }
 
-    /// Nil unless the line has nothing but a list of cards.
+    /// Parses a device line as a `CardList`; nil if it is invalid, is not allowed, or has more than a list of cards.
     private static func list(in bytes: [UInt8], _ app: UInt16, _ rights: DeviceRights, now: Moment) -> CardList? {
         guard let line = try? DeviceLine(bytes), let cards = line.cards, rights.refusal(of: line) == nil,
             line.tokens.isEmpty, line.traits == DeviceTraits(), line.environment == nil, !line.controlsCards,

@@ -1,6 +1,6 @@
 import Wire
 
-/// Collects phones' routine lists of cards, so that the other nodes get many in one message.
+/// Batches the lists of cards that phones report, so that the other nodes get many of them in one message.
 struct ListRelay {
     struct Batch {
         let user: [UInt8]
@@ -8,14 +8,16 @@ struct ListRelay {
         var lines: JSONLines = JSONLines()
     }
 
-    /// The request number of a relayed batch. The gateway never assigns it, and such a batch gets no response.
+    /// The `Forward.request` that marks a batch of card lists. No other request has this number, and it gets no
+    /// response.
     static let request: UInt64 = .max - 1
-    /// A list is dated this far back, so that it never counts as newer than it is.
+    /// The longest that a card list is assumed to take to reach a node. Its time is set back by this much, so that it
+    /// never counts as newer than it is.
     static let transitMilliseconds: Int64 = 1_000
     private static let gatherMilliseconds: Int64 = 200
 
     private var batches: [Batch] = []
-    /// In milliseconds since boot.
+    /// When the batches are to be sent, in milliseconds since boot; nil if there are none.
     private(set) var deadline: Int64?
 
     mutating func add(_ line: [UInt8], of user: [UInt8], app: String, now: Int64) {

@@ -8,7 +8,8 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Asks one node whether it has update tokens of a user or device that is signing out. The registry does not know them.
+/// Asks one node whether it has update tokens of a user or device that is signing out. It is needed when the device
+/// registry does not know that user or device.
 struct SignOutSearch {
     /// The first frame, which distinguishes a search from a caller's request, whose first frame names its protocol.
     private static let marker: [UInt8] = Array("CRLS".utf8)
@@ -30,7 +31,7 @@ struct SignOutSearch {
         coder.bytes(&device, limit: Int(UInt16.max))
     }
 
-    /// Nil if the frames are anything else.
+    /// Decodes a search from forwarded frames; nil if they are not a valid `SignOutSearch`.
     static func decode(_ frames: [[UInt8]]) -> SignOutSearch? {
         guard frames.count == 2, frames[0] == marker else { return nil }
         var search: SignOutSearch = SignOutSearch()
@@ -38,13 +39,14 @@ struct SignOutSearch {
     }
 }
 
-/// Joins the registry's response to a sign-out with the result of the search.
+/// Combines the device registry's response to a sign-out with the results of the `SignOutSearch` on all nodes.
 private final class SignOutCall {
     var response: GatewayMessage?
     var findsTokens: Bool?
     private var isAnswered: Bool = false
 
-    /// Returns the caller's response once, as soon as it is known.
+    /// Returns the caller's response the first time that it is complete, and otherwise nil. It waits for the search
+    /// only if the registry changed nothing.
     func takeResponse(sequence: Int64) -> GatewayMessage? {
         guard !isAnswered, var response else { return nil }
         if var removed = response.devicesDocument.map(RemovedDevices.init), !removed.changed {
@@ -96,7 +98,7 @@ extension Gateway {
 
     mutating func answer(_ search: SignOutSearch, _ call: Call, _ core: NodeCore) {
         let request: PendingRequest = pending(search.sequence, .activity, call)
-        // A relay cannot tell which node the search is meant for.
+        // Refuse a search that came here to be relayed, because it does not say which node it is meant for.
         guard let app = appIndex(Array(search.app.utf8)[...]), !call.isOnDetour else {
             return refuse(request, Fault(.noAnswer))
         }

@@ -9,14 +9,14 @@ import Wire
 /// Translates one request of an export or import into an input for the core, and the core's reply into its response.
 final class TransferCall {
     private let request: TransferRequest
-    /// The lines that the core was not given.
+    /// The import lines that were not passed to the core, because they are invalid or belong to another node.
     private var withheld: ImportResult = ImportResult()
 
     init(_ request: TransferRequest) { self.request = request }
 
     var isReadOnly: Bool { request.lines == nil }
 
-    /// Parses the lines. Call it once, on the owner.
+    /// Builds the core's operation. An import keeps only the records whose key `isLocal`. Call it once, on the owner.
     func operation(isLocal: (Key?) -> Bool) -> TransferInput.Operation {
         switch request {
         case .export(let cursor): return .export(cursor)
@@ -68,7 +68,7 @@ extension Gateway {
         }
     }
 
-    /// An export has the data of all apps, so an admin whose `apps` leave one out may not transfer.
+    /// Refuses an export or import unless the user is an admin of all apps, because it covers all their data.
     func refusal(ofTransferBy user: String, sequence: Int64) -> Nack? {
         settings.apps.first { !settings.access.allows(user: user, role: .admin, app: $0, name: []) }.map { app in
             let detail = "Export and import need an admin of all apps: add \(app) to `apps` in [admin.\(user)]"

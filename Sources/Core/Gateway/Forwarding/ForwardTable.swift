@@ -10,10 +10,10 @@ import Wire
 /// - `counts`, `countsByUser` and `detours` count the current entries, and hold no zero counts.
 /// - The relayed requests of a shard all use the same relay, provided that callers check `keepsOrder` before `add`.
 struct ForwardTable {
-    /// Most requests under way.
+    /// The most forwarded requests that may wait for a response.
     static let capacity = 65_536
-    /// Most requests of one user over all sessions, so that one user's requests to a hanging node cannot fill the
-    /// table.
+    /// The most forwarded requests of one user over all its sessions, so that its requests to a hanging node cannot
+    /// fill the table.
     static let nameMax = capacity / 4
 
     private struct Destination: Hashable {
@@ -34,7 +34,7 @@ struct ForwardTable {
     private var head = 0
     private var counts: [Destination: Int] = [:]
     private var countsByUser: [[UInt8]: Int] = [:]
-    /// For each shard with requests on a detour, the relaying node and the number of requests.
+    /// For each shard with requests that go through a third node (a *detour*), that node and the number of requests.
     private var detours: [UInt16: (node: NodeID, count: Int)] = [:]
 
     var count: Int { entries.count }
@@ -73,13 +73,14 @@ struct ForwardTable {
         return owner == neighbour || !counts.keys.contains { $0.node == owner }
     }
 
-    /// Whether the request keeps its order in both of its shards.
+    /// Whether a request for `owner` can go via `neighbour` without overtaking earlier requests for its `shard` or its
+    /// `secondShard`.
     func keepsOrder(of request: OutgoingRequest, for owner: NodeID, by neighbour: NodeID) -> Bool {
         keepsOrder(of: request.shard, for: owner, by: neighbour)
             && keepsOrder(of: request.secondShard, for: owner, by: neighbour)
     }
 
-    /// Whether requests for this shard are on a detour.
+    /// Whether requests for this shard were sent through a relaying node and still wait for a response.
     func isOnDetour(_ shard: UInt16) -> Bool { detours[shard] != nil }
 
     /// Removes an answered request. Returns false if it was not sent to this node or has already been given up.

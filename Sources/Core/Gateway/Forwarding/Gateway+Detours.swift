@@ -9,7 +9,7 @@ import Wire
 /// takes at most one detour. To keep their order, the requests for a shard use one route at a time; those on another
 /// route must first be answered or given up.
 extension Gateway {
-    /// How often the relay rotates when the coordinator cannot be used, in milliseconds.
+    /// If the coordinator cannot be the relay, the connected nodes take turns as relay for this long each.
     private static let turnMilliseconds: Int64 = 10_000
 
     /// The next hop towards `member`: the member itself or a relay; nil if no route is usable now.
@@ -24,21 +24,21 @@ extension Gateway {
         return forwards.keepsOrder(of: request, for: member.id, by: neighbour.id) ? neighbour : nil
     }
 
-    /// Refuses local requests while earlier ones for the shard are on a detour. Forwarded requests pass, because they
-    /// may be those earlier ones.
+    /// Returns `way`, or a refusal if it is `here` while this node's earlier requests for the shard are still being
+    /// relayed. Requests from other nodes are not refused, because they may be those earlier ones.
     func inOrder(_ way: Routing, of shard: @autoclosure () -> UInt16?, _ call: Call) -> Routing {
         guard forwards.hasDetours, way == .here, call.hops == 0, let shard = shard(), forwards.isOnDetour(shard)
         else { return way }
         return .nowhere(Fault(.shardMoves, "Earlier requests for shard \(shard) are still being relayed"))
     }
 
-    /// The route of an event for this key.
+    /// Where to send an event for this key. It is refused if it would overtake requests that are still being relayed.
     func route(_ key: Key, _ call: Call, _ core: NodeCore, now: Moment) -> Routing {
         inOrder(core.route(key, now: now), of: core.shard(of: key), call)
     }
 
-    /// Handles a request that has no route. A node without a lease may have an outdated placement, so if it is missing
-    /// links it tries a relay, which may know more. Otherwise the request is refused.
+    /// Refuses a request that has no route, or sends it to a relay. The relay is tried if this node has no lease and
+    /// cannot reach some live member, because its view of who owns the shard may then be outdated.
     @inline(never)
     mutating func refuseOrAskAnother(
         _ request: OutgoingRequest, _ call: Call, _ fault: Fault, _ core: NodeCore, now: Moment

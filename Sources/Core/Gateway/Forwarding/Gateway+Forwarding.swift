@@ -185,8 +185,7 @@ extension Gateway {
                 refuseOutdated(request.sequence, peer)
             case .success(let request):
                 let user = String(decoding: forward.user, as: UTF8.self)
-                // Only the forwarding node has authenticated the caller, so the command is audited here too, with that
-                // node's name.
+                // The forwarding node alone authenticated the caller, so audit the command here too, naming that node.
                 if request.isAudited(ofAdmin: settings.access.isAdmin(forwarded: user)) {
                     let node = core.member(header.sender)?.member.name ?? ""
                     call.audited = AuditedCommand(request, of: user, through: node)
@@ -256,7 +255,7 @@ extension Gateway {
             if let target = request.target { return mayUse(target, user) }
             let rights = settings.access.deviceRights(user: user, isAdmin: request.isFromAdmin, app: request.app)
             return rights.refusal(of: request) == nil
-        // The caller's own node has checked the role, which is not forwarded.
+        // Roles are not forwarded, so rely on the check of the caller's own node.
         case .nodeStatus(let query): return query.mayNeedAnother
         case .placement(let request): return request.action == .status || settings.access.isAdmin(forwarded: user)
         case .reload(let reload): return reload.node != nil && settings.access.isAdmin(forwarded: user)

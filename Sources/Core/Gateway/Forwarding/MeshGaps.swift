@@ -1,6 +1,7 @@
 /// Tracks live members that this node has had no connection to for a while. A third node may still reach them.
 package struct MeshGaps {
-    /// Long enough for a dead member to be declared dead, and for a broken connection to be reopened.
+    /// How long a member must be disconnected before requests to it are relayed. It is long enough for a dead member to
+    /// be declared dead, and for a broken connection to be reopened.
     static let timeoutMilliseconds: Int64 = 3_000
     private static let everyMilliseconds: Int64 = 500
 
@@ -11,13 +12,13 @@ package struct MeshGaps {
     /// Whether it is time to check again which members are connected.
     package func isDue(now: Int64) -> Bool { now >= lookAt }
 
-    /// Takes the names of all living members that are not connected now.
+    /// Records which live members are disconnected now, by name. All others count as connected.
     package mutating func look(_ names: [String], now: Int64) {
         lookAt = now + Self.everyMilliseconds
         since = Dictionary(names.map { ($0, since[$0] ?? now) }, uniquingKeysWith: min)
     }
 
-    /// Whether there has been no connection to a living member for a while.
+    /// Whether this live member has been disconnected for at least `timeoutMilliseconds`.
     package func contains(_ name: String, now: Int64) -> Bool {
         since[name].map { now - $0 >= Self.timeoutMilliseconds } ?? false
     }

@@ -12,7 +12,7 @@ struct OutgoingRequest {
     var secondShard: UInt16?
     var receipts = false
 
-    /// An event, which was inspected here.
+    /// Prepares an event with its `Inspection`, so that the owner need not lint the payload again.
     init(_ publish: Publish, _ inspection: Inspection, _ core: NodeCore) {
         content = .event(publish, inspection)
         sequence = publish.sequence
@@ -22,7 +22,7 @@ struct OutgoingRequest {
         receipts = publish.receipts
     }
 
-    /// Any request other than an event.
+    /// Prepares a caller's request other than an event, for the owner of `shard` if it has one.
     init(_ request: ProducerMessage, _ kind: PendingRequest.Kind, shard: UInt16?) {
         content = .frames(request.frames())
         sequence = request.sequence

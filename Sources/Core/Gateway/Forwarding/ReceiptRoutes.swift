@@ -1,7 +1,8 @@
 import CarillonDelivery
 
-/// Maps the local origin of an event that was forwarded here to the node that gets its receipts. No receipt is marked
-/// as the last, so routes are kept in a ring: a new route evicts the oldest, whose receipts are then dropped.
+/// For each event that was forwarded here, the node that gets its receipts, by the event's origin (its ID in
+/// `RequestTable`). No receipt is marked as the last, so a new route evicts the oldest, whose receipts are then
+/// dropped.
 struct ReceiptRoutes {
     static let capacity = 65_536
 

@@ -6,9 +6,9 @@ package import Wire
 ///
 /// A document is cached for four times as long as it took to write, and writing shares a budget of a fifth of the time.
 package struct DocumentShelf {
-    /// Writing may take one part in this many of the elapsed time.
+    /// Writing documents may take `1 / share` of the elapsed time.
     private static let share: Int64 = 5
-    /// What may be spent at once, in nanoseconds.
+    /// The most writing time that the budget can save up, in nanoseconds.
     private static let reserveMax: Int64 = 200_000_000
     private static let entriesMax = 64
 
@@ -22,7 +22,8 @@ package struct DocumentShelf {
     /// Makes an empty shelf with a full budget.
     package init() {}
 
-    /// The response to a query that is not routed; `document` is nil if the budget was used up.
+    /// Builds the response to a query that this node answers itself: the document, or a refusal if `document` is nil
+    /// because the time budget is used up.
     package static func response(_ query: DocumentQuery, with document: [UInt8]?) -> GatewayMessage {
         if let document { return .nodeStatus(sequence: query.sequence, document: document) }
         return .nack(Nack(noTime.code, sequence: query.sequence, detail: noTime.detail, retryMilliseconds: 500))
@@ -46,7 +47,7 @@ package struct DocumentShelf {
         return subject == .status || reserve > 0
     }
 
-    /// Charges the time for a document that is not cached.
+    /// Deducts the time that writing a document took from the budget, without caching the document.
     package mutating func charge(_ nanoseconds: Int64) { reserve = max(reserve - nanoseconds, -Self.reserveMax) }
 
     /// Charges the writing time to the budget, and caches the document if its subject allows.

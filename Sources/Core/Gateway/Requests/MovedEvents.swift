@@ -4,11 +4,11 @@ import Wire
 /// know where receipts go, so the gateway polls for their `status` until it is final, or for five minutes.
 struct MovedEvents {
     static let capacity = 16_384
-    /// The most queries in one round of polling, so that they leave room for the requests of producers.
+    /// The most `status` queries in one round of polling, so that they leave room for the requests of producers.
     private static let questionsMax = 256
     /// The time between two rounds, and the first delay between two queries about an event, in milliseconds.
     private static let lookMilliseconds: Int64 = 250
-    /// The pause doubles up to this.
+    /// The longest delay between two queries about one event. The delay doubles after each query until it gets here.
     private static let pauseMillisecondsMax: Int64 = 16_000
     /// How long an event is polled. One without a subscriber, or scheduled far ahead, may stay unsettled for hours.
     static let followMilliseconds: Int64 = 300_000
@@ -24,7 +24,7 @@ struct MovedEvents {
         fileprivate var isAsked = false
         fileprivate var dueAt = Int64.min
         fileprivate var pause = MovedEvents.lookMilliseconds
-        /// No query is scheduled after this time, which the first query sets.
+        /// When polling for this event stops, in milliseconds since boot: `followMilliseconds` after its first query.
         fileprivate var endsAt = Int64.max
     }
 
@@ -46,8 +46,8 @@ struct MovedEvents {
         return true
     }
 
-    /// The events to query now, longest due first. New ones come first of all, because a busy key soon forgets an
-    /// event. The caller must call `answered` for each.
+    /// Returns the events whose status to query now, and marks them as asked. New ones come first, because a busy key
+    /// soon forgets an event, and then the longest overdue. The caller must call `answered` for each.
     mutating func takeDue(now: Int64, wallMilliseconds: Int64) -> [(number: UInt64, event: Event)] {
         guard !events.isEmpty, now >= lookAt else { return [] }
         lookAt = now + Self.lookMilliseconds
@@ -64,7 +64,8 @@ struct MovedEvents {
         }
     }
 
-    /// Ends a query. Removes and returns its event if the status is final or the time for polling is over.
+    /// Notes the response to an event's query. Removes and returns the event if its status is final or the time for
+    /// polling is over; otherwise returns nil.
     @discardableResult mutating func answered(_ number: UInt64, isFinal: Bool) -> Event? {
         askedCount -= 1
         events[number]?.isAsked = false

@@ -4,11 +4,12 @@ import Wire
 /// Holds events while their channel is created on demand. Later events for the channel queue behind them, so that
 /// states stay in order. Events beyond the capacity are refused.
 struct NewChannels {
-    /// Most events that wait, of all channels; each has some kilobytes. A timeline entry counts as an event.
+    /// The most events that may wait, over all channels, since each takes some kilobytes. A timeline entry counts as
+    /// one.
     static let eventsMax = 4_000
-    /// Most events of one user, so that one producer cannot keep the others from making channels.
+    /// The most waiting events of one user, so that one producer cannot keep the others from creating channels.
     static let userEventsMax = eventsMax / 4
-    /// How long events wait, in milliseconds. Creating a channel takes a request to APNs.
+    /// How long events wait for APNs to create their channel before they are refused.
     static let timeoutMilliseconds: Int64 = 10_000
 
     struct Waiting {
@@ -49,8 +50,8 @@ struct NewChannels {
         channels[key, default: Channel(until: now + Self.timeoutMilliseconds)].events.append(event)
     }
 
-    /// Records a refusal to create the channel. After a success, events still wait until the channel is in the local
-    /// log.
+    /// Handles the response to the request that creates a channel, and stores it if it is a refusal. After a success,
+    /// the events still wait until this node knows the channel (`NodeCore.hasChannel`).
     mutating func answered(_ key: Key, _ response: GatewayMessage) {
         if case .nack(let nack) = response { channels[key]?.refusal = nack }
     }

@@ -11,13 +11,13 @@ enum Caller: Hashable {
     case joint(UInt64, Half)
     /// The gateway itself, for events that wait for this channel; see `NewChannels`.
     case newChannel(Key)
-    /// The gateway itself, which asks what became of this one of its `MovedEvents`.
+    /// The gateway itself, which polls the status of the event with this number in `MovedEvents`.
     case movedEvent(UInt64)
     /// The gateway itself, which asks one owner for its part of a page of activities.
     case listing(ListingCall)
     /// The gateway itself, which asks one part of a split activity for its share of a request.
     case part(PartsCall, index: Int)
-    /// The gateway itself, which needs the response to go on with a request.
+    /// The gateway itself, which collects the response in this `Step` and then continues a caller's request.
     case step(Step)
 
     enum Half: Hashable {
@@ -30,7 +30,7 @@ enum Caller: Hashable {
 package struct PeerCall: Hashable, Sendable {
     /// The forwarding node.
     package let node: NodeID
-    /// The generation of the forwarding node.
+    /// Identifies the run of the forwarding node, so that no response goes to it after a restart.
     package let generation: UInt64
     let request: UInt64
     let session: UInt64
@@ -39,16 +39,17 @@ package struct PeerCall: Hashable, Sendable {
 /// The caller's details that accompany a request while it is routed.
 struct Call {
     let caller: Caller
-    /// The name in the caller's certificate.
+    /// The name in the caller's certificate or token; empty without authentication.
     let user: [UInt8]
     /// How many nodes have forwarded the request before this one.
     var hops: UInt8 = 0
     /// The command to write to the audit log once the response is known.
     var audited: AuditedCommand?
-    /// Added to the event's acknowledgement. They stay on the producer's node when the event is forwarded.
+    /// Lint warnings to add to the event's ack. They stay on the producer's node when the event is forwarded.
     var warnings: [WireFinding] = []
 
-    /// The part of a split activity that was chosen for the request, as in `Forward.part`.
+    /// The shard of the partition that the request is addressed to, or `Shard.registry` for the split activity itself.
+    /// Nil if no part has been chosen.
     var part: UInt16?
 
     /// A special value of `hops`: the caller's node cannot reach the destination and asks the receiver to relay the
@@ -77,7 +78,7 @@ struct PendingRequest {
         case devices(DeviceCall)
         case transfer(TransferCall)
 
-        /// Whether it changes nothing.
+        /// Whether the request is read-only, and so may be forwarded a second time.
         var isQuestion: Bool {
             switch self {
             case .get, .status, .activity, .listing, .document: true
@@ -88,7 +89,8 @@ struct PendingRequest {
             }
         }
 
-        /// Whether its response waits until enough replicas have the shard's changes, which may never happen.
+        /// Whether the response waits until enough replicas have the shard's changes. That may never happen, so it
+        /// needs a timeout.
         var waitsForReplicas: Bool {
             switch self {
             case .publish, .get, .status, .register, .activity, .forget, .cards, .schedule, .devices, .transfer: true
@@ -100,14 +102,14 @@ struct PendingRequest {
 
     let sequence: Int64
     let kind: Kind
-    /// What the shell's clock showed when the request was taken.
+    /// The value of `Gateway.nanoseconds` when the request was received, for measuring latency.
     let takenAtNanoseconds: Int64
     var caller = Caller.session(0)
-    /// As in `Call`.
+    /// The name in the caller's certificate or token; empty without authentication.
     var user: [UInt8] = []
-    /// As in `Call`.
+    /// The command to write to the audit log once the response is known; nil if the request is not audited.
     var audited: AuditedCommand?
-    /// As in `Call`.
+    /// Lint warnings to add to the event's ack.
     var warnings: [WireFinding] = []
     /// When this node gives up waiting for its own core, in milliseconds since boot.
     var deadline = Int64.max

@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 package import Wire
 
 extension FunnelView {
-    /// Converts the owner's counts for the producer protocol and the console.
+    /// Converts the owner's counts of how far a start's devices have got into their form in the producer protocol.
     package init(_ funnel: StartFunnel) {
         self.init()
         (targeted, sent, accepted) = (funnel.targeted, funnel.sent, funnel.accepted)

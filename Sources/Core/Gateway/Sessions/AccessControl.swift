@@ -18,9 +18,9 @@ extension Role {
 package struct AccessControl: CallerRights {
     /// The rights that one configuration section grants.
     package struct Grant: Sendable {
-        /// Apps by name; `*` for all.
+        /// The names of the apps that the caller may use; `*` stands for all.
         let apps: [String]
-        /// Prefixes of the names that the caller may use.
+        /// Prefixes of the activity and channel names that the caller may use.
         let prefixes: [[UInt8]]
         /// Prefixes of the users whose device tokens the caller may register.
         let devices: [[UInt8]]
@@ -34,8 +34,8 @@ package struct AccessControl: CallerRights {
         /// Whether the caller's events create missing channels.
         let makesChannels: Bool
 
-        /// Makes a grant; an empty prefix matches everything. A topic can contain any user, so without `topics` only a
-        /// right for all users extends to topics.
+        /// Makes a grant; an empty prefix matches everything. Without `topics`, the caller gets all topics if it has a
+        /// right for all users, and otherwise none, because a topic can contain any user.
         package init(
             apps: [String], prefixes: [String], devices: [String], starts: [String], topics: [String]? = nil,
             makesChannels: Bool = false
@@ -58,13 +58,13 @@ package struct AccessControl: CallerRights {
 
     private let producers: [String: Grant]
     private let admins: [String: Grant]
-    /// Readers that may see payloads.
+    /// The apps and names whose payloads each reader may see, by the reader's name.
     private let readers: [String: Grant]
-    /// Readers that may export.
+    /// The names of the readers that may export.
     private let exporters: Set<String>
     private let insecure: Bool
 
-    /// `insecure`: nobody is authenticated, and everybody may do everything.
+    /// Takes the grants by caller name. With `insecure`, nobody is authenticated, and everybody may do everything.
     package init(
         producers: [String: Grant], admins: [String: Grant], readers: [String: Grant] = [:],
         exporters: Set<String> = [], insecure: Bool
@@ -76,7 +76,7 @@ package struct AccessControl: CallerRights {
         self.insecure = insecure
     }
 
-    /// Whether the request is an export by a reader that may take one. `role` is nil for forwarded requests.
+    /// Whether the request is an export, and the caller a reader that may export. `role` is nil for forwarded requests.
     func isReadersExport(_ request: ProducerMessage, user: String, role: Role?) -> Bool {
         role ?? .reader == .reader && request.isExport && exporters.contains(user)
     }
@@ -120,7 +120,7 @@ package struct AccessControl: CallerRights {
         return grant.prefixes
     }
 
-    /// Whether an event of this user makes the channel that it is for.
+    /// Whether an event of this producer creates its channel if that does not exist (`makes_channels`).
     func makesChannels(user: String, role: Role?) -> Bool {
         role == .producer && producers[user]?.makesChannels == true
     }
@@ -152,40 +152,41 @@ package struct AccessControl: CallerRights {
             || allows(user: user, role: .admin, app: app, name: name)
     }
 
-    /// The same for the tokens that belong to the devices of `owner`.
+    /// Whether the caller of a forwarded request may manage the device tokens of `owner`, as a producer or an admin.
     package func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool {
         allows(user: user, role: .producer, app: app, devicesOf: owner)
             || allows(user: user, role: .admin, app: app, devicesOf: owner)
     }
 
-    /// The same for activities that start on the devices of `owner`.
+    /// Whether the caller of a forwarded request may start activities for `owner`, as a producer or an admin.
     package func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool {
         allows(user: user, role: .producer, app: app, startsFor: owner)
             || allows(user: user, role: .admin, app: app, startsFor: owner)
     }
 
-    /// The same for activities that start on the devices that follow `topic`.
+    /// Whether the caller of a forwarded request may start activities for `topic`, as a producer or an admin.
     package func allowsForwarded(user: String, app: String, startsTopic topic: [UInt8]) -> Bool {
         allows(user: user, role: .producer, app: app, startsTopic: topic)
             || allows(user: user, role: .admin, app: app, startsTopic: topic)
     }
 
-    /// Whether the caller may see that a start is for `owner`: it may start that user, or manage their devices.
+    /// Whether the caller `user` may see that a start is for the app's user `owner`. It may if it can start activities
+    /// for `owner` or manage their devices.
     func shows(user owner: String, to user: String, app: String) -> Bool {
         allowsForwarded(user: user, app: app, startsFor: Array(owner.utf8))
             || allowsForwarded(user: user, app: app, devicesOf: Array(owner.utf8))
     }
 
-    /// The same for a topic.
+    /// Whether the caller may see that a start is for `topic`. It may if it can start or manage that topic.
     func shows(topic: [UInt8], to user: String, app: String) -> Bool {
         allowsForwarded(user: user, app: app, startsTopic: topic)
             || [Role.producer, .admin].contains { allows(user, $0, app, \.managedTopics, of: topic) }
     }
 
-    /// Whether another node's caller may do what only admins may.
+    /// Whether the caller of a forwarded request is configured as an admin on this node. Always true if `insecure`.
     func isAdmin(forwarded user: String) -> Bool { insecure || admins[user] != nil }
 
-    /// Whether this user may touch this name of this app. Without authentication everybody may.
+    /// Whether this caller may use an activity or channel name of this app. Without authentication everybody may.
     func allows(user: String, role: Role?, app: String, name: ArraySlice<UInt8>) -> Bool {
         if insecure { return true }
         switch role {

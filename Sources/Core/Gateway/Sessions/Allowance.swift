@@ -29,8 +29,8 @@ final class Allowance {
         limits.requestsPerSecond == .max || requests.take(now: bootMilliseconds)
     }
 
-    /// Charges the rest of the weight of a request that has been charged as one. The charge is at most half a second's
-    /// worth, because a caller with a low rate could otherwise never afford the request.
+    /// Charges the remaining `weight - 1` of a request that `take` has charged as one; false if that exceeds the rate.
+    /// The charge is capped at half a second's worth, or a caller with a low rate could never afford the request.
     func takeRest(ofWeight weight: Int, now bootMilliseconds: Int64) -> Bool {
         limits.requestsPerSecond == .max
             || requests.take(min(weight - 1, limits.requestsPerSecond / 2), now: bootMilliseconds)

@@ -3,7 +3,7 @@ package import Wire
 /// A command to be written to the audit log once its result is known. It is a class to keep requests small, since most
 /// have none.
 package final class AuditedCommand: Sendable {
-    /// Who gave it.
+    /// The caller that gave the command.
     package let who: Who
     package let request: ProducerMessage
 

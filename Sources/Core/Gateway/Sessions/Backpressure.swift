@@ -1,7 +1,7 @@
 /// Reduces the producers' credit while many responses wait for the disk, so that producers pause before the node's
 /// queue is full.
 struct Backpressure {
-    /// Responses that may wait for the disk before credit shrinks to a quarter.
+    /// The number of responses waiting for the disk at which credit shrinks to a quarter.
     let high: Int
     /// The number of waiting responses at which full credit is restored.
     let low: Int
@@ -14,10 +14,10 @@ struct Backpressure {
         self.fullCredit = fullCredit
     }
 
-    /// What each session may have unanswered now.
+    /// How many publishes each session may currently have unanswered.
     var credit: Int { isTight ? max(1, fullCredit / 4) : fullCredit }
 
-    /// Notes how many responses wait; whether the credit has changed.
+    /// Notes how many responses wait for the disk, and returns whether that changed `credit`.
     mutating func observe(waiting: Int) -> Bool {
         let wasTight = isTight
         if waiting >= high { isTight = true }

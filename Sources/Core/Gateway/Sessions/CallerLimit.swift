@@ -2,7 +2,7 @@ package import Codes
 
 /// A limit that a caller can exceed, named as in `[producer.NAME]` and in the metrics.
 package enum CallerLimit: String, CaseIterable, Sendable {
-    /// Connections, and the sessions on them.
+    /// The number of connections and sessions that a caller may have open.
     case connections
     case connectionsPerMinute = "connections_per_minute"
     case httpRequests = "http_requests"
@@ -12,11 +12,11 @@ package enum CallerLimit: String, CaseIterable, Sendable {
     case deviceTokens = "device_tokens"
     case updateTokens = "update_tokens"
     case channels
-    /// Lines of HTTP batches that are under way. There is no setting for it.
+    /// The number of lines in a caller's unanswered HTTP batches. There is no setting for it.
     case batchLines = "batch_lines"
     /// Work at the HTTP listener that the request rate does not cover. There is no setting for it.
     case httpWork = "http_work"
-    /// Commands that the audit log records. There is no setting for it.
+    /// The rate of commands that the audit log records. There is no setting for it.
     case commands
     /// Deliberate abuse: flooding a connection with bytes that form no message, or claiming a ZeroMQ identity that the
     /// client may not use. There is no setting for it.
@@ -25,7 +25,7 @@ package enum CallerLimit: String, CaseIterable, Sendable {
     /// The refusal text for a limit that has a setting.
     func reached(by caller: String, value: Int) -> String { "\(caller) has reached its limit `\(rawValue)` = \(value)" }
 
-    /// The limit that a refusal names; nil when it is about something else.
+    /// The limit that a `producerLimit` or `nodeLimit` fault names in its `place`; nil for any other fault.
     package init?(of fault: Fault) {
         guard fault.code == .producerLimit || fault.code == .nodeLimit else { return nil }
         self.init(rawValue: fault.place)

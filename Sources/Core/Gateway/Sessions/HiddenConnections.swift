@@ -6,28 +6,29 @@
 /// silent connections in the meantime.
 package struct HiddenConnections: Sendable {
     private struct Account {
-        /// The key's connections, open or closed, that have delivered no message.
+        /// How many of the key's connections, open or closed, have delivered no message.
         var silent = 0
         /// How many of the hidden connections may have been this key's.
         var charged = 0
-        /// How many were certainly this key's, because they sent a message after being counted.
+        /// How many hidden connections were certainly this key's, because they sent a message after being counted.
         var proven = 0
     }
 
-    /// The least limit for a key. A lower one could shut out a producer that was merely idle during an attack.
+    /// How many hidden connections a key is always allowed, even if its `connections` limit is lower. Fewer could shut
+    /// out a producer that was merely idle during an attack.
     static let limitMin = 64
-    /// How many silent connections trigger a count. Counts are batched because each uses up one of libzmq's generated
-    /// identities, which helps an attacker that waits for libzmq to reach the identity that it has claimed.
+    /// How many connections without a message make the listener count the hidden ones. Counts are batched because each
+    /// uses up one of libzmq's generated identities, which helps an attacker that has claimed a later one.
     private static let batch = 8
-    /// The time that a client gets for its first message before it makes a count due.
+    /// How long a new connection may go without a message before it counts towards `batch`.
     private static let graceMilliseconds: Int64 = 1_000
 
     private var accounts: [String: Account] = [:]
-    /// Silent connections that no count has covered yet, oldest first.
+    /// The connections without a message that no call of `counted` has covered yet, oldest first.
     private var uncounted: [(connection: UInt64, key: String, at: Int64)] = []
     private var highestCount = 0
 
-    /// Whether the key may have more hidden connections than both `connections` and `limitMin`.
+    /// Whether the CURVE key's suspected and proven hidden connections exceed both `connections` and `limitMin`.
     func hasTooMany(_ key: String, connections: Int) -> Bool {
         guard let account = accounts[key] else { return false }
         return account.proven + min(account.silent, account.charged) > max(connections, Self.limitMin)
@@ -44,16 +45,17 @@ package struct HiddenConnections: Sendable {
         uncounted.removeAll { $0.connection == connection }
     }
 
-    /// Charges a connection that sent a message after it was counted as hidden. Such a connection lowers the next
-    /// count, so it could otherwise be used repeatedly to mask a hidden connection of another key.
+    /// Charges a key for a connection that sent a message after it was counted as hidden. Such a connection lowers the
+    /// next count, so it could otherwise be used repeatedly to mask a hidden connection of another key.
     package mutating func noteHidden(with key: String) { accounts[key]?.proven += 1 }
 
-    /// Whether the port should count its hidden connections now.
+    /// Whether the listener should count its hidden connections now, and pass the result to `counted`.
     package func isCountDue(now: Int64) -> Bool {
         uncounted.count >= Self.batch && now - uncounted[Self.batch - 1].at >= Self.graceMilliseconds
     }
 
-    /// Takes the port's count.
+    /// Takes the listener's count of hidden connections. Any rise above the highest count so far is charged to each key
+    /// that has connections in `uncounted`, at most one for each such connection.
     package mutating func counted(_ count: Int, now: Int64) {
         let rise = max(0, count - highestCount)
         highestCount += rise

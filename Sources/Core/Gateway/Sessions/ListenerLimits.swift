@@ -1,12 +1,12 @@
 /// The limits of one caller as `ProducerBook` applies them at the listeners, before the gateway sees a request.
 package struct ListenerLimits: Hashable, Sendable {
-    /// The limits that the gateway applies. The listeners use its number of sessions and its request rate.
+    /// The caller's limits in the gateway, of which the listeners also apply `sessions` and `requestsPerSecond`.
     package var caller: CallerLimits
-    /// The long-term average of new connections per minute.
+    /// The most new connections per minute, as a long-term average.
     package var connectionsPerMinute: Int
-    /// Most HTTP requests under way and open event streams.
+    /// The most HTTP requests in progress and open event streams, together.
     package var httpRequests: Int
-    /// Most bytes received but not yet read.
+    /// The most bytes that may have been received from the caller but not yet read.
     package var waitingBytes: Int
 
     package init(caller: CallerLimits, connectionsPerMinute: Int, httpRequests: Int, waitingBytes: Int) {

@@ -4,7 +4,7 @@ package import Codes
 /// limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the other
 /// nodes, with limits from `MeshBounds`.
 package struct ProducerBook: Sendable {
-    /// A connection as the port sees it.
+    /// One open TCP connection of a ZeroMQ listener, as passed to `excess`.
     package struct Connection: Sendable {
         let descriptor: Int32
         let name: String?
@@ -26,17 +26,18 @@ package struct ProducerBook: Sendable {
         let connection: UInt64
         let userID: String
         let at: Int64
-        /// Whether this may have been a connection that was cut for flooding.
+        /// Whether this may be a connection that was closed for sending too many bytes before its first message.
         var isSuspect = false
 
-        /// Whether a connection that was accepted at a time can be this one.
+        /// Whether an open socket that was accepted at this time could be this connection, judged by time alone.
         func canBe(acceptedAt: Int64) -> Bool { [acceptedAt].hasNeighbour(of: at) }
     }
 
     private struct Account {
         var limits: ListenerLimits
         var arrivals: RateLimit
-        /// The gateway limits the request rate too, but never sees lint requests, pages or malformed bodies.
+        /// The rate limit on HTTP requests. It also covers lint requests, pages and malformed bodies, which the
+        /// gateway's own limit never sees.
         var httpRequests: RateLimit
         var connections = 0
         var silent: [Silent] = []
@@ -44,7 +45,7 @@ package struct ProducerBook: Sendable {
         var open = (certain: 0, possible: 0)
         var suspendedUntil: Int64 = 0
         var suspendedMilliseconds: Int64 = 0
-        /// How many of the name's connections, open or closed, are suspected of a flood and have sent no message.
+        /// How many of this caller's connections, open or closed, are suspected of a flood and have sent no message.
         var suspects = 0
         var refused = [UInt64](repeating: 0, count: CallerLimit.allCases.count)
 
@@ -67,38 +68,40 @@ package struct ProducerBook: Sendable {
         }
     }
 
-    /// The longest time from accepting a connection to its ZAP request.
+    /// The longest time from accepting a connection until libzmq asks to authenticate it (its ZAP request).
     static let handshakeMilliseconds: Int64 = 6_000
-    /// The longest time until an allowed connection appears in the port's list.
+    /// The longest time from allowing a connection until it appears among the listener's open connections.
     private static let noticeMilliseconds: Int64 = 2_000
     /// The most bytes buffered for a connection before its first message. The longest message has 192 KiB.
     static let unheardBytesMax = 1 << 20
-    /// A connection's allowance for ping traffic.
+    /// How many bytes for each second of a connection's age are assumed to be pings, and not counted as waiting.
     static let pingBytesPerSecond: Int64 = 20
-    /// How long a name is suspended after its first offence; each further suspension is four times as long.
+    /// How long a caller's new connections are refused after its first offence. Each further suspension is four times
+    /// as long, up to `suspensionMillisecondsMax`.
     static let suspensionMilliseconds: Int64 = 60_000
     static let suspensionMillisecondsMax: Int64 = 86_400_000
 
     private var settings: [String: ListenerLimits]
     private let otherLimits: ListenerLimits
     private var accounts: [String: Account] = [:]
-    /// The certificate name of each key that was admitted at the producers' port, by user ID.
+    /// The certificate name of each CURVE key that was allowed to connect as a caller, by the key's ZAP user ID.
     private var keyNames: [String: String] = [:]
-    /// When silent connections were last compared with the open ones.
+    /// When `forgetEnded` last compared the `silent` entries with the open connections, in milliseconds since boot.
     private var lookedAt = Int64.min / 2
     /// How many connections were cut for flooding, when the last one was, and the names it may have belonged to.
     private var floods: (count: Int, at: Int64, names: [String]) = (0, 0, [])
 
-    /// Stays empty in the book of the other nodes, because the mesh has no routing identities.
+    /// Tracks connections that claimed a ZeroMQ routing identity and sent no message. It stays empty in the book for
+    /// other nodes, because the mesh has no routing identities.
     package var hidden = HiddenConnections()
 
-    /// Begins without connections. `limits` has the limits by name, and `otherLimits` apply to all other names.
+    /// Creates an empty book. `limits` has the limits by certificate name, and `otherLimits` apply to all other names.
     package init(limits: [String: ListenerLimits], otherLimits: ListenerLimits) {
         settings = limits
         self.otherLimits = otherLimits
     }
 
-    /// Takes new limits by name, also while connections are open.
+    /// Replaces the limits by certificate name. They apply at once, also to callers that are already connected.
     package mutating func use(_ new: [String: ListenerLimits]) {
         settings = new
         for name in accounts.keys {
@@ -139,7 +142,8 @@ package struct ProducerBook: Sendable {
         }
     }
 
-    /// Decides about a connection to the producers' port, where the key's hidden connections count as well.
+    /// Whether to allow a connection to the producers' port. Besides the checks of `allows`, it refuses a CURVE key
+    /// that has too many `HiddenConnections`.
     package mutating func allowsCaller(_ connection: UInt64, of name: String, as userID: String, now: Int64) -> Bool {
         guard !isShutOut(userID, of: name) else { return with(name) { $0.refuse(.hostile) } }
         guard allows(connection, of: name, as: userID, now: now) else { return false }
@@ -152,7 +156,7 @@ package struct ProducerBook: Sendable {
         hidden.hasTooMany(userID, connections: limits(of: name).connections)
     }
 
-    /// The first message of a connection has come.
+    /// Notes a connection's first message, which moves it from the caller's silent connections to its counted ones.
     package mutating func heard(_ connection: UInt64, of name: String) {
         with(name) { account in
             if account.silent.contains(where: { $0.connection == connection && $0.isSuspect }) { account.suspects -= 1 }
@@ -171,14 +175,14 @@ package struct ProducerBook: Sendable {
     /// Notes the end of a connection that had sent a message.
     package mutating func ended(_ name: String) { with(name) { $0.connections = max(0, $0.connections - 1) } }
 
-    /// Counts an HTTP request, and returns the limit that its caller exceeds with these connections and request bytes
-    /// in progress, if any.
+    /// Counts an HTTP request of a caller that has these `connections` and `bytes` in progress. Returns the fault for
+    /// the limit that it exceeds, or nil.
     package mutating func countRequest(of name: String, connections: Int, bytes: Int, now: Int64) -> Fault? {
         let reached: (limit: CallerLimit, value: Int)? = with(name) { account in
             let limits = account.limits
             if connections > limits.httpRequests { return (.httpRequests, limits.httpRequests) }
             if bytes > limits.waitingBytes { return (.waitingBytes, limits.waitingBytes) }
-            // The body of a request that is already counted has grown.
+            // With `connections` 0, this is more body of a request that was already counted against the rate.
             if connections == 0 { return nil }
             return account.httpRequests.take(now: now) ? nil : (.requestsPerSecond, limits.requestsPerSecond)
         }
@@ -248,13 +252,14 @@ package struct ProducerBook: Sendable {
         }
     }
 
-    /// Suspends the name behind a flooding connection, because libzmq may never free the memory. Only the accept time
-    /// hints at the name, and an attacker can delay the handshake to cast suspicion on others. So a name is suspended
-    /// only if it is the sole candidate or has too many suspect connections: every flood adds one to the attacker's
-    /// count, and the attacker cannot open connections under another name.
+    /// Suspends the caller behind a flooding connection, because libzmq may never free the memory.
+    ///
+    /// Only the accept time hints at the caller, and an attacker can delay the handshake to cast suspicion on others.
+    /// So a caller is suspended only if it is the sole candidate or has too many suspect connections. Every flood adds
+    /// one to the attacker's count, and the attacker cannot open connections under another name.
     private mutating func suspend(acceptedAt: Int64, now: Int64) {
         let names = accounts.filter { $0.value.silent.contains { $0.canBe(acceptedAt: acceptedAt) } }.keys.sorted()
-        // Connections of honest producers that happened to be silent must not add up over months.
+        // After a day without floods, recount the suspects, so that honest producers do not collect them over months.
         if recentFloods(now: now) == nil {
             for name in accounts.keys { with(name) { $0.suspects = $0.silent.count(where: \.isSuspect) } }
         }
@@ -271,7 +276,8 @@ package struct ProducerBook: Sendable {
         }
     }
 
-    /// Refuses a name's new connections for a while. Suspensions grow until a day passes without one.
+    /// Refuses a caller's new connections for a minute, or four times as long as last time, up to a day. A day without
+    /// a suspension resets the length.
     package mutating func suspend(_ name: String, now: Int64) {
         with(name) { account in
             _ = account.refuse(.hostile)
@@ -286,16 +292,17 @@ package struct ProducerBook: Sendable {
 
     // MARK: Reports
 
-    /// The number of floods and the names suspected of the last; nil if there was none in the past day.
+    /// How many connections were ever cut for flooding, and the callers suspected of the last one; nil if there was
+    /// none in the past day.
     package func recentFloods(now: Int64) -> (count: Int, names: [String])? {
         guard floods.count > 0, now - floods.at < Self.suspensionMillisecondsMax else { return nil }
         return (floods.count, floods.names)
     }
 
-    /// The user IDs of the keys with too many hidden connections.
+    /// The ZAP user IDs of the CURVE keys that are refused because they have too many `HiddenConnections`.
     package var shutOut: [String] { keyNames.filter { isShutOut($0.key, of: $0.value) }.keys.sorted() }
 
-    /// One name's connections and its refusals by limit.
+    /// One caller's number of connections, and how often it exceeded each limit.
     package struct Report: Sendable {
         /// The certificate's name.
         package let name: String

@@ -6,7 +6,7 @@ extension ProducerMessage {
     var weight: Int {
         switch self {
         case .nodeStatus(let query): query.weight
-        // The coordinator looks through all channels of the app.
+        // A channel request is expensive, because the coordinator looks through all channels of the app.
         case .channel: 500
         case .placement: 2_500
         case .activity: 10

@@ -3,18 +3,18 @@ import Wire
 /// The state of one connection of a caller, from its `hello` on. It is a class, so that it is looked up once for each
 /// message and then passed along.
 final class Session {
-    /// The node's number for it; 0 until the table has given it one.
+    /// The session's number on this node, which `SessionTable.open` assigns; 0 until then.
     fileprivate(set) var serial: UInt32 = 0
     /// The connection that the session belongs to and responses go to. Messages are matched by connection, and so by
     /// its certificate, because another caller could claim the same socket identity.
     let connection: Connection
-    /// As in `Visitor`.
+    /// Identifies the caller's certificate or token, by which `Gateway.judgeAgain` looks up its role.
     let credential: String
     /// The name in the credential; empty only when the node is insecure.
     let user: String
-    /// The same in bytes, as receipts name their producer.
+    /// `user` in UTF-8, the form in which the core names a producer.
     let userBytes: [UInt8]
-    /// Nil once the credential is revoked.
+    /// The caller's current role; nil once its credential is revoked.
     var role: Role?
     /// The remote address without a port; empty if unknown.
     var address: String
@@ -25,7 +25,8 @@ final class Session {
     var heardAtMilliseconds: Int64
     /// The `seq` of a `bye` that waits for the responses to earlier requests.
     var bye: Int64?
-    /// Whether its changes are refused until its caller sends `hello` again. It is set after the node was paused.
+    /// Whether requests that change state are refused until the caller sends `hello` again. Set after the node was
+    /// paused.
     var mustGreet = false
     /// Whether its listener has no `hello`, and calls `Gateway.greet` with every request instead.
     var isGreetedByListener = false
@@ -46,7 +47,7 @@ final class Session {
 }
 
 extension Session {
-    /// Readers and admins are allowed even when producers have filled the table. The limit per user still applies.
+    /// Whether the session may open even if the table is full, which holds for authenticated readers and admins.
     fileprivate var hasReservedPlace: Bool { role != .producer && !user.isEmpty }
 }
 
@@ -61,7 +62,7 @@ final class SessionTable {
     /// A session that is silent for longer may be evicted for a new one, in milliseconds.
     static let silentMilliseconds: Int64 = 60_000
 
-    /// A session silent for longer may be evicted for a new one of the same user, in milliseconds.
+    /// When a user is at its session limit, its session that has been silent for longer than this may be evicted.
     static let lostMilliseconds: Int64 = 10_000
 
     private var sessions: [UInt32: Session] = [:]

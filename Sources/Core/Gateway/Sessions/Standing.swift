@@ -1,4 +1,4 @@
-/// What the node's certificates say about a caller's key, and what follows from that for the caller.
+/// Whether this node has a certificate for a caller's CURVE key, which decides the caller's role.
 package enum Standing: Sendable {
     /// The node runs without certificates.
     case unchecked

@@ -1,8 +1,8 @@
 package import CarillonCluster
 package import CarillonPrimitives
 
-/// Decides when a node that has started begins to read requests. It leaves them queued until it can serve, which spares
-/// callers a retry. The wait is limited, so that a node that cannot join can be asked why.
+/// Decides when a node that has just started begins to read requests. It leaves them queued until it can serve, which
+/// spares callers a retry. The wait is limited, so that operators can query a node that cannot join its cluster.
 package struct StartGate: Sendable {
     /// How long after starting a node reads requests even if it cannot serve yet.
     static let waitMillisecondsMax: Int64 = 3_000
@@ -14,7 +14,7 @@ package struct StartGate: Sendable {
     /// Makes a closed gate for a node that started at this time, in milliseconds since boot.
     package init(startedAtMilliseconds: Int64) { self.startedAtMilliseconds = startedAtMilliseconds }
 
-    /// Opens the gate if its time has come, and returns whether it is open.
+    /// Opens the gate if the node can serve or has waited `waitMillisecondsMax`, and returns whether it is open.
     package mutating func opens(_ core: NodeCore, now: Moment) -> Bool {
         if isOpen { return true }
         isOpen = core.isServing(now: now) || now.bootMilliseconds - startedAtMilliseconds > Self.waitMillisecondsMax

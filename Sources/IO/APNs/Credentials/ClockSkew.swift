@@ -1,7 +1,7 @@
 /// Compares our clock with the `Date` header of APNs' responses, and reports each change of state once. Pure.
 struct ClockSkew: Sendable, Equatable {
     enum Change: Sendable, Equatable {
-        /// The clock is off; positive: ours is behind.
+        /// Our clock differs from that of APNs by this many seconds, which are positive if ours is behind.
         case skewed(seconds: Int64)
         /// The clock agrees with that of APNs again.
         case agrees
@@ -9,7 +9,7 @@ struct ClockSkew: Sendable, Equatable {
 
     /// The least skew that is reported. HTTP dates have whole seconds, and a response may take seconds to arrive.
     static let skewSecondsMin: Int64 = 30
-    /// A reported skew is cleared once it is at most this.
+    /// A reported skew is cleared once the clocks differ by at most this many seconds.
     static let agreementSecondsMax: Int64 = 10
 
     private static let skewSecondsMax: Int64 = 100 * 366 * 86_400

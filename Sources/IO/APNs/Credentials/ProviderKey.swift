@@ -7,7 +7,8 @@ internal import Loops
 ///
 /// Threads: any; OpenSSL never changes a key that is only signed with.
 public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never changed after init
-    /// Set when the file is not private, as `SecretFile` defines it; a warning, not a refusal.
+    /// A warning if the permissions of the key's file are too loose (see `SecretFile`); else nil. The key is still
+    /// used.
     public let exposure: Fault?
     let pointer: OpaquePointer
 
@@ -64,7 +65,7 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
         return ProviderKey(generated: key)
     }
 
-    /// The private key as Apple writes it: PKCS #8 in PEM. For `write` and tests; never log it.
+    /// The private key as Apple writes it: PKCS #8 in PEM. Never log it.
     public func privatePEM() -> [UInt8] {
         pem { PEM_write_bio_PKCS8PrivateKey($0, pointer, nil, nil, 0, nil, nil) }
     }
@@ -103,7 +104,7 @@ func readPrivateKey(_ pem: UnsafeRawBufferPointer) -> OpaquePointer? {
     return PEM_read_bio_PrivateKey(bio, nil, refusePassphrase, nil)
 }
 
-/// Without this OpenSSL would ask for a passphrase on the terminal.
+/// A passphrase callback that supplies none. Without it, OpenSSL would prompt on the terminal.
 private let refusePassphrase:
     @convention(c) (UnsafeMutablePointer<CChar>?, Int32, Int32, UnsafeMutableRawPointer?) -> Int32 =
         { _, _, _, _ in 0 }

@@ -1,6 +1,6 @@
 /// One signed provider token, shared by everything that sends with its key.
 final class ProviderToken: Sendable {
-    /// Numbers the tokens of a source, from 1. A source that replaces another continues its numbering.
+    /// The token's number in its `ProviderTokenSource`, from 1. A source that replaces another continues its numbering.
     let serial: UInt32
     /// Value of the `authorization` header: `bearer ` and the token. Never logged.
     let headerValue: [UInt8]

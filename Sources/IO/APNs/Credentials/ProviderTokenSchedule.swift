@@ -12,9 +12,9 @@
 /// Each new token gets a higher `serial`. A response that names any other serial changes nothing, so a late refusal
 /// cannot affect the current token.
 struct ProviderTokenSchedule: Sendable, Equatable {
-    /// What to do with the token at hand.
+    /// Whether to use the current provider token, replace it, or wait.
     enum Decision: Sendable, Equatable {
-        /// Sign a new one and call `signed`.
+        /// Sign a new token, and then call `signed`.
         case sign
         /// Use the current token.
         case keep
@@ -24,13 +24,15 @@ struct ProviderTokenSchedule: Sendable, Equatable {
 
     static let renewalMillisecondsMin: Int64 = 20 * 60_000
     static let renewalMillisecondsMax: Int64 = 60 * 60_000
-    /// A clock that moved by more than this against the boot-time clock was stepped.
+    /// If the wall clock jumps by more than this against the boot clock, the token's `iat` counts as wrong, and the
+    /// token is renewed as soon as it is 20 minutes old.
     static let stepMillisecondsMax: Int64 = 5 * 60_000
-    /// The same for a token that was refused and never accepted.
+    /// If the wall clock jumps by more than this, a token that APNs refused and never accepted is replaced at once.
     static let unprovenStepMillisecondsMax: Int64 = 10_000
-    /// The wait after the first refusal of a previously accepted token: short, since the connection may be at fault.
+    /// How long sending pauses the first time that APNs calls a previously accepted token expired. It is short, because
+    /// the connection may be at fault.
     static let firstHoldMilliseconds: Int64 = 1_000
-    /// The wait after each other refusal.
+    /// How long sending pauses when APNs calls a token expired again, or one that it never accepted.
     static let holdMilliseconds: Int64 = 15_000
 
     let renewAfterMilliseconds: Int64
@@ -58,7 +60,8 @@ struct ProviderTokenSchedule: Sendable, Equatable {
         isSigned ? bootMilliseconds - signedAtMilliseconds : nil
     }
 
-    /// What to do now. Call before each batch of requests.
+    /// Returns whether to sign a new token, keep the current one or pause sending. Call it before each batch of
+    /// requests.
     mutating func decide(bootMilliseconds: Int64, wallMilliseconds: Int64) -> Decision {
         guard let age = age(bootMilliseconds: bootMilliseconds) else { return .sign }
         if age >= renewAfterMilliseconds { return .sign }
@@ -70,7 +73,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
         return bootMilliseconds < heldUntilMilliseconds ? .hold(untilMilliseconds: heldUntilMilliseconds) : .keep
     }
 
-    /// A new token was signed with `wallMilliseconds` as its `iat`.
+    /// Notes that a new token was signed with `wallMilliseconds` as its `iat`, and advances `serial`.
     mutating func signed(bootMilliseconds: Int64, wallMilliseconds: Int64) {
         serial += 1
         isSigned = true
@@ -88,8 +91,8 @@ struct ProviderTokenSchedule: Sendable, Equatable {
         if serial == self.serial { wasRefused = true }
     }
 
-    /// Notes that APNs called the token expired. Ignored for an older token and during a hold, because thousands of
-    /// streams may get the same response.
+    /// Notes that APNs called the token expired, which asks for a renewal and pauses sending. Ignored for an older
+    /// token and during that pause, because thousands of streams may get the same response.
     mutating func expired(serial: UInt32, bootMilliseconds: Int64) {
         guard serial == self.serial, bootMilliseconds >= heldUntilMilliseconds else { return }
         renewalWanted = true
@@ -101,7 +104,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
         if renewalAt > bootMilliseconds { heldUntilMilliseconds = min(heldUntilMilliseconds, renewalAt) }
     }
 
-    /// Notes that APNs accepted the token, which ends any hold.
+    /// Notes that APNs accepted the token, which ends any pause in sending. Ignored for an older token.
     mutating func accepted(serial: UInt32) {
         guard serial == self.serial else { return }
         isProven = true

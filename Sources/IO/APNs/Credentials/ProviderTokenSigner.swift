@@ -12,7 +12,7 @@ struct ProviderTokenSigner: Sendable {
         keyID == other.keyID && teamID == other.teamID && key.publicPEM() == other.key.publicPEM()
     }
 
-    /// The whole token for `issuedAtSeconds` since 1970: header, claims and raw R‖S, each in base64url.
+    /// Signs a JWT whose `iat` is `issuedAtSeconds` since 1970. Returns its header, claims and signature in base64url.
     func sign(issuedAtSeconds: Int64) throws(Fault) -> [UInt8] {
         var token: [UInt8] = []
         token.reserveCapacity(192)
@@ -25,7 +25,7 @@ struct ProviderTokenSigner: Sendable {
         return token
     }
 
-    /// 64 bytes, R then S, each 32 bytes with leading zeros (RFC 7518 3.4).
+    /// Returns the ES256 signature as a JWT needs it: R then S, each padded to 32 bytes (RFC 7518 3.4).
     private func rawSignature(of message: [UInt8]) throws(Fault) -> [UInt8] {
         let der = try derSignature(of: message)
         let parsed = der.withUnsafeBufferPointer { bytes -> OpaquePointer? in

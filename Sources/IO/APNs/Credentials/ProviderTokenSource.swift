@@ -11,7 +11,8 @@ final class ProviderTokenSource: Sendable {
     /// The token to use, or how long to wait for one.
     enum Response: Sendable {
         case token(ProviderToken)
-        /// Nothing before this boot time, in milliseconds: APNs refused the token and it may not be renewed yet.
+        /// Send nothing until this time since boot: APNs refused the token and it may not be renewed yet, or signing
+        /// failed.
         case hold(untilMilliseconds: Int64)
     }
 
@@ -31,7 +32,8 @@ final class ProviderTokenSource: Sendable {
     private let state: Lock<State>
     private let notice: @Sendable (Fault) -> Void
 
-    /// `former` is the last token serial of the source that this one replaces.
+    /// Creates a source that signs on first use. Its token serials continue after `former`, the last one of the source
+    /// that it replaces. `notice` is called when signing fails.
     init(
         signer: ProviderTokenSigner, keyFile: String = "", renewAfterMilliseconds: Int64, after former: UInt32 = 0,
         notice: @escaping @Sendable (Fault) -> Void
@@ -46,7 +48,7 @@ final class ProviderTokenSource: Sendable {
     /// The newest token's serial.
     var serial: UInt32 { state.withLock { $0.schedule.serial } }
 
-    /// The token to send with now, signed anew when it is due.
+    /// Returns the provider token to send with, signing a new one if that is due, or else how long to wait for one.
     func current(_ now: Moment) -> Response {
         let (response, fault) = state.withLock { state in take(&state, now) }
         if let fault { notice(fault) }
@@ -80,17 +82,17 @@ final class ProviderTokenSource: Sendable {
         }
     }
 
-    /// APNs says that the token of `serial` has expired.
+    /// Notes that APNs called the token with this serial expired.
     func expired(serial: UInt32, _ now: Moment) {
         state.withLock { $0.schedule.expired(serial: serial, bootMilliseconds: now.bootMilliseconds) }
     }
 
-    /// APNs refuses the token of `serial`, not because it has expired.
+    /// Notes that APNs refused the token with this serial, for a reason other than expiry.
     func refused(serial: UInt32) {
         state.withLock { $0.schedule.refused(serial: serial) }
     }
 
-    /// APNs took the token of `serial`.
+    /// Notes that APNs accepted a request that carried the token with this serial.
     func accepted(serial: UInt32) {
         state.withLock { $0.schedule.accepted(serial: serial) }
     }

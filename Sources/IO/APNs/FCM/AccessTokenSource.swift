@@ -28,11 +28,11 @@ final class AccessTokenSource: Sendable {
 
     init(_ access: FCMAccess) { self.access = access }
 
-    /// Why there is no valid token.
+    /// Why there is no valid access token; nil while there is one, or if nothing has failed yet.
     var fault: Fault? { state.withLock { $0.current?.expiresAt ?? .min > Clock.bootMilliseconds() ? nil : $0.fault } }
     var ageMilliseconds: Int64? { state.withLock { $0.fetchedAt.map { Clock.bootMilliseconds() - $0 } } }
 
-    /// `onFault` gets each failure, on the source's thread.
+    /// Starts the thread that fetches access tokens. `onFault` is called on that thread for each failed fetch.
     func start(onFault: @escaping @Sendable (Fault) -> Void) {
         let hasStarted: Bool = LoopThread(name: "fcm-auth").startIfPossible { [self] in
             while let due = state.withLock({ $0.isStopped ? nil : $0.refreshAt }) {
@@ -51,12 +51,14 @@ final class AccessTokenSource: Sendable {
         wakeup.signal()
     }
 
-    /// A request that carries a valid token; nil while there is none.
+    /// An FCM request without a body that carries the current access token, and that token's serial; nil while no token
+    /// is valid.
     func current(now: Int64) -> (request: ClientRequest, serial: UInt32)? {
         state.withLock { state in state.current.flatMap { $0.expiresAt > now ? ($0.request, state.serial) : nil } }
     }
 
-    /// FCM has answered 401. The first time, a new token is fetched at once.
+    /// Drops the access token with this serial after a 401 from FCM. A new one is fetched at once the first time, and
+    /// after a growing pause if FCM keeps refusing.
     func refused(serial: UInt32, now: Int64) {
         state.withLock { state in
             guard serial == state.serial, state.current != nil else { return }

@@ -4,10 +4,11 @@ internal import Codes
 internal import LiveActivity
 internal import Loops
 
-/// A service account with the hosts that it is used at. Calls that use the network block.
+/// An app's Google service account and TLS settings, for fetching access tokens and building FCM requests. Calls that
+/// use the network block.
 struct FCMAccess: Sendable {
     struct Token: Sendable {
-        /// Never logged.
+        /// The OAuth access token. Never log it.
         let text: String
         let lifetimeMilliseconds: Int64
     }
@@ -61,7 +62,7 @@ struct FCMAccess: Sendable {
             path: Array("/v1/projects/\(account.project)/messages:send".utf8))
     }
 
-    /// `Retry-After` may be a number of seconds or a date.
+    /// Converts FCM's HTTP response to a `ProviderResponse`. `Retry-After` may be a number of seconds or a date.
     static func read(_ response: ClientResponse, nowMilliseconds: Int64) -> ProviderResponse {
         let wait: Int64? = response.headers["retry-after"].flatMap { text in
             ResponseReader.seconds(text).map { $0 * 1_000 }

@@ -9,13 +9,13 @@ package struct FCMApp: Sendable, Hashable {
     package var keyFile: String
     package var key: Secret?
     package var send: APNsEndpoint
-    /// Where access tokens come from. The key's own `token_uri` is not followed.
+    /// The OAuth server that issues access tokens. The `token_uri` in the service account's key is ignored.
     package var tokens: APNsEndpoint
-    /// Nil for the system's roots.
+    /// A file of CA certificates to trust for FCM and its OAuth server; nil to use the system's roots.
     package var caFile: String?
-    /// Nil for the host's name.
+    /// The name to expect in the servers' TLS certificates; nil to use each endpoint's host.
     package var serverName: String?
-    /// The project's quota.
+    /// The Firebase project's quota, in messages per minute.
     package var perMinute: Int = 600_000
 
     package init(keyFile: String, key: Secret? = nil, send: APNsEndpoint, tokens: APNsEndpoint) {

@@ -6,7 +6,7 @@ internal import Loops
 
 /// The FCM state of one app that all sending loops share.
 final class FCMContext: SendingApp {
-    /// FCM closes a connection that carries more.
+    /// The most concurrent requests on one connection. FCM closes a connection that carries more.
     private static let streamsMax: Int = 100
 
     let index: UInt16
@@ -15,8 +15,8 @@ final class FCMContext: SendingApp {
     /// The access tokens. The source changes when the service account is replaced, and is nil once that is removed.
     let source: Lock<AccessTokenSource?>
 
-    /// The number of connections is at least `connections`. It grows with the quota, so that one node can use the whole
-    /// quota if requests take 100 ms.
+    /// Allows at least `connections` connections, and more for a high quota, so that one node can use the whole quota
+    /// if requests take 100 ms.
     init(index: UInt16, source: AccessTokenSource, connections: Int, reporter: Reporter) {
         let app: FCMApp = source.access.app
         (self.index, self.source) = (index, Lock(source))

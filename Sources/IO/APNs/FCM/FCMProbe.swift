@@ -5,7 +5,8 @@ internal import Loops
 
 /// Checks an app's access to FCM step by step, without delivering anything. Every call blocks.
 package struct FCMProbe {
-    /// Google checks the account and the project before it looks at the token.
+    /// A `validate_only` request for a token that no phone has. It tests the account and the project, because Google
+    /// checks them before the token.
     private static let message: String =
         #"{"validate_only":true,"message":{"token":"carillon-doctor:unused-token","data":{"check":"doctor"}}}"#
 

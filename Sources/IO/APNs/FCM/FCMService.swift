@@ -25,7 +25,7 @@ package final class FCMService: Sendable {
         }
     }
 
-    /// The quota of a project, which all its apps draw on under the index of the first.
+    /// The FCM rate limit of one Firebase project. All its apps share it, and `app` is the lowest index among them.
     package struct Quota: Sendable {
         package let app: UInt16
         package let project: String
@@ -39,7 +39,7 @@ package final class FCMService: Sendable {
         var loops: [SendLoop] = []
     }
 
-    /// How long requests must have failed before that is reported.
+    /// How long requests must have failed before `FCMStatistics.failure` says so.
     private static let failureMilliseconds: Int64 = 15_000
     private static let foreignTokensMin: UInt64 = 3
 
@@ -67,7 +67,7 @@ package final class FCMService: Sendable {
 
     var runningLoops: [SendLoop] { state.withLock { $0.loops } }
 
-    /// By app index.
+    /// The Firebase project ID of each app that sends to Android, by app index.
     package var projectNames: [UInt16: String] { state.withLock { $0.keys.access.mapValues(\.account.project) } }
 
     /// The quota of each project. If its apps are configured with different ones, the lowest applies.
@@ -112,7 +112,7 @@ package final class FCMService: Sendable {
         return loops.isEmpty ? batch : loops.offer(batch)
     }
 
-    /// Returns the loops, which the caller stops.
+    /// Stops fetching access tokens, and returns the sending loops, which the caller must stop.
     func stop() -> [SendLoop] {
         state.withLock { state in
             state.onReports = nil

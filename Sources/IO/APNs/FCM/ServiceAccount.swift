@@ -9,7 +9,7 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
     private static let audience: String = "https://\(FCMApp.tokenHost)/token"
 
     let project: String
-    /// Set if other users can read the file.
+    /// A warning if other users can read the key file; otherwise nil. The key is still used.
     let exposure: Fault?
     private let email: String
     private let keyID: String

@@ -5,7 +5,7 @@ internal import LiveActivity
 /// or encoded it.
 struct ServiceAccountText {
     static let bytesMax: Int = 65_536
-    /// How many layers of quotes and encodings are removed.
+    /// The most layers of quotes and encodings that are removed.
     private static let layersMax: Int = 4
     private static let quote: UInt8 = UInt8(ascii: "\"")
     private static let backslash: UInt8 = UInt8(ascii: "\\")
@@ -13,7 +13,8 @@ struct ServiceAccountText {
     private let bytes: [UInt8]
     private let place: String
 
-    /// The file is all ASCII, so typographic quotes and spaces are never intended.
+    /// Takes the file's bytes, and turns typographic quotes and spaces into plain ones, because a real key is all
+    /// ASCII. `place` names the file in faults.
     init(_ saved: [UInt8], at place: String) { (bytes, self.place) = (Array(SavedText(saved).plain.utf8), place) }
 
     /// Parses the object. A fault gives the cause and its position, but never quotes the text, which is secret.
@@ -31,7 +32,7 @@ struct ServiceAccountText {
         return bytes[..<end].drop { $0 <= 0x20 }
     }
 
-    /// The text without its outermost layer; nil if it has none.
+    /// The text with its outermost layer of quotes, JSON escaping or base64 removed; nil if it has none.
     private var unwrapped: [UInt8]? {
         if let string = (try? Self.parse(bytes))?.string { return Array(string.utf8) }
         let text: ArraySlice<UInt8> = trimmed
@@ -70,8 +71,8 @@ struct ServiceAccountText {
         return "the content is not a JSON object: expected { at line \(location.line), column \(location.column)"
     }
 
-    /// The text with spaces in place of raw line breaks and tabs, escaped ones outside strings, and trailing commas.
-    /// The PEM reader ignores spaces, and every byte keeps its position for error messages.
+    /// The text with common damage replaced by spaces: raw line breaks and tabs, escaped ones outside strings, and
+    /// trailing commas. The PEM reader ignores spaces, and every byte keeps its position for error messages.
     private var repaired: [UInt8] {
         var text: [UInt8] = bytes
         var (index, isInString): (Int, Bool) = (0, false)

@@ -41,7 +41,7 @@ extension ChannelJob {
         !isIdempotent && response.status >= 500 && response.status != 503
     }
 
-    /// What a refusal means to the caller.
+    /// Converts APNs' refusal of this job into the fault that its caller gets.
     func refusal(_ verdict: Verdict, _ context: AppContext) -> Fault {
         var detail = "\(verdict.response.text) for \(context.app.bundleID) in \(context.app.environment.rawValue)"
         if verdict.response.reason?.isBroadcastDisabled == true {
@@ -61,7 +61,7 @@ extension ChannelJob {
     }
 }
 
-/// The form of channel IDs: base64 of a size that Apple does not state (Docs/APNs.md 3.3).
+/// Checks the form of APNs channel IDs, which are base64 of a length that Apple does not state (Docs/APNs.md 3.3).
 enum ChannelID {
     static let lengthMax = 256
 

@@ -2,7 +2,7 @@ internal import CarillonDelivery
 internal import Codes
 internal import LiveActivity
 
-/// One channel operation from the call to its response.
+/// One channel operation (create, read, delete or list) that a caller waits for, with the state of its attempts.
 struct ChannelJob: Sendable {
     typealias Completion = CheckedContinuation<Result<ChannelAnswer, Fault>, Never>
 
@@ -10,19 +10,20 @@ struct ChannelJob: Sendable {
     let app: UInt16
     /// When the caller must have a result, in milliseconds since boot.
     let deadlineMilliseconds: Int64
-    /// Resumed exactly once.
+    /// Returns the result to the waiting caller. It must be resumed exactly once.
     let completion: Completion
     /// When the current attempt times out, in milliseconds since boot.
     var respondByMilliseconds = Int64.max
     /// The earlier of the two deadlines, at which a request in flight is cancelled.
     var dueMilliseconds: Int64 { min(respondByMilliseconds, deadlineMilliseconds) }
-    /// How often it was handed to a connection.
+    /// How many times a request for this job was handed to a connection.
     var attempts = 0
     /// The `apns-request-id`. All attempts share it, so that the operation can be traced at APNs.
     var identifier: [UInt8] = []
     /// The serial of the provider token of the last attempt.
     var tokenSerial: UInt32 = 0
-    /// A read got 404, which may mean a deleted channel or a wrong host. The list of all channels decides.
+    /// Whether a read got a 404, which may mean a deleted channel or a wrong host. The job then lists all channels to
+    /// find out which.
     var isConfirmingAbsence: Bool = false
 
     /// The request to send next.

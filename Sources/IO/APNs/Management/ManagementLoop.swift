@@ -36,10 +36,10 @@ final class ManagementLoop: Sendable {
 
     func start() { thread.start { [self] in run() } }
 
-    /// Manages the channels of these apps as well. They get connections of their own.
+    /// Adds apps whose channels this loop manages. They share no connection with the apps that it already has.
     func add(_ apps: [AppContext]) { contexts.withLock { $0 += apps } }
 
-    /// Fails what is under way and ends the thread.
+    /// Fails all pending operations with `apnsStopped`, and waits for the thread to end.
     func stop() {
         stopping.withLock { $0 = true }
         commands.close()
@@ -50,7 +50,8 @@ final class ManagementLoop: Sendable {
         for case .perform(let job) in rest { job.fail(Fault(.apnsStopped)) }
     }
 
-    /// Carries out one operation. Fails with a code of area A or H.
+    /// Carries out a channel operation for an app, and returns APNs' answer. Throws if the app or channel ID is
+    /// invalid, or if APNs refuses, cannot be reached or does not respond in time.
     func perform(_ operation: ChannelOperation, app: UInt16) async throws(Fault) -> ChannelAnswer {
         guard Int(app) < contexts.withLock({ $0.count }) else { throw Fault(.unknownApp) }
         switch operation {
@@ -105,8 +106,8 @@ final class ManagementLoop: Sendable {
         for pair in sessions { pair.session.stop(now) }
     }
 
-    /// Apps share a session when host, trust, team and key are the same: a connection belongs to one team
-    /// (Docs/APNs.md 1.6).
+    /// What apps must have in common to share a `ManagementSession`: host, TLS trust, team and key. APNs binds a
+    /// connection to one team (Docs/APNs.md 1.6).
     private struct SessionKey: Hashable {
         var endpoint: APNsEndpoint
         var serverName: String
@@ -143,7 +144,7 @@ final class ManagementLoop: Sendable {
 }
 
 extension Moment {
-    /// Both clocks, read now.
+    /// Reads the wall clock and the boot clock.
     static func now() -> Moment {
         Moment(wallMilliseconds: Clock.wallMilliseconds(), bootMilliseconds: Clock.bootMilliseconds())
     }

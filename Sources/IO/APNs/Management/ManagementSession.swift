@@ -22,7 +22,7 @@ final class ManagementSession {
         case open
     }
 
-    /// Jobs that may wait or be under way; more are refused.
+    /// The most jobs that may be waiting or in flight; more are refused.
     static let jobsMax = 1000
     private static let attemptsMax = 3
     private static let idleMilliseconds: Int64 = 60_000
@@ -30,7 +30,7 @@ final class ManagementSession {
     /// The pause after a 429 without `retry-after`.
     private static let restMilliseconds: Int64 = 2_000
 
-    /// Number of the session on its loop, the tag of its descriptor.
+    /// The session's index in its `ManagementLoop`, which is also the poller tag of its socket.
     let number: UInt64
     let endpoint: APNsEndpoint
     private let contexts: [AppContext]
@@ -44,19 +44,20 @@ final class ManagementSession {
     private var connectionNumber: UInt64 = 0
     /// The address of the current connection.
     private var address: SocketAddress?
-    /// The connection that is not ready yet.
+    /// The attempt to connect that is in progress; nil once it has succeeded or failed.
     private var opening: Opening?
     private let memory: AddressMemory
     private var waitsForWrite = false
     private var phaseSince: Int64 = 0
     private var lastUse: Int64 = 0
     private var retryAt: Int64 = 0
-    /// A request with our token was answered: more than one stream may be used.
+    /// Whether APNs has accepted the provider token on this connection, which may then carry several requests at once.
     private var proven = false
     /// The token source used on this connection. APNs binds a connection to the first key that it sees.
     private var signer: ProviderTokenSource?
     private var trust = ManagementTrust()
-    /// Set once the connection takes no more requests: the time at which those still open are abandoned.
+    /// When the requests still open on a retiring connection are abandoned, in milliseconds since boot. Nil while the
+    /// connection takes new requests.
     private var endsAt: Int64?
     /// When the pause that APNs asked for ends, in milliseconds since boot.
     private var restsUntil = Int64.min
@@ -68,7 +69,7 @@ final class ManagementSession {
     private var identifiers = RequestIdentifiers()
     private var events: [ClientEvent] = []
 
-    /// `ask` starts the resolver for this session and says whether it could.
+    /// Creates a session without a connection. `ask` starts a DNS lookup for it, and returns false if it cannot.
     init(
         number: UInt64, endpoint: APNsEndpoint, contexts: [AppContext], settings: APNsSettings, poller: Poller,
         memory: AddressMemory, ask: @escaping (ManagementSession) -> Bool
@@ -92,7 +93,7 @@ final class ManagementSession {
         waiting.append(job)
     }
 
-    /// Does what is due. Call once per turn, after everything else.
+    /// Times out jobs, opens or checks the connection, and sends waiting jobs. Call it at the end of each turn.
     func advance(_ now: Moment) {
         expire(now)
         switch phase {
@@ -129,7 +130,7 @@ final class ManagementSession {
 
     // MARK: Giving up
 
-    /// Pings a silent connection, and cuts one that is dead or takes too long to drain.
+    /// Pings a silent connection, and aborts one that is dead or takes too long to drain.
     private func watch(_ now: Moment) {
         let boot = now.bootMilliseconds
         if let endsAt, boot >= endsAt { return cut(now) }
@@ -154,7 +155,7 @@ final class ManagementSession {
         retire(now)
     }
 
-    /// The connection takes no more requests; those on it may still be answered for a while.
+    /// Stops sending on the connection, and gives its open requests a moment to be answered before it is aborted.
     private func retire(_ now: Moment) {
         guard endsAt == nil else { return }
         endsAt = now.bootMilliseconds + (underWay.isEmpty ? 0 : ManagementTrust.silenceMilliseconds)
@@ -177,7 +178,7 @@ final class ManagementSession {
         handle(now)
     }
 
-    /// Fails everything and closes.
+    /// Fails all jobs with `apnsStopped`, and closes the connection.
     func stop(_ now: Moment) {
         for job in waiting + underWay.values { job.fail(Fault(.apnsStopped)) }
         waiting = []
@@ -222,7 +223,7 @@ final class ManagementSession {
         if let fault = opening?.advance(now, mayOpenBeside: true) { lose(fault, now) }
     }
 
-    /// The poller reported a descriptor.
+    /// Handles readiness of one of the session's sockets: continues connecting, or reads and writes.
     func ready(_ readiness: Poller.Readiness, _ now: Moment) {
         if let opening {
             guard let winner = opening.ready(readiness, now) else { return carryOn(now) }
@@ -304,7 +305,7 @@ final class ManagementSession {
         }
     }
 
-    /// Returns false, and puts the job back, if the connection does not take it.
+    /// Submits the job's request. If the connection does not take it, puts the job back in `waiting` and returns false.
     private func send(_ job: ChannelJob, _ token: ProviderToken, _ connection: ClientConnection, _ now: Moment) -> Bool
     {
         var job = job
@@ -390,8 +391,8 @@ final class ManagementSession {
         }
     }
 
-    /// Handles a refusal. After a server error the job is retried on a new connection, which may reach another server,
-    /// unless that could make a second channel.
+    /// Handles an error response. After throttling, the job fails and the session pauses. After a server error, the job
+    /// is retried on a new connection unless that could create a second channel. Any other error fails the job.
     private func later(_ job: ChannelJob, _ verdict: Verdict, _ context: AppContext, _ now: Moment) {
         if case .later(let wait) = verdict.reaction {
             if verdict.pace == .throttled || wait != nil {

@@ -5,15 +5,15 @@
 struct ManagementTrust: Sendable, Equatable {
     /// How long a connection with jobs may be silent before a PING, and how long the PING may stay unanswered.
     static let silenceMilliseconds: Int64 = 2_000
-    /// The back-off resets after this time without a replacement.
+    /// The wait between replacements of the connection resets after this long without one.
     private static let memoryMilliseconds: Int64 = 60_000
     private static let pauseMillisecondsMin: Int64 = 1_000
 
     private var givenUp = 0
     private var lastGivenUpAt = Int64.min
-    /// The last sign of life, in milliseconds since boot.
+    /// When the peer last responded, in milliseconds since boot.
     private(set) var heardAt = Int64.min
-    /// When the PING that is unanswered was sent; nil: none is.
+    /// When the unanswered PING was sent, in milliseconds since boot; nil if there is none.
     private(set) var askedAt: Int64?
 
     /// Whether the peer has responded recently enough to send a request without a PING first.

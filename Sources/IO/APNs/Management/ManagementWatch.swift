@@ -12,7 +12,7 @@ final class ManagementWatch: Sendable {
         var reason: String
     }
 
-    /// Older failures are ignored: an operation that is still needed is retried at least every minute.
+    /// For how long a failure is reported. An operation that is still needed is retried at least every minute.
     private static let recentMilliseconds: Int64 = 300_000
 
     private let state = Lock<Failure?>(nil)
@@ -29,7 +29,7 @@ final class ManagementWatch: Sendable {
         }
     }
 
-    /// An operation was answered.
+    /// Clears the recorded failure, because a channel operation has succeeded.
     func succeeded() { state.withLock { $0 = nil } }
 
     /// Notes a failure, unless its cause is local or specific to one channel or request.

@@ -14,19 +14,19 @@ package struct APNsProxy: Sendable, Hashable, CustomStringConvertible {
         self.credentials = credentials
     }
 
-    /// `HOST:PORT`.
+    /// The proxy's address as `HOST:PORT`, without its credentials.
     package var description: String { joined(host, port) }
 }
 
 extension APNsEndpoint {
-    /// The host that this machine resolves and connects to.
+    /// The endpoint that this machine resolves and connects to: the proxy if there is one, and otherwise this one.
     var firstHop: APNsEndpoint { proxy.map { APNsEndpoint(host: $0.host, port: $0.port) } ?? self }
 
     var tunnel: ProxyTunnel? { proxy.map { ProxyTunnel(target: joined(host, port), credentials: $0.credentials) } }
 
     var connectTimeout: Fault { Fault(.apnsUnreachable, "the connection attempt timed out", at: authority) }
 
-    /// Names the proxy in a failure that concerns it rather than APNs.
+    /// Rewrites a fault to name the proxy if the failure concerns the proxy rather than APNs. Others are unchanged.
     func attributed(_ fault: Fault) -> Fault {
         guard let proxy else { return fault }
         let place: String = "proxy \(proxy)"

@@ -87,7 +87,7 @@ final class BlockingConnection {
         }
     }
 
-    /// The response to the current request; nil while it may still arrive.
+    /// Returns the response to the current request, or nil while it may still arrive. Throws if it no longer can.
     private func takeResponse() throws(Fault) -> ClientResponse? {
         var isOver = connection.isClosed
         var cause: Fault?

@@ -33,7 +33,7 @@ final class Opening {
     /// The segment size for requests that still get stuck: every IPv4 host accepts packets of 576 bytes.
     static let leastSegmentBytes = 536
 
-    /// The lower bits of each descriptor's tag are the tag of its opening.
+    /// How many low bits of a socket's poller tag hold the `Opening`'s tag. The bits above them number its attempts.
     private static let tagBits: UInt64 = 48
 
     private let tag: UInt64
@@ -47,7 +47,7 @@ final class Opening {
     /// The fault to report if all attempts fail.
     private var problem: Fault
 
-    /// `tag` is below 2^48 and different from those of all other descriptors of the poller.
+    /// Creates an opening that waits for `resolved`. `tag` must be below 2^48 and unique within the poller.
     init(tag: UInt64, endpoint: APNsEndpoint, memory: AddressMemory, poller: Poller, connect: @escaping Connect) {
         self.tag = tag
         self.endpoint = endpoint
@@ -57,7 +57,7 @@ final class Opening {
         problem = Fault(.apnsUnreachable, "no address", at: endpoint.authority)
     }
 
-    /// The tag of the opening to which a descriptor's tag belongs.
+    /// Extracts the tag of the `Opening` from the poller tag of one of its sockets.
     static func tag(of descriptorTag: UInt64) -> UInt64 { descriptorTag & (1 << tagBits - 1) }
 
     /// Whether the addresses of the host are known.
@@ -119,8 +119,8 @@ final class Opening {
         runner.connection.close(into: &events)
     }
 
-    /// Carries on after the poller reported a descriptor; returns the connection that is ready. Call `advance` after it
-    /// if there is none.
+    /// Continues the handshake on a socket that the poller reported. Returns the connection if it is now established.
+    /// Otherwise returns nil, and the caller must call `advance`.
     func ready(_ readiness: Poller.Readiness, _ now: Moment) -> Winner? {
         guard let at = runners.firstIndex(where: { $0.tag == readiness.tag }) else { return nil }
         let runner = runners[at]
@@ -154,7 +154,7 @@ final class Opening {
         return Winner(address: winner.address, connection: winner.connection, events: events, spared: spared)
     }
 
-    /// Ends the opening after its time-out, and marks the addresses being tried as failed. Returns what timed out.
+    /// Ends the opening after its timeout, and marks the addresses being tried as failed. Returns the fault to report.
     func timeOut(_ now: Moment) -> Fault {
         defer { end() }
         for runner in runners { memory.note(endpoint) { $0.failed(runner.address, now: now) } }
@@ -166,7 +166,7 @@ final class Opening {
         return isHeard ? endpoint.connectTimeout : endpoint.attributed(endpoint.connectTimeout)
     }
 
-    /// Gives up what is under way.
+    /// Closes all attempts in progress, and tries no more addresses.
     func end() {
         for runner in runners { close(runner) }
         runners = []

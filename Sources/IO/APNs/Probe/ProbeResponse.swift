@@ -5,7 +5,7 @@ internal import Loops
 
 /// What APNs responded to a request of `APNsProbe`.
 public struct ProbeResponse: Sendable {
-    /// Status and reason.
+    /// The HTTP status and APNs' reason.
     public var response: ProviderResponse
     /// The `apns-id` header.
     public var id: String?

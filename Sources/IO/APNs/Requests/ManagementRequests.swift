@@ -3,7 +3,7 @@ internal import LiveActivity
 
 /// Builds channel operations of one app with one provider token (Docs/APNs.md 3.3).
 struct ManagementRequests {
-    /// The serial of the token inside.
+    /// The serial of the provider token that these requests carry.
     let serial: UInt32
     private let app: APNsApp
     private let bearer: String

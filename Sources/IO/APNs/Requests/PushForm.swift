@@ -10,7 +10,7 @@ struct PushForm {
     private(set) var request: ClientRequest
     private let expirationSlot: Int
     private let identifierSlot: Int
-    /// Nil: the destination is in the path.
+    /// The index of the `apns-channel-id` header value in `request`; nil for a push to a token, which is in the path.
     private let channelSlot: Int?
     private var collapseSlot: Int?
     private var collapseID: UInt64?
@@ -63,12 +63,12 @@ struct PushForm {
         (channelSlot, expirationSlot, identifierSlot) = (0, 1, 2)
     }
 
-    /// Fills in what is different this time.
+    /// Sets the parts of `request` that vary between pushes: destination, expiration, identifier, collapse ID and body.
     mutating func fill(
         _ item: PushItem, to destination: Destination, identifier halves: (UInt64, UInt64), body: [UInt8]
     ) {
         if item.expirationSeconds != expirationSeconds {
-            // Most requests in a row expire in the same second.
+            // Format the header only when it changes, because consecutive requests mostly expire in the same second.
             expirationSeconds = item.expirationSeconds
             request[expirationSlot] = Array(String(max(0, expirationSeconds)).utf8)
         }
@@ -90,7 +90,7 @@ struct PushForm {
         request.body = body
     }
 
-    /// Fills in what is different this time and hands the request to a connection; false when it does not take it.
+    /// Fills in the request for this push and submits it. Returns false if the connection does not take it.
     mutating func submit(
         _ item: PushItem, to destination: Destination, identifier: (UInt64, UInt64), body: [UInt8],
         on connection: ClientConnection, tag: UInt64
@@ -99,7 +99,7 @@ struct PushForm {
         return connection.submit(request, tag: tag)
     }
 
-    /// A single device push that APNs does not store for an offline device.
+    /// Builds a request to one token with `apns-expiration` 0, so that APNs does not store it for an offline device.
     func unstored(to token: [UInt8], identifier: [UInt8], body: [UInt8]) -> ClientRequest {
         var request = request
         request.path = Self.devicePrefix + token
@@ -122,6 +122,6 @@ struct PushForm {
 }
 
 extension APNsEndpoint {
-    /// `:authority`: the port only where it is not the one of https.
+    /// The value of the `:authority` header: the host, followed by the port unless that is 443.
     var authority: String { port == 443 ? host : "\(host):\(port)" }
 }

@@ -20,7 +20,7 @@ struct RequestIdentifiers {
 
     /// For tests: the same seed makes the same identifiers.
     init(seed: (UInt64, UInt64, UInt64, UInt64)) {
-        // All zeros is the one state that xoshiro never leaves.
+        // `| 1` keeps the state from being all zeros, which xoshiro would never leave.
         key = seed.3
         state = (seed.0 | 1, seed.1, seed.2, seed.3)
     }
@@ -41,12 +41,12 @@ struct RequestIdentifiers {
         value << count | value >> (64 - count)
     }
 
-    /// The 16 bytes of the next identifier as two big-endian halves.
+    /// Returns a new random UUID as its high and low 64 bits.
     mutating func nextHalves() -> (UInt64, UInt64) {
         Self.marked(next(), next())
     }
 
-    /// The identifier of one version of a record on its way to one destination, the same for every attempt.
+    /// The UUID for pushing this item to this destination, as its high and low 64 bits. It is the same for every retry.
     func halves(of item: PushItem, to destination: Destination) -> (UInt64, UInt64) {
         var mixed = Self.mix(key ^ item.ticket, item.sequence ^ 0x9E37_79B9_7F4A_7C15)
         mixed = Self.mix(mixed ^ UInt64(destination.app) << 8 ^ UInt64(destination.kind.rawValue), key)
@@ -62,18 +62,18 @@ struct RequestIdentifiers {
         return Self.marked(high, Self.mix(mixed ^ high, state.2 | 1))
     }
 
-    /// Both halves of the 128-bit product, folded: every bit of one side reaches every bit of the result.
+    /// Hashes two words into one, by combining the halves of their 128-bit product and `right` with XOR.
     private static func mix(_ left: UInt64, _ right: UInt64) -> UInt64 {
         let product = left.multipliedFullWidth(by: right)
         return product.high ^ product.low ^ right
     }
 
-    /// Version 4 and the variant of RFC 9562.
+    /// Sets the version (4) and variant bits that RFC 9562 requires in a UUID.
     private static func marked(_ high: UInt64, _ low: UInt64) -> (UInt64, UInt64) {
         (high & 0xFFFF_FFFF_FFFF_0FFF | 0x4000, low & 0x3FFF_FFFF_FFFF_FFFF | 0x8000_0000_0000_0000)
     }
 
-    /// `halves` as 36 characters.
+    /// Formats a UUID as its 36 ASCII characters.
     static func text(_ halves: (UInt64, UInt64)) -> [UInt8] {
         [UInt8](unsafeUninitializedCapacity: length) { buffer, count in
             guard let base = buffer.baseAddress else { return }
@@ -82,7 +82,7 @@ struct RequestIdentifiers {
         }
     }
 
-    /// Writes `halves` as 36 characters to `destination`.
+    /// Writes a UUID as its 36 ASCII characters to `destination`.
     static func write(_ halves: (UInt64, UInt64), to destination: UnsafeMutablePointer<UInt8>) {
         let raw = UnsafeMutableRawPointer(destination)
         let (first, second) = (hex(halves.0 >> 32), hex(halves.0 & 0xFFFF_FFFF))
@@ -99,13 +99,13 @@ struct RequestIdentifiers {
         destination[23] = UInt8(ascii: "-")
     }
 
-    /// The eight hexadecimal digits of 32 bits, the first in the lowest byte: all eight at once.
+    /// Converts 32 bits to eight ASCII hexadecimal digits, packed into a word with the first digit in the lowest byte.
     private static func hex(_ value: UInt64) -> UInt64 {
         var nibbles = value.byteSwapped >> 32
         nibbles = (nibbles | nibbles << 16) & 0x0000_FFFF_0000_FFFF
         nibbles = (nibbles | nibbles << 8) & 0x00FF_00FF_00FF_00FF
         nibbles = (nibbles >> 4 | nibbles << 8) & 0x0F0F_0F0F_0F0F_0F0F
-        // Digits above 9 become letters: 39 lies between "9" + 1 and "a".
+        // Add 39 to each digit above 9, which is the distance in ASCII from "9" + 1 to "a".
         let letters = (nibbles + 0x0606_0606_0606_0606) >> 4 & 0x0101_0101_0101_0101
         return nibbles + 0x3030_3030_3030_3030 + letters &* 39
     }

@@ -1,19 +1,20 @@
 internal import CarillonDelivery
 internal import CarillonHTTP2
 
-/// Pushes and broadcasts of one app with one provider token (Docs/APNs.md 3.1, 3.2). The parts that all requests share
-/// are laid out once per operation and priority.
+/// Builds the pushes and broadcasts of one app with one provider token (Docs/APNs.md 3.1, 3.2). The headers that
+/// requests share are prepared once for each kind of destination and priority.
 ///
 /// Threads: one, the loop that owns it. Made anew when the token changes.
 struct SendRequests {
     private static let priorities = [10, 5, 1]
 
-    /// The serial of the token inside; 0: there is none yet, and nothing can be sent.
+    /// The serial of the provider token that these requests carry; 0 if there is none yet, so that nothing can be sent.
     let serial: UInt32
-    /// Device forms by priority, then broadcast forms, then forms for ordinary notifications, then for starts.
+    /// The reusable requests, one for each of `priorities`: first those for update tokens, then for channels, ordinary
+    /// tokens and push-to-start tokens.
     private var forms: [PushForm]
 
-    /// Before the first token.
+    /// Creates an empty value that sends nothing, for use until there is a provider token.
     init() {
         serial = 0
         forms = []
@@ -29,8 +30,8 @@ struct SendRequests {
         forms += Self.priorities.map { PushForm(device: app, bearer: bearer, priority: $0, starts: true) }
     }
 
-    /// The index of the form for an item. APNs knows the priorities 10, 5 and 1; any other is sent as 5, which costs no
-    /// budget.
+    /// The index in `forms` for an item. APNs knows the priorities 10, 5 and 1; any other is sent as 5, which does not
+    /// use up the phone's allowance.
     private static func index(_ item: PushItem, _ destination: Destination) -> Int {
         let base =
             switch destination.kind {
@@ -56,7 +57,7 @@ struct SendRequests {
             item, to: destination, identifier: identifier, body: body, on: connection, tag: tag)
     }
 
-    /// The request itself, for tests.
+    /// Returns the request that `submit` would send, for tests.
     mutating func request(
         _ item: PushItem, to destination: Destination, identifier: (UInt64, UInt64), body: [UInt8]
     ) -> ClientRequest {

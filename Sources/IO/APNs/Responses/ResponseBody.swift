@@ -2,10 +2,11 @@ internal import LiveActivity
 
 /// Reads the JSON bodies of APNs responses. Unknown fields and values of an unexpected type are ignored.
 enum ResponseBody {
-    /// The connection bounds the size of a body, and a channel list can exceed the standard limit.
+    /// JSON limits without a maximum size, because a channel list can exceed the default. The connection bounds a body.
     private static let limits: JSONLimits = JSONLimits(bytesMax: .max)
 
-    /// `reason` and `timestamp` of an error body or of GOAWAY's debug data, which may be empty or plain text too.
+    /// Extracts `reason` and `timestamp` from an error body or GOAWAY's debug data. Each is nil if it is missing or the
+    /// bytes are not JSON.
     static func reason(in bytes: [UInt8]) -> (reason: String?, timestampMilliseconds: Int64?) {
         var reason: String?
         var timestamp: Int64?

@@ -14,7 +14,7 @@ enum ResponseReader {
             sinceMilliseconds: timestamp)
     }
 
-    /// `retry-after` as a number of seconds, at most a day; the form with a date is not honoured.
+    /// Parses `retry-after` as a number of seconds, capped at a day; nil for anything else, such as a date.
     static func seconds(_ text: ArraySlice<UInt8>) -> Int64? {
         guard (1...9).contains(text.count) else { return nil }
         var value: Int64 = 0

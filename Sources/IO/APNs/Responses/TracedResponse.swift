@@ -3,7 +3,7 @@ internal import CarillonHTTP2
 
 /// An APNs response that is kept for traces. Its headers are parsed only when a trace is requested.
 public struct TracedResponse: Sendable {
-    /// What the request carried.
+    /// The key, version and destination of the request.
     public let subject: PushSubject
     /// The HTTP status.
     public let status: UInt16
@@ -22,12 +22,13 @@ public struct TracedResponse: Sendable {
     }
 }
 
-/// Chooses the responses to keep: the first few acceptances and the first few rejections of each version. The rest of
-/// a large fan-out costs one comparison each, and cannot evict the responses of other events.
+/// Chooses which responses to keep for traces: the first `limit` acceptances and the first `limit` rejections of each
+/// version of a key. The rest of a large audience is skipped cheaply, and cannot evict the responses of other events.
 struct ResponseSampler {
     static let limit: Int = 16
 
-    /// A direct-mapped table. A collision restarts a count, which only keeps more responses.
+    /// How many responses were seen, by a hash of key, version and result. A collision restarts a count, which only
+    /// keeps more responses.
     private var counts: [(hash: UInt64, count: Int)] = Array(repeating: (0, 0), count: 1_024)
 
     mutating func keeps(_ subject: PushSubject, isAccepted: Bool) -> Bool {

@@ -9,7 +9,7 @@ internal import Codes
 final class APNsClient: ProviderClient {
     let host: PushHost
     private let context: AppContext
-    /// Requests with the present token.
+    /// The prepared requests, which carry the current provider token.
     private var requests: SendRequests = SendRequests()
     /// The source of the current provider token.
     private var signer: ProviderTokenSource?

@@ -19,7 +19,7 @@ public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
         }
     }
 
-    /// Where channels are managed; another host and another port than sending.
+    /// The host and port for managing channels, which differ from those for pushes.
     public var manageEndpoint: APNsEndpoint {
         switch self {
         case .production: APNsEndpoint(host: "api-manage-broadcast.push.apple.com", port: 2196)
@@ -28,7 +28,7 @@ public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
         }
     }
 
-    /// The environment a token probably belongs to when this one does not know it.
+    /// The environment that a token probably belongs to if APNs rejects it in this one.
     var other: APNsEnvironment {
         switch self {
         case .production: .sandbox
@@ -43,7 +43,7 @@ public struct APNsEndpoint: Sendable, Hashable {
     public var host: String
     /// TCP port. Apple also takes pushes on 2197, for firewalls that block 443.
     public var port: UInt16
-    /// Nil to connect directly.
+    /// The HTTP CONNECT proxy through which the host is reached; nil to connect directly.
     package var proxy: APNsProxy?
 
     /// Makes an endpoint.
@@ -55,9 +55,9 @@ public struct APNsEndpoint: Sendable, Hashable {
 
 /// One app: a bundle ID in one environment with its credentials, hosts and limits.
 public struct APNsApp: Sendable, Hashable {
-    /// As registered with Apple; without any suffix.
+    /// The app's bundle ID as registered with Apple, without a suffix such as `.push-type.liveactivity`.
     public var bundleID: String
-    /// Chooses the presets of hosts and ports, and is named in errors.
+    /// The APNs environment, which chooses the default hosts and ports.
     public var environment: APNsEnvironment
     /// Path of the .p8 file.
     public var keyFile: String
@@ -65,14 +65,13 @@ public struct APNsApp: Sendable, Hashable {
     public var key: Secret?
     /// The file or variable that holds the key, for messages.
     public var keyPlace: String { key?.description ?? keyFile }
-    /// Ten characters, from Apple's developer site.
+    /// The ten-character ID of the .p8 key, from Apple's developer site.
     public var keyID: String
-    /// Ten characters.
+    /// The ten-character ID of the Apple Developer team that owns the key.
     public var teamID: String
     /// Host and port for pushes.
     public var send: APNsEndpoint
-    /// Host and port for broadcasts where they differ from `send`: Apple's pages disagree about the name
-    /// (Docs/APNs.md 1.1).
+    /// The host and port for broadcasts; nil to use `send`. Apple's pages disagree about this host (Docs/APNs.md 1.1).
     public var broadcast: APNsEndpoint?
     /// Host and port for channel operations.
     public var manage: APNsEndpoint
@@ -90,7 +89,7 @@ public struct APNsApp: Sendable, Hashable {
     /// New connections per minute after the burst. 1 to 10,000.
     public var connectionsPerMinute = 12
 
-    /// Makes an app with the presets of its environment.
+    /// Makes an app. If `send` or `manage` is nil, it gets the default endpoint of its environment.
     public init(
         bundleID: String, environment: APNsEnvironment, keyFile: String, keyID: String, teamID: String,
         send: APNsEndpoint? = nil, broadcast: APNsEndpoint? = nil, manage: APNsEndpoint? = nil, caFile: String? = nil,
@@ -119,9 +118,9 @@ public struct APNsApp: Sendable, Hashable {
 public struct APNsSettings: Sendable, Hashable {
     /// The apps; a `Destination.app` is an index into this list.
     public var apps: [APNsApp]
-    /// By index into `apps`: how to reach the app's tokens of the other environment.
+    /// The settings for each app's second APNs environment (sandbox or production), by index into `apps`.
     package var otherEnvironments: [Int: APNsApp] = [:]
-    /// By index into `apps`: how to reach the app's Android devices.
+    /// The FCM settings of each app that sends to Android, by index into `apps`.
     package var android: [Int: FCMApp] = [:]
     /// Threads for sending. 1 to 64.
     public var loops: Int = 1
@@ -129,11 +128,12 @@ public struct APNsSettings: Sendable, Hashable {
     public var requestTimeoutMilliseconds: Int64 = Sender.usualTimeoutMilliseconds
     /// How long the DNS lookup, connecting and the handshake may take together, in milliseconds. 100 to 600,000.
     public var connectTimeoutMilliseconds: Int64 = 10_000
-    /// The same for the first attempt, in milliseconds; it doubles with each that fails. 100 to 600,000.
+    /// How long the first attempt to connect may take. It doubles with each failure, up to
+    /// `connectTimeoutMilliseconds`. 100 to 600,000.
     public var firstConnectTimeoutMilliseconds: Int64 = 3_000
-    /// Age at which a provider token is renewed, in milliseconds; held between 20 and 55 minutes.
+    /// The age at which a provider token is renewed. It is clamped to between 20 and 55 minutes.
     public var tokenRenewalMilliseconds: Int64 = 45 * 60_000
-    /// Most offers that may wait in front of each loop. 1 to 10,000,000.
+    /// The most offers that may wait in each sending loop's mailbox. 1 to 10,000,000.
     public var offersMax: Int = 100_000
     /// Most destinations that each loop keeps lanes for. 1 to 10,000,000.
     public var lanesMax: Int = 4_000_000
@@ -152,20 +152,20 @@ public struct APNsSettings: Sendable, Hashable {
     public var pingAfterSilenceMilliseconds: Int64 = 3_000
     /// How long the response to a PING may take, in milliseconds; then the connection is replaced. 100 to 600,000.
     public var pongTimeoutMilliseconds: Int64 = 5_000
-    /// How long a send may wait for others so that they share a TLS record and a system call, in microseconds; only
-    /// under load: the first after a pause leaves at once. 0 to 5000.
+    /// How long a sending loop under load may wait for more pushes, so that they share a TLS record and a system call.
+    /// The first push after a pause leaves at once. 0 to 5000.
     public var coalescingMicroseconds: Int64 = 500
 
     /// The end of the initial lease, in milliseconds since boot, until `ProviderService.lease` is called: `Int64.max`
     /// if leases are not used, 0 on a node that needs one.
     public var leasedUntilBootMilliseconds: Int64 = .max
-    /// The rate limit of each app over all loops. The default is never reached.
+    /// The rate limit of each app over all loops. The default is effectively unlimited.
     package var appBudget: Budget = Budget(capacity: .max, refillPerSecond: .max)
 
-    /// Settings with the defaults above.
+    /// Makes settings for these apps, with the default for everything else.
     public init(apps: [APNsApp]) { self.apps = apps }
 
-    /// Everything that cannot work, each with the place `apps[i].field`; empty when all is well.
+    /// Returns a fault for each invalid setting, with a place such as `apps[0].keyID`; empty if all are valid.
     public func problems() -> [Fault] {
         var problems: [Fault] = []
         func check(_ holds: Bool, _ place: String, _ detail: String) {
@@ -200,7 +200,7 @@ public struct APNsSettings: Sendable, Hashable {
         return problems
     }
 
-    /// The bundle ID goes into a path and a header, so it must not contain their delimiters.
+    /// Whether the text has 1 to 155 letters, digits, hyphens and dots, so that it is safe in a path and a header.
     private static func isBundleID(_ text: String) -> Bool {
         !text.isEmpty && text.utf8.count <= 155
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") }

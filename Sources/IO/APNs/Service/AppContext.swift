@@ -12,9 +12,9 @@ final class AppContext: Sendable {
     let tls: TLSClientContext
     let reporter: Reporter
     let management = ManagementWatch()
-    /// The same app in its other environment.
+    /// The context for this app's second APNs environment (sandbox or production); nil if it has none.
     let other: AppContext?
-    /// Why no connection may be opened.
+    /// Why no connection may be opened, such as an unreadable CA file; nil if connections are allowed.
     let setupFault: Fault?
 
     init(
@@ -51,7 +51,8 @@ final class AppContext: Sendable {
         Fault(code, "\(reason) for \(app.bundleID) in \(app.environment.rawValue)", at: tokens.keyFile)
     }
 
-    /// Tells the token source and, once, the operator about a response that concerns the credentials or environment.
+    /// Acts on a response that blames the credentials, topic or environment: informs the token source if the provider
+    /// token is at fault, and raises a notice for the operator. Other responses are ignored.
     func judge(_ verdict: Verdict, tokenSerial: UInt32, _ now: Moment) {
         switch verdict.reaction {
         case .signAgain:
@@ -99,8 +100,8 @@ final class AppContext: Sendable {
         return contexts
     }
 
-    /// Reads every app's key. Apps with the same key share a source, also one of `former`, because APNs limits token
-    /// renewals. The apps at the positions `keeping` get their source of `former` again.
+    /// Reads every app's key, and returns a token source for each app. Apps with the same key share a source, and reuse
+    /// one in `former`, because APNs limits token renewals. The apps at the indices in `keeping` keep their former one.
     static func sources(
         _ settings: APNsSettings, _ reporter: Reporter, former: [ProviderTokenSource] = [], keeping: Set<Int> = []
     ) throws(Fault) -> [ProviderTokenSource] {
@@ -115,7 +116,7 @@ final class AppContext: Sendable {
         return sources
     }
 
-    /// Reads an app's key, and returns the known source with that key or a new one.
+    /// Reads an app's key, and returns the token source in `known` that has this key, or else a new one.
     static func source(
         for app: APNsApp, index: UInt16, _ settings: APNsSettings, _ reporter: Reporter, known: [ProviderTokenSource],
         checksExposure: Bool = true

@@ -17,8 +17,8 @@ final class DNSFallback: Sendable {
         /// The result of a background lookup that finished in time, until its caller takes it.
         var finished: Outcome?
 
-        /// Returns the result for callers, and a warning at the beginning of an outage. A late success does not end the
-        /// outage, or a slow name server would cause a warning for every connection.
+        /// Records a lookup's outcome. Returns it, or the last known addresses if it failed, with a warning when an
+        /// outage begins. A late success does not end the outage, or a slow name server would warn on every connection.
         mutating func take(_ outcome: Outcome, isLate: Bool) -> (Outcome, warning: Fault?) {
             switch outcome {
             case .success(let fresh):
@@ -45,7 +45,8 @@ final class DNSFallback: Sendable {
         self.wakeup = wakeup
     }
 
-    /// Blocks. Once addresses are known, a second thread does the lookup, so that this one can return them if it hangs.
+    /// Looks up a host's addresses, blocking the caller. Once addresses are known, a second thread does the lookup, so
+    /// that this one can return them if it hangs.
     func resolve(_ endpoint: APNsEndpoint) -> Outcome {
         let known = hosts.withLock { $0[endpoint] } ?? Known()
         if known.isOverdue { return .success(known.addresses) }
@@ -66,7 +67,8 @@ final class DNSFallback: Sendable {
         update(endpoint) { $0.take(outcome, isLate: false) }
     }
 
-    /// Returns a latch that opens when the lookup has finished, or nil if no thread can be started.
+    /// Starts a lookup on a new thread. Returns a latch that opens when it has finished; nil if no thread can be
+    /// started.
     private func startLookup(_ endpoint: APNsEndpoint) -> Latch? {
         let done = Latch()
         let isStarted = LoopThread(name: "apns-resolver", wakeup: wakeup).startIfPossible { [self] in

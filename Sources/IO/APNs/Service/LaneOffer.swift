@@ -1,10 +1,10 @@
 public import CarillonDelivery
 
-/// One version of a record on its way to one destination.
+/// A request to send one `PushItem` to one token or channel, as the core passes it to the sending threads.
 public struct LaneOffer: Sendable, Hashable {
-    /// What to send.
+    /// The event to send, with its payload and headers.
     public var item: PushItem
-    /// Where to.
+    /// The token or channel to send it to.
     public var destination: Destination
 
     /// Makes an offer.

@@ -6,21 +6,21 @@ internal import Codes
 ///
 /// Threads: one, the loop that owns it.
 final class Link {
-    /// The tag of its descriptor, unique on the loop.
+    /// The tag by which the poller reports this connection's socket, unique within the loop.
     let tag: UInt64
-    /// What the sender calls it. Its route is the index of its origin too.
+    /// The connection's ID in the `Sender`. `id.route` is also its index in `SendWorker.origins`.
     let id: LinkID
     let address: SocketAddress
     let connection: ClientConnection
     var events: [ClientEvent]
-    /// The pool knows that it is open.
+    /// Whether the pool has been told that the connection is established.
     var isOpen = false
     /// Whether we closed it, rather than the peer.
     var isAsked = false
     var waitsForWrite = true
-    /// Something may have to be flushed.
+    /// Whether the link is in `SendWorker.dirty`, because it may have bytes to flush.
     var isDirty = false
-    /// Waits in the loop's list of links with events.
+    /// Whether the link is in `SendWorker.pending`, because it has unhandled events.
     var isPending = false
 
     init(tag: UInt64, id: LinkID, address: SocketAddress, connection: ClientConnection, events: [ClientEvent]) {

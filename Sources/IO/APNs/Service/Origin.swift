@@ -12,14 +12,14 @@ final class Origin {
     let client: any ProviderClient
     let host: PushHost
     let route: Route
-    /// There are only a few, so a linear search is faster than a dictionary.
+    /// The established connections. There are only a few, so a linear search is faster than a dictionary.
     var links: [Link] = []
-    /// Nothing is sent before this time, in milliseconds since boot, for lack of credentials.
+    /// While there is no usable provider or access token: when to ask again, in milliseconds since boot. Otherwise 0.
     private(set) var heldUntilMilliseconds: Int64 = 0
     var metrics = AppMetrics()
     /// The last connection that was replaced because it was degraded.
     var lastReplaced: ProviderStatistics.Replacement?
-    /// Why no connection could be opened since the last one that succeeded.
+    /// Why the latest attempt to connect failed or was held back; nil again once a connection opens.
     var connectFault: Fault?
 
     var pool: ConnectionPool { route.pool }
@@ -27,7 +27,7 @@ final class Origin {
 
     init(_ client: any ProviderClient, route: Route) { (self.client, host, self.route) = (client, client.host, route) }
 
-    /// Gets the present credentials; false when nothing may be sent now.
+    /// Has the client get its current provider or access token. Returns false if it has none, so nothing may be sent.
     func prepare(_ now: Moment) -> Bool {
         let until: Int64? = client.prepare(pool, now)
         heldUntilMilliseconds = until ?? 0

@@ -1,8 +1,8 @@
 internal import CarillonHTTP2
 internal import Codes
 
-/// Prepares the apps' other environments. They share no provider token and no notice state with the apps' own, so that
-/// a refusal in one cannot stop the other.
+/// Builds the `AppContext` for each app's second APNs environment (sandbox or production). These share no provider
+/// token and no notice state with the default environments, so that a refusal in one cannot stop the other.
 struct OtherEnvironments {
     private let settings: APNsSettings
     private let reporter: Reporter
@@ -17,7 +17,8 @@ struct OtherEnvironments {
         for other in others where other.setupFault == nil { trusts[other.app.caFile] = other.tls }
     }
 
-    /// Nil if the app has no other environment. `tls` is that of the app's own.
+    /// Builds the context for an app's second APNs environment; nil if it has none. `tls` is the TLS context of its
+    /// default environment, which is reused if both have the same CA file.
     mutating func context(ofApp index: Int, tls: TLSClientContext) throws(Fault) -> AppContext? {
         guard let app = settings.otherEnvironments[index] else { return nil }
         let own: APNsApp = settings.apps[index]
@@ -28,7 +29,7 @@ struct OtherEnvironments {
         trusts[own.caFile] = tls
         var fault: Fault?
         if trusts[app.caFile] == nil {
-            // No token may ever need this section, so a missing CA file must not stop the node.
+            // This environment may never be used, so a missing CA file must not stop the node.
             do throws(Fault) {
                 trusts[app.caFile] = try TLSClientContext(TLSClientSettings(authorities: app.caFile.map { .file($0) }))
             } catch { fault = error }

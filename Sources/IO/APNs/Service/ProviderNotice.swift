@@ -3,7 +3,7 @@ public import Codes
 /// Something an operator should know, once per change of state: a connection problem, a refused token, a clock that
 /// is off.
 public struct ProviderNotice: Sendable, Hashable {
-    /// How much it matters.
+    /// The severity of a notice.
     public enum Level: Sendable, Hashable {
         /// A recovery, or an expected event.
         case info
@@ -13,7 +13,7 @@ public struct ProviderNotice: Sendable, Hashable {
         case error
     }
 
-    /// How much it matters.
+    /// The notice's severity.
     public let level: Level
     /// The problem and its details. The fault's place names the app or the endpoint.
     public let fault: Fault

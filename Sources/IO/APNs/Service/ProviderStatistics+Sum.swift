@@ -46,13 +46,15 @@ extension ProviderStatistics.App {
         self = app
     }
 
-    /// How long a failure in the other environment is reported if nothing more is sent there.
+    /// For how long a failure in an app's second APNs environment is reported if nothing more is sent there.
     private static let otherFailureMilliseconds: Int64 = 300_000
 
-    /// Older refusals are no longer reported. This exceeds a lane's longest back-off of 15 minutes.
+    /// For how long a run of refusals is reported after its last one. It exceeds a lane's longest backoff of 15
+    /// minutes.
     private static let refusalMilliseconds: Int64 = 1_000_000
 
-    /// Non-nil if APNs refuses all of an app's broadcasts or all of its pushes, over all loops.
+    /// The current run of refusals if APNs refuses all of an app's broadcasts or all its pushes, on all loops; else
+    /// nil.
     private static func refusals(_ parts: [LoopMetrics.App], _ boot: Int64) -> ProviderStatistics.Refusals? {
         let found = [\LoopMetrics.App.broadcasts, \.pushes].compactMap { way -> ProviderStatistics.Refusals? in
             let record = parts.reduce(RefusalRecord()) { $0.merged(with: $1[keyPath: way]) }

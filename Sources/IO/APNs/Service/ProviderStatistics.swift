@@ -1,39 +1,39 @@
 public import CarillonDelivery
 public import Codes
 
-/// What the APNs side of a node did so far and has under way; at most a tenth of a second old.
+/// A snapshot of a node's sending to APNs and FCM: counters, connections and problems. It may be 100 ms old.
 public struct ProviderStatistics: Sendable {
     /// One connection at the moment of the snapshot.
     public struct Connection: Sendable, Hashable {
-        /// Requests under way.
+        /// The requests in flight on the connection.
         public var streamsInUse: Int
-        /// Requests that may be under way at once now.
+        /// The most requests that the connection may currently have in flight.
         public var streamsAllowed: Int
     }
 
-    /// How often a response was given.
+    /// How many responses had one combination of status and reason.
     public struct ResponseCount: Sendable, Hashable {
         /// The HTTP status.
         public var status: UInt16
         /// Apple's reason; empty when there was none.
         public var reason: String
-        /// How often.
+        /// The number of such responses.
         public var count: UInt64
     }
 
     /// A connection that was replaced because its requests were not served.
     public struct Replacement: Sendable, Hashable {
-        /// The connection's number in the notices.
+        /// The number by which log messages refer to the connection.
         public var connection: UInt64
-        /// Why, in words.
+        /// Why the connection was replaced, as text for operators.
         public var reason: String
-        /// When, in milliseconds since 1970.
+        /// When the connection was replaced, in milliseconds since 1970.
         public var atMilliseconds: Int64
     }
 
     /// A period in which every attempt has failed.
     public struct Problem: Sendable, Hashable {
-        /// For how long.
+        /// How long the failures have lasted.
         public var milliseconds: Int64
         /// What went wrong last, in words.
         public var reason: String
@@ -41,29 +41,29 @@ public struct ProviderStatistics: Sendable {
 
     /// A period in which APNs has refused all of an app's pushes or all of its broadcasts.
     public struct Refusals: Sendable, Hashable {
-        /// For how long none was accepted.
+        /// The time since the first of these refusals.
         public var milliseconds: Int64
         /// The reason of the last refusal.
         public var reason: String
-        /// Whether more than one device, or one event of a channel, is concerned.
+        /// Whether the refusals hit more than one token or channel, or more than one event of a channel.
         public var isWide: Bool
     }
 
-    /// One app, over all loops.
+    /// The statistics of one app, summed over all sending loops.
     public struct App: Sendable {
-        /// Its rate limits and their use.
+        /// The app's rate limits on this node, and how much of them it uses.
         package var budget: BudgetUsage = BudgetUsage()
         /// Open connections.
         public var connections: [Connection] = []
-        /// Connections begun since the start.
+        /// Attempts to open a connection since the node started.
         public var connects = 0
         /// Connections that ended before their first response.
         public var failedConnects = 0
-        /// GOAWAY frames.
+        /// GOAWAY frames received on connections that were still taking requests.
         public var goAways = 0
-        /// Connections replaced because their requests were not served, by the word for the reason.
+        /// How many connections were replaced as degraded, for each `Degradation.word`.
         public var replaced: [(reason: String, count: Int)] = []
-        /// The last of them.
+        /// The sending connection that was most recently replaced as degraded; nil if none was.
         public var lastReplaced: Replacement?
         /// How many management connections were replaced because they were degraded, and the last of them.
         public var managementReplaced: (count: Int, last: Replacement?) = (count: 0, last: nil)
@@ -71,17 +71,18 @@ public struct ProviderStatistics: Sendable {
         public var problem: Problem?
         /// Why a loop has no connection to APNs: its last failed attempt, or else the reconnect rate limit.
         public var connectFault: Fault?
-        /// Why the latest push to the app's other environment failed; nil if it did not, or long ago.
+        /// Why the latest push to the app's second APNs environment failed; nil if it succeeded or is over five minutes
+        /// old.
         package var otherEnvironmentFailure: String?
-        /// Set while APNs refuses everything; nil after a success or when nothing is sent.
+        /// The current period in which APNs refuses all the app's pushes or all its broadcasts; nil if there is none.
         public var refusals: Refusals?
-        /// Set while channel operations fail; nil after a success or when none was tried recently.
+        /// Why and for how long channel operations have failed; nil after a success, or if none failed recently.
         public var management: Problem?
         /// Requests handed to connections.
         public var requests: UInt64 = 0
         /// Responses with 200.
         public var accepted: UInt64 = 0
-        /// Other responses, by status and reason.
+        /// The counts of responses other than a success, by status and reason.
         public var refused: [ResponseCount] = []
         /// Requests that APNs certainly did not process; they were sent again.
         public var unprocessed: UInt64 = 0
@@ -93,9 +94,9 @@ public struct ProviderStatistics: Sendable {
         public var heldBack: UInt64 = 0
         /// The median time from request to response, in nanoseconds.
         public var latencyNanosecondsP50: Int64 = 0
-        /// The 99th percentile of that time.
+        /// The 99th percentile of the time from request to response.
         public var latencyNanosecondsP99: Int64 = 0
-        /// The histogram of that time: each bucket's upper bound and count, not cumulative.
+        /// The histogram of the time from request to response: each bucket's upper bound and count, not cumulative.
         public var latencyNanosecondCounts: [(upTo: Int64, times: UInt64)] = []
         /// Age of the provider token; nil before the first.
         public var tokenAgeMilliseconds: Int64?
@@ -103,21 +104,21 @@ public struct ProviderStatistics: Sendable {
         public var tokensSigned: UInt64 = 0
     }
 
-    /// One sending loop.
+    /// The statistics of one sending thread.
     public struct Loop: Sendable, Hashable {
-        /// Offers that wait to be taken in.
+        /// Offers that wait in the loop's mailbox.
         public var offersWaiting = 0
         /// Lanes in memory.
         public var lanes = 0
-        /// What its lanes did.
+        /// The counters of the loop's `LaneTable`.
         public var counters = LaneCounters()
     }
 
-    /// The apps in the order of the settings.
+    /// The APNs statistics of each app, by app index.
     public var apps: [App] = []
-    /// The apps that send to FCM, by index.
+    /// The FCM statistics of each app that sends to Android, by app index.
     package var android: [UInt16: FCMStatistics] = [:]
-    /// The loops.
+    /// The statistics of each sending thread: those for APNs, then those for FCM.
     public var loops: [Loop] = []
     /// Seconds that our clock is behind APNs, as last reported; 0 when it agrees.
     public var clockSkewSeconds: Int64 = 0

@@ -5,7 +5,7 @@ internal import Loops
 ///
 /// Threads: any.
 final class Reporter: Sendable {
-    /// What a notice is about; each has one state per app.
+    /// What a notice is about. Each app has at most one raised fault for each topic.
     enum Topic: UInt8, Sendable, Hashable {
         case connection
         case management
@@ -17,8 +17,8 @@ final class Reporter: Sendable {
         /// Large requests that get lost.
         case size
 
-        /// The least time between equal notices. Topics that every success clears need it, or a mix of successes and
-        /// refusals would flood the log.
+        /// The least time between two notices with the same code. Every success clears `token` and `environment`, so a
+        /// mix of successes and refusals would otherwise flood the log.
         var pauseMilliseconds: Int64 { self == .token || self == .environment ? 300_000 : 0 }
     }
 
@@ -39,7 +39,7 @@ final class Reporter: Sendable {
 
     private let clock: @Sendable () -> Int64
 
-    /// `clock` tells the milliseconds since boot.
+    /// Creates a reporter that passes its notices to `sink`. `clock` returns the milliseconds since boot.
     init(
         clock: @escaping @Sendable () -> Int64 = { Clock.bootMilliseconds() },
         _ sink: @escaping @Sendable (ProviderNotice) -> Void
@@ -48,7 +48,7 @@ final class Reporter: Sendable {
         self.sink = sink
     }
 
-    /// A reporter with its own state, whose errors are only warnings.
+    /// Returns a reporter for the apps' second APNs environments. It has its own state, and turns errors into warnings.
     func forOtherEnvironments() -> Reporter {
         Reporter(clock: clock) { [sink] in
             sink(ProviderNotice($0.level == .info ? .info : .warning, $0.fault, app: $0.app))

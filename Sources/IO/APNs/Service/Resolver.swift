@@ -9,11 +9,11 @@ final class Resolver: Sendable {
     typealias Answer = @Sendable (Result<[SocketAddress], Fault>) -> Void
     typealias LookUp = @Sendable (APNsEndpoint) -> Result<[SocketAddress], Fault>
 
-    /// When a host's last known addresses stand in for a lookup, and who hears of it.
+    /// The settings for using a host's last known addresses when a DNS lookup fails or is slow.
     struct Fallback: Sendable {
         /// How long a lookup may take before it counts as failed.
         var timeoutMilliseconds: Int64 = 1000
-        /// Called once per outage and host.
+        /// Called with a warning when a host's last known addresses are used, once per DNS outage.
         var warn: @Sendable (Fault) -> Void = { _ in }
     }
 
@@ -28,7 +28,7 @@ final class Resolver: Sendable {
         let wakeup = Wakeup()
         let known = DNSFallback(lookUp, settings: fallback, wakeup: wakeup)
         self.known = known
-        // The configured hosts bound the threads. Each connection being opened is one waiter.
+        // Threads need no limit, because there is at most one per configured host. Each new connection is one waiter.
         pool = LookupPool(threadName: "apns-resolver", threadsMax: .max, waitersPerKeyMax: 4096, wakeup: wakeup) {
             known.resolve($0)
         }

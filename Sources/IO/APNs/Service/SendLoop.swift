@@ -4,8 +4,8 @@ import CarillonPrimitives
 internal import Codes
 internal import Loops
 
-/// One thread that sends: its mailboxes, and what other threads may ask it. The work is done by a `SendWorker` on the
-/// thread.
+/// The handle of one sending thread: its mailboxes, and the state that other threads may read. A `SendWorker` on that
+/// thread does the work.
 ///
 /// Threads: any.
 final class SendLoop: Sendable {
@@ -23,16 +23,16 @@ final class SendLoop: Sendable {
     let heartbeat: Heartbeat
     let offers: Mailbox<LaneOffer>
     let commands: Mailbox<Command>
-    /// Apps that were added since the worker looked last, in the order of their numbers.
+    /// Apps that were added and that the `SendWorker` has not picked up yet, in the order of their indices.
     let newApps = Lock<[any SendingApp]>([])
     let metrics = Lock(LoopMetrics())
     let responses: Lock<Ring<TracedResponse>> = Lock(Ring(capacity: 8_192))
     /// Whether this loop's connections reach APNs.
     let reach = Lock(Reach.idle)
-    /// Shared by all loops of the service.
+    /// The node's lease, which must be valid for anything to be sent. All loops share it.
     let fence: SendFence
     let budget: LockedSendBudget
-    /// Set to stop the loop: the time at which it abandons requests in flight, in milliseconds since boot.
+    /// When a stopping loop abandons its requests in flight, in milliseconds since boot; nil until `stop` is called.
     let stopDeadlineMilliseconds = Lock<Int64?>(nil)
 
     init(number: Int, settings: APNsSettings, fence: SendFence, budget: LockedSendBudget) {
@@ -54,7 +54,8 @@ final class SendLoop: Sendable {
         }
     }
 
-    /// Takes no more offers, lets what is under way finish until the deadline, and ends. `wait` for it afterwards.
+    /// Tells the loop to take no more offers, and to end once its requests in flight finish or the deadline passes. It
+    /// returns at once, so call `wait` afterwards.
     func stop(deadlineMilliseconds: Int64) {
         stopDeadlineMilliseconds.withLock { $0 = deadlineMilliseconds }
         offers.close()

@@ -2,9 +2,9 @@ internal import CarillonDelivery
 import CarillonPrimitives
 internal import Loops
 
-/// The sending threads of one provider. One device always goes to the same one, in the order of the offers.
+/// Spreads offers over the sending threads of one provider. Offers for one token or channel go to one thread, in order.
 extension [SendLoop] {
-    /// Returns what did not fit.
+    /// Posts each offer to the loop for its destination, and returns those that a full or closed mailbox refused.
     func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
         if count == 1 { return self[0].offers.post(batch) ? [] : batch }
         var shares: [[LaneOffer]] = [[LaneOffer]](repeating: [], count: count)

@@ -19,7 +19,7 @@ extension SendWorker {
         pool.quietAfterMilliseconds = settings.quietAfterMilliseconds
         pool.pingAfterSilenceMilliseconds = settings.pingAfterSilenceMilliseconds
         pool.pongTimeoutMilliseconds = settings.pongTimeoutMilliseconds
-        // A longer wait before a PING means that slower responses are expected, so scale lateness with it.
+        // A longer `pingAfterSilenceMilliseconds` means that slow responses are expected, so scale this with it.
         pool.lateAfterMilliseconds = settings.pingAfterSilenceMilliseconds * 2 / 3
         pool.drainTimeoutMilliseconds = settings.requestTimeoutMilliseconds + 5000
         pool.churn = limits.churn
@@ -69,7 +69,8 @@ extension SendWorker {
             reporter.clear(.token, saying: Fault(.apnsReachable, "the provider token is accepted again"), app: app)
         case .churnLimited:
             let fault = Fault(.apnsConnectionsLimited, at: origin.endpoint.authority)
-            // Failed attempts also use up the limit. Their fault remains the cause.
+            // Keep an earlier fault: failed attempts also use up the connection rate limit, and are then the real
+            // cause.
             origin.connectFault = origin.connectFault ?? fault
             isUnpublished = true
             reporter.raise(.connection, .warning, fault, app: app)
@@ -87,8 +88,8 @@ extension SendWorker {
         markForFlush(link)
     }
 
-    /// The last lease check before writing. Without a lease, a connection with unsent or undelivered requests is reset:
-    /// they cannot be removed from the TLS stream, and the kernel must not deliver them later.
+    /// Resets the connection if the lease has ended and it has unsent or undelivered requests. They cannot be removed
+    /// from the TLS stream, and the kernel must not deliver them later. Call it right before writing.
     func holdBack(_ link: Link?) {
         guard let link, !loop.fence.isOpen,
             link.connection.hasUnsentRequests || link.connection.hasUndeliveredRequests
@@ -99,7 +100,8 @@ extension SendWorker {
         note(link)
     }
 
-    /// The lease is over: requests that have not arrived by now must not arrive after those of the next owner.
+    /// Resets all connections with undelivered requests once the lease has ended, so that none of those requests
+    /// arrives after one from the next owner.
     func cutUndelivered() {
         for link in links.values where link.isOpen { holdBack(link) }
         settle()
@@ -155,7 +157,7 @@ extension SendWorker {
             origins[at].connectFault = nil
             isUnpublished = true
             markForFlush(link)
-            // Without SETTINGS there is no limit, but until the first response there is one stream anyway.
+            // The peer's stream limit is not known yet. That is safe: the pool uses one stream until a response.
             origins[at].pool.opened(link.id.connection, limit: nil, now: now)
             guard !origins[at].route.isDoubtful else { return }
             let host = origins[at].host

@@ -4,9 +4,9 @@ import CarillonPrimitives
 internal import Codes
 internal import Loops
 
-/// Requests: from the sender to a connection, and the outcome back.
+/// Writes the sender's requests to connections, and passes their responses and failures back to the sender.
 extension SendWorker {
-    /// Sends the next batch.
+    /// Has the sender choose its next batch of requests on each route that has credentials, and submits them.
     func dispatch() {
         sender.dispatch(now: now) { route in
             guard origins[route].prepare(now) else { return nil }

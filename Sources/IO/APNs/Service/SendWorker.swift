@@ -13,7 +13,7 @@ final class SendWorker {
     private static let wakeupTag = UInt64.max
     private static let publishMilliseconds: Int64 = 100
     private static let leaseLookMilliseconds: Int64 = 100
-    /// A turn with this many requests and responses is worth its system calls without waiting for more.
+    /// After a turn with at least this many offers, requests and responses, `gather` does not wait for more work.
     private static let fullTurn = 48
 
     let loop: SendLoop
@@ -23,7 +23,7 @@ final class SendWorker {
     var identifiers = RequestIdentifiers()
     var sampler: ResponseSampler = ResponseSampler()
     let sender: Sender
-    /// One for each route of the sender, in their order.
+    /// The sockets and provider client of each route, at the same index as in `Sender.routes`.
     var origins: [Origin] = []
     private var apps: [any SendingApp]
     /// Whether each app has credentials for this provider, by app index.
@@ -35,18 +35,18 @@ final class SendWorker {
     var lastTag: UInt64 = 0
     var pending: [Link] = []
     var dirty: [Link] = []
-    /// Reports on items that the sender never saw.
+    /// Reports for offers that failed without reaching a lane, because their app is unknown or has no credentials.
     private var refusals: [LaneReport] = []
     var now = Moment.now()
     var nanoseconds = Clock.monotonicNanoseconds()
-    /// Requests and responses of this turn.
+    /// How many offers, requests and responses the current turn has handled.
     var turnCount = 0
     var lastDateNanoseconds: Int64 = 0
     private var ready: [Poller.Readiness] = []
     private var offers: [LaneOffer] = []
     private var commands: [SendLoop.Command] = []
     private var withdrawals = Withdrawals()
-    /// Offers taken in since the start.
+    /// How many offers this loop has taken from its mailbox, which is the position that `Withdrawals` compares.
     private var offersTaken: UInt64 = 0
     private var lastTurnCount = 0
     private var lastTurnNanoseconds: Int64 = 0
@@ -134,8 +134,8 @@ final class SendWorker {
         nanoseconds = Clock.monotonicNanoseconds()
     }
 
-    /// Under light but steady load each wake-up costs more than the request that it is for: wait a moment for others
-    /// to join. The first request after a pause is never held.
+    /// Sleeps for up to `coalescingMicroseconds` under light but steady load, so that one turn handles several
+    /// requests. A wake-up costs more than a single request. The first request after a pause is never delayed.
     private func gather() {
         guard !ready.isEmpty, lastTurnCount < Self.fullTurn, stopDeadline == nil else { return }
         let since = Clock.monotonicNanoseconds() - lastTurnNanoseconds
@@ -167,7 +167,7 @@ final class SendWorker {
     }
 
     private func placeOffers() {
-        // An app is added before anything is offered for it, so taking new apps after the offers finds the app of each.
+        // Take new apps after the offers: an app is added before its first offer, so every offer's app is then known.
         takeNewApps()
         if !offers.isEmpty { noteServedApps() }
         turnCount += offers.count
