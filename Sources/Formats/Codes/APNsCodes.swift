@@ -12,24 +12,24 @@ extension Code {
     public static let providerKeyNotP256 = Code(
         "CRL-A102", "provider-key-not-p256", "The key is not a P-256 key, which APNs requires.",
         "Use the .p8 key from Apple's developer site.", exit: .config)
-    /// A warning: users other than the owner can read the key.
+    /// A warning: users other than the file's owner can read the APNs provider key.
     public static let providerKeyExposed = Code(
         "CRL-A103", "provider-key-exposed", "Other users of this machine can read the APNs key.",
         "Run chmod 600 on the file, or chmod 440 if root owns it and the process is in its group.", exit: .config)
-    /// A new key could not be written.
+    /// A newly generated APNs provider key could not be written to its file.
     public static let providerKeyNotWritten = Code(
         "CRL-A104", "provider-key-not-written", "The APNs key could not be written.",
         "Choose a new file name in a writable directory.", exit: .cannotCreate)
-    /// OpenSSL refused to sign.
+    /// OpenSSL failed to sign an APNs provider token.
     public static let providerTokenNotSigned = Code(
         "CRL-A105", "provider-token-not-signed", "The provider token could not be signed.",
         "Report this as a bug: the key was valid when it was loaded.", exit: .internalError)
-    /// The clock differs from that of APNs.
+    /// This node's clock differs from the time in APNs' responses.
     public static let clockSkew = Code(
         "CRL-A106", "clock-skew", "This node's clock differs from the APNs clock.",
         "Synchronize the clock with NTP. Skew makes timestamps wrong, and at one hour APNs rejects provider tokens.",
         retryable: true, exit: .temporary)
-    /// The clock agrees with APNs again.
+    /// This node's clock agrees with APNs again, after a `clockSkew`.
     public static let clockAgrees = Code(
         "CRL-A107", "clock-agrees", "This node's clock matches the APNs clock again.", "No action is needed.")
     /// APNs refused the provider token.
@@ -42,7 +42,7 @@ extension Code {
         "CRL-A110", "apns-unreachable", "Cannot connect to APNs.",
         "Run carillon doctor to check DNS, the port and TLS. The node keeps retrying.", retryable: true,
         exit: .unavailable)
-    /// APNs closed a connection with a reason.
+    /// APNs closed a connection with an HTTP/2 GOAWAY frame that gives a reason.
     public static let apnsGoAway = Code(
         "CRL-A111", "apns-goaway", "APNs closed a connection.",
         "If this repeats, look up the reason in Docs/APNs.md, section 3.4.",
@@ -55,7 +55,7 @@ extension Code {
     public static let apnsRefused = Code(
         "CRL-A113", "apns-refused", "APNs rejected the request.",
         "Run carillon doctor, or look up the reason in Docs/APNs.md, section 3.4.")
-    /// APNs asks to try later.
+    /// APNs is throttling requests or is temporarily unavailable.
     public static let apnsBusy = Code(
         "CRL-A114", "apns-busy", "APNs is temporarily unavailable or is throttling requests.", "Try again later.",
         retryable: true,
@@ -70,11 +70,11 @@ extension Code {
     public static let apnsAnswerUnreadable = Code(
         "CRL-A116", "apns-answer-unreadable", "The APNs response is malformed.",
         "Check the hosts and ports in [environment.NAME].", exit: .unavailable)
-    /// Too many channel operations wait.
+    /// The queue of channel management requests for APNs is full.
     public static let apnsManagementFull = Code(
         "CRL-A117", "apns-management-full", "Too many channel operations are waiting for APNs.", "Try again later.",
         retryable: true, exit: .temporary)
-    /// The service is stopping or not started.
+    /// The node's APNs client is stopping or has not started.
     public static let apnsStopped = Code(
         "CRL-A118", "apns-stopped", "This node's APNs client is not running.", "Send the request to another node.",
         retryable: true, exit: .unavailable)
@@ -82,13 +82,13 @@ extension Code {
     public static let apnsSettingsInvalid = Code(
         "CRL-A119", "apns-settings-invalid", "The app's APNs settings are invalid.",
         "Correct the named setting.", exit: .config)
-    /// Usually the token belongs to the other APNs environment.
+    /// APNs does not know a device token, usually because it belongs to the other environment (sandbox or production).
     public static let wrongEnvironment = Code(
         "CRL-A120", "wrong-environment", "APNs does not know the device token in this environment.",
         "Debug builds have sandbox tokens; TestFlight and App Store builds have production tokens. Register "
             + "the token with an app in the matching environment.")
 
-    /// Connections work again.
+    /// Connections to APNs work again, after an `apnsUnreachable`.
     public static let apnsReachable = Code(
         "CRL-A121", "apns-reachable", "APNs is reachable again.", "No action is needed.")
     /// The channel ID is malformed.
@@ -96,13 +96,13 @@ extension Code {
         "CRL-A122", "bad-channel-id", "The channel ID is not valid base64.",
         "Copy the ID from carillon channel list --app APP.")
 
-    /// Too many connections were opened lately.
+    /// The node has opened so many APNs connections recently that its own rate limit delays the next.
     public static let apnsConnectionsLimited = Code(
         "CRL-A123", "apns-connections-limited", "This node has reached its own rate limit for new APNs connections.",
         "Check the log for why connections close. APNs treats frequent reconnects as an attack.", retryable: true,
         exit: .temporary)
 
-    /// A connection that was still open was replaced.
+    /// An open APNs connection was replaced because its requests kept failing.
     public static let apnsConnectionReplaced = Code(
         "CRL-A124", "apns-connection-replaced",
         "An APNs connection was replaced because its requests were failing.",

@@ -1,6 +1,6 @@
 /// Base64 (RFC 4648): the standard alphabet with padding, and the URL-safe one without, as JWTs use it.
 package enum Base64 {
-    /// The two digits in which the alphabets differ.
+    /// A base64 alphabet, defined by its digits for 62 and 63. All other digits are the same in both alphabets.
     package struct Alphabet: Sendable {
         package static var standard: Alphabet { Alphabet(digit62: UInt8(ascii: "+"), digit63: UInt8(ascii: "/")) }
         package static var urlSafe: Alphabet { Alphabet(digit62: UInt8(ascii: "-"), digit63: UInt8(ascii: "_")) }
@@ -31,27 +31,27 @@ package enum Base64 {
 
     private static let padding: UInt8 = UInt8(ascii: "=")
 
-    /// Standard alphabet, padded.
+    /// Encodes with the standard alphabet and padding.
     package static func encode(_ bytes: [UInt8]) -> String {
         String(decoding: paddedDigits(bytes[...]), as: UTF8.self)
     }
 
-    /// URL-safe alphabet without padding.
+    /// Encodes with the URL-safe alphabet and no padding.
     package static func encodeURLSafe(_ bytes: [UInt8]) -> String {
         String(decoding: digits(bytes[...], .urlSafe), as: UTF8.self)
     }
 
-    /// Standard alphabet with padding; nil for anything else.
+    /// Decodes padded text in the standard alphabet. Nil for any other text.
     package static func decode(_ text: some Sequence<UInt8>) -> [UInt8]? {
         withoutPadding(Array(text)).flatMap { decodeUnpadded($0, .standard) }
     }
 
-    /// URL-safe alphabet without padding; nil for anything else.
+    /// Decodes unpadded text in the URL-safe alphabet. Nil for any other text.
     package static func decodeURLSafe(_ text: some Sequence<UInt8>) -> [UInt8]? {
         decodeUnpadded(ArraySlice(text), .urlSafe)
     }
 
-    /// Nil if a character is not in `alphabet` or a single digit is left over.
+    /// Decodes text that has no padding. Nil if a character is not in `alphabet` or a single digit is left over.
     package static func decodeUnpadded(_ text: ArraySlice<UInt8>, _ alphabet: Alphabet) -> [UInt8]? {
         text.count % 4 == 1 ? nil : unpack(text) { alphabet.value(of: $0) }
     }

@@ -1,5 +1,5 @@
 extension Code {
-    /// Areas in the order of the reference: letter, title, codes.
+    /// All codes, grouped by area in the order of Docs/Reference/Errors.md. `letter` is the `P` of `CRL-P104`.
     public static let areas: [(letter: Character, title: String, codes: [Code])] = [
         ("P", "Producer protocol", producerCodes), ("L", "Payload linter", lintCodes),
         ("C", "Configuration", configurationCodes), ("K", "Keys and certificates", keyCodes),
@@ -9,7 +9,7 @@ extension Code {
         ("W", "HTTP interface", webCodes), ("M", "APNs simulator", simulatorCodes),
     ]
 
-    /// Every code there is, in the order of the reference.
+    /// Every code, in the order of Docs/Reference/Errors.md.
     public static let all: [Code] = areas.flatMap(\.codes)
 
     private static let bySlug = Dictionary(uniqueKeysWithValues: all.map { ($0.slug, $0) })

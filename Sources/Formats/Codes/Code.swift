@@ -8,18 +8,18 @@
 public struct Code: Hashable, Sendable, CustomStringConvertible {
     /// `CRL-` + area letter + three digits, for example `CRL-P104`.
     public let id: String
-    /// The same in words, for example `unknown-channel`; unique over all areas.
+    /// The code's readable name, for example `unknown-channel`. It is unique across all areas.
     public let slug: String
-    /// What it means, one sentence.
+    /// A short description of the problem, for users.
     public let meaning: String
-    /// What the reader should do next, one sentence.
+    /// What the user should do about the problem.
     public let action: String
     /// Whether the same request may succeed later without being changed.
     public let retryable: Bool
     /// The exit status of a command that fails with this code.
     public let exit: ExitStatus
 
-    /// Used only in the area tables of this module.
+    /// Creates a code. It is internal, so that every code is declared in this module and listed in `areas`.
     init(
         _ id: String, _ slug: String, _ meaning: String, _ action: String, retryable: Bool = false,
         exit: ExitStatus = .data
@@ -32,7 +32,7 @@ public struct Code: Hashable, Sendable, CustomStringConvertible {
         self.exit = exit
     }
 
-    /// `CRL-P104 unknown-channel`.
+    /// The ID and the slug, such as `CRL-P104 unknown-channel`.
     public var description: String { "\(id) \(slug)" }
 
     /// Codes are equal when their identifiers are.

@@ -16,7 +16,7 @@ extension Code {
     public static let wrongType = Code(
         "CRL-C103", "wrong-type", "The value has the wrong type.",
         "Use a value of the expected type.", exit: .config)
-    /// A number outside its range; zero and negative limits among them.
+    /// A numeric setting is outside its allowed range.
     public static let outOfRange = Code(
         "CRL-C104", "out-of-range", "The value is out of range.",
         "Use a value within the range.", exit: .config)
@@ -24,7 +24,7 @@ extension Code {
     public static let settingMissing = Code(
         "CRL-C105", "setting-missing", "A required setting is missing.",
         "Add it to the configuration.", exit: .config)
-    /// A word that is none of the choices, or text of the wrong form.
+    /// A setting's value is not one of the allowed words, or has the wrong format.
     public static let badValue = Code(
         "CRL-C106", "bad-value", "The value is not valid for this setting.",
         "See carillon config explain SECTION.KEY for valid values.", exit: .config)
@@ -40,7 +40,7 @@ extension Code {
     public static let configurationVersion = Code(
         "CRL-C109", "configuration-version", "The configuration format version is missing or unsupported.",
         "Set config_version = 1 and compare the file with Docs/Reference/Configuration.md.", exit: .config)
-    /// A variable that overrides nothing. A warning.
+    /// A warning: an environment variable looks like a Carillon setting, but matches none.
     public static let unknownVariable = Code(
         "CRL-C110", "unknown-variable", "The environment variable matches no setting and is ignored.",
         "Correct or remove it.", exit: .config)
@@ -49,15 +49,15 @@ extension Code {
         "CRL-C111", "insecure", "Authentication is turned off.",
         "Set cluster.insecure = false before exposing the ports.", exit: .config)
 
-    /// Two or four voters. A warning.
+    /// A warning: `cluster.voters` lists an even number of nodes.
     public static let evenVoters = Code(
         "CRL-C112", "even-voters", "An even number of voters tolerates no more failures than one voter fewer.",
         "List an odd number of nodes in cluster.voters.", exit: .config)
-    /// A setting of an earlier release. A warning.
+    /// A warning: the configuration uses a deprecated setting.
     public static let deprecatedSetting = Code(
         "CRL-C113", "deprecated-setting", "The setting is deprecated, but still works.",
         "See Docs/Upgrading.md.", exit: .config)
-    /// A key or token in a setting or argument that takes none.
+    /// A secret key or token was given in a setting or argument that is not meant for secrets.
     public static let secretMisplaced = Code(
         "CRL-C114", "secret-misplaced", "A setting or argument contains a key or token.",
         "Remove the secret from there, and rotate it if others could have read it.", exit: .config)

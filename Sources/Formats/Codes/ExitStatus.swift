@@ -20,9 +20,9 @@ public enum ExitStatus: Int32, Sendable, CaseIterable {
     case cannotCreate = 73
     /// Reading or writing failed.
     case io = 74
-    /// Worth trying again.
+    /// A temporary failure: the command may succeed if it is repeated.
     case temporary = 75
-    /// Not allowed.
+    /// The caller is not authenticated, or lacks permission.
     case permission = 77
     /// The configuration is wrong.
     case config = 78

@@ -7,7 +7,7 @@ extension Code {
         Code("CRL-T\(number)", slug, meaning, action, exit: isWarning ? .success : .unhealthy)
     }
 
-    /// Whether this makes a cluster unhealthy.
+    /// Whether this health condition makes the cluster unhealthy. False for a warning.
     public var isUnhealthy: Bool { exit == .unhealthy }
 
     // MARK: Nodes
@@ -25,7 +25,7 @@ extension Code {
     public static let nodeRemoved = condition(
         102, "node-removed", "A node was started after its removal from the cluster and cannot rejoin.",
         "Empty its data directory so that it joins as a new node, or disable its service.")
-    /// The member is dead and missing from the configuration.
+    /// A cluster member is dead and no longer in the configuration, but was never removed.
     public static let nodeForgotten = condition(
         103, "node-forgotten", "A member is not responding and is not listed in cluster.toml.",
         "If it is permanently gone, run carillon node remove NAME.", isWarning: true)
@@ -33,12 +33,12 @@ extension Code {
     public static let nodeFlapping = condition(
         104, "node-flapping", "A node is flapping and is temporarily not assigned any shards.",
         "Check its host, disk and network for long stalls.", isWarning: true)
-    /// The node is alive, but the status command has an outdated configuration file.
+    /// A running member is missing from the configuration file that the status command read, which is outdated.
     public static let nodeUnlisted = condition(
         105, "node-unlisted", "A cluster member is not listed in your cluster.toml.",
         "Update cluster.toml on this host.", isWarning: true)
 
-    /// Other nodes can still reach both nodes.
+    /// Two running nodes cannot reach each other, although other nodes can reach both.
     public static let linkMissing = condition(
         106, "link-missing", "Two running nodes cannot reach each other. Another node relays their requests.",
         "Check their keys and the network in both directions. If a third node fails, both may become unavailable.")
@@ -53,34 +53,34 @@ extension Code {
         "Check firewalls, routes and keys: every node must reach the data port ([node.NAME] data) of all others. If "
         + "only small messages get through, check the MTU, especially on tunnels and VPNs."
 
-    /// The control ports of both nodes still respond.
+    /// The data connection between two nodes is broken, although their control ports still respond.
     public static let linkSick = condition(
         108, "link-sick",
         "The data connection between two running nodes is down or drops large messages.",
         linkAdvice)
-    /// The node reports this about itself.
+    /// A node reports that its own data connections are down, so it cannot replicate.
     public static let nodeStranded = condition(
         109, "node-stranded",
         "A node cannot replicate because its data connections are down. Its shards move to other nodes if possible.",
         linkAdvice)
-    /// Other nodes can reach the node, or it refused the status request.
+    /// A node seems to be running (its peers reach it, or it refused the request), but reported no status.
     public static let nodeUnasked = condition(
         118, "node-unasked", "A node appears to be running, but did not respond to the status request.",
         "Check this host's keys and its route to the node's producers port with carillon doctor. If the node has just "
             + "failed, its peers report that within seconds.")
-    /// The node was never started, or has left permanently.
+    /// A configured node is not a member: it was never started, or has left permanently.
     public static let nodeAbsent = condition(
         119, "node-absent", "A node in cluster.toml is not a member of the cluster.",
         "If it is new, start it. If it was removed, delete its section and its entry in [cluster] voters from every "
             + "cluster.toml.")
 
-    /// A disk was cloned, or a supervisor has started a second container.
+    /// Two processes claim one node name, as when a disk was cloned or a supervisor started a second container.
     public static let nodeDoubled = condition(
         117, "node-doubled", "Two processes are running with the same node name.",
         "Stop the waiting process. To use it instead, stop the active process, then restart the waiting one with an "
             + "empty data directory.")
 
-    /// The nodes are far apart, or the network between them is congested.
+    /// The latency between two nodes endangers their leases. They are far apart, or the network is congested.
     public static let linkSlow = condition(
         126, "link-slow", "Latency between two nodes is so high that leases may expire before they are renewed.",
         "Check for network congestion. If the latency is expected, multiply all durations in [coordinator] and "
@@ -89,33 +89,33 @@ extension Code {
 
     // MARK: The cluster
 
-    /// The stored vote or log is corrupt, for example through bit rot.
+    /// A voter's stored Raft vote or log is corrupt, for example through bit rot.
     public static let voteDamaged = condition(
         127, "vote-damaged", "A voter cannot vote because its stored vote or Raft log is corrupt.",
         "Keep all other voters running. If this persists for a minute, restart the node with an empty data directory. "
             + "If it is the only voter, run carillon cluster recover --name NAME.")
-    /// The coordinator runs a newer release, or did so before a rollback.
+    /// A node cannot read the Raft log, because the coordinator runs a newer release or did so before a rollback.
     public static let nodeLeftBehind = condition(
         129, "node-left-behind", "A node cannot read the coordinator's log, so it cannot vote or serve shards.",
         "Upgrade this node. If no node has ever run a newer version, a voter may be compromised: see Docs/Security.md.")
-    /// The nodes with old data were started before the node with newer data.
+    /// Nodes resumed the cluster from outdated data, so a node that starts later with newer data cannot join them.
     public static let historiesDiffer = condition(
         128, "histories-differ",
         "Some nodes resumed from outdated data directories. A node with newer data cannot join them.",
         "Decide which data to keep before you restart any node: see 'Diverged histories' in Docs/Backup.md. Phones may "
             + "show outdated content, so republish the latest states.")
 
-    /// The usual cause is an unreachable name server.
+    /// A node cannot resolve its peers' host names, usually because the name server is unreachable.
     public static let namesUnknown = condition(
         149, "names-unknown", "A node cannot resolve the host names of its peers, which may still be running.",
         "Check DNS on its host and the addresses in cluster.toml. Container names resolve only while the containers "
             + "run. No data is lost, and the node retries automatically.")
-    /// The volumes of an earlier cluster may not be mounted.
+    /// Nodes bootstrapped a new cluster from empty directories, perhaps because their volumes are not mounted.
     public static let clusterRefounded = condition(
         125, "cluster-refounded", "Existing nodes bootstrapped a new cluster from empty data directories.",
         "Ignore this for a new deployment. Otherwise stop all nodes, mount their original volumes and start them again "
             + "to get the previous cluster back.", isWarning: true)
-    /// Not all voters have reached each other yet.
+    /// A node has not joined a cluster yet. A new cluster forms only once all voters have reached each other.
     public static let clusterUnmade = condition(
         110, "cluster-unmade", "A node has not joined a cluster yet.",
         "Start all listed nodes and check that they can reach each other's control ports.")
@@ -128,7 +128,7 @@ extension Code {
     public static let coordinatorMissing = condition(
         112, "coordinator-missing", "The cluster has no coordinator. Shards cannot move and leases expire.",
         "Start the voters. If half or more have lost their disks, run carillon cluster recover --name NAME.")
-    /// All voters may be running, and waiting does not help.
+    /// So many voters have lost their data that no election can succeed, even with all voters running.
     public static let quorumLost: Code = condition(
         178, "quorum-lost", "Too many voters run on empty data directories, so no coordinator can be elected.",
         "If their volumes still exist, mount them and restart these nodes. Otherwise stop all nodes and run carillon "
@@ -141,44 +141,44 @@ extension Code {
     public static let votersMissing = condition(
         114, "voters-missing", "Too few voters are available. Another failure may leave the cluster without a quorum.",
         "Wait for new voters to catch up. Three voters must be listed in [cluster] voters when the coordinator starts.")
-    /// This is only a warning, because a single voter may be intended.
+    /// The cluster has a single voter. This is only a warning, because it may be intended.
     public static let voterAlone = condition(
         115, "voter-alone", "The cluster has only one voter and loses its coordinator if that node fails.",
         "List three nodes in [cluster] voters.", isWarning: true)
-    /// Nodes without a zone are not counted.
+    /// Losing one zone would cost the voters or a shard their quorum. Nodes without a zone are not counted.
     public static let zoneShared: Code = condition(
         194, "zone-shared", "The voters or a shard's replicas lose their quorum if one zone fails.",
         "Spread the nodes, and the voters among them, over at least three zones.", isWarning: true)
-    /// A node may send only while it holds a lease.
+    /// A node has no lease from the coordinator, and so may not send pushes.
     public static let leaseMissing = condition(
         116, "lease-missing", "A node has no lease and cannot send to APNs.",
         "Check its clock and its connection to the coordinator.")
 
     // MARK: Shards
 
-    /// A failover is in progress.
+    /// Some shards are not being served, normally because a failover is in progress.
     public static let shardsUnserved = condition(
         120, "shards-unserved", "Some shards are not being served yet.",
         "Wait for the failover to finish. If this persists, run carillon shards --stuck.")
-    /// Too few nodes with replicas of the shards are alive.
+    /// Some shards are unavailable because too few of the nodes with their replicas are alive.
     public static let shardsStuck = condition(
         121, "shards-stuck", "Some shards are unavailable because too few of their replicas are online.",
         "Start the missing nodes. If their data is permanently lost, run carillon shard recover --all --accept-loss.")
-    /// This follows `cluster recover`, or the replacement of two disks at once.
+    /// Some shards' replicas are gone for good, as after `cluster recover` or replacing two disks at once.
     public static let shardsLost = condition(
         197, "shards-lost", "Some shards are unavailable because their replicas were on removed or replaced nodes.",
         "These replicas will not return. To resume with the remaining data, run carillon shard recover --all "
             + "--accept-loss.")
-    /// All nodes with replicas are alive, but the replicas cannot be fetched.
+    /// Some shards are unavailable because their replicas cannot be fetched from nodes that are alive.
     public static let shardsUnread = condition(
         123, "shards-unread", "Some shards are unavailable because running nodes cannot fetch each other's replicas.",
         "No data is lost. Run carillon shards --stuck to find the nodes, then check their data ports ([node.NAME] "
             + "data) in both directions and the MTU.")
-    /// This is only a warning, because one or two replicas may be intended.
+    /// Shards have too few replicas to tolerate a node failure. Only a warning, since that may be intended.
     public static let copiesFew = condition(
         124, "copies-few", "The replication factor is too low to tolerate a node failure.",
         "Set [cluster] replicas = 3 and restart the nodes one at a time.", isWarning: true)
-    /// One more failure could lose data.
+    /// Some shards have too few replicas in sync, so one more failure could lose data.
     public static let copiesMissing = condition(
         122, "copies-missing", "Some shards are under-replicated and may not survive another failure.",
         "Wait for the replicas to catch up before you replace another disk.")
@@ -190,20 +190,20 @@ extension Code {
 
     // MARK: Delivery
 
-    /// States are late, and no more specific health condition explains it.
+    /// Updates have waited more than 15 s to be sent, and no more specific health condition explains why.
     public static let statesLate = condition(
         130, "states-late", "Updates have been pending for more than 15 s.",
         "Run carillon why NAME for the cause, carillon status --node NODE -o wide for queues, or carillon doctor to "
             + "test the APNs credentials.")
-    /// Only a few activities are late, while the others are served.
+    /// Updates for a few devices have waited more than 15 s, while other devices get theirs.
     public static let destinationsLate = condition(
         131, "destinations-late", "Updates for a few devices have been pending for more than 15 s.",
         "They are retried automatically. If this persists, run carillon why NAME.", isWarning: true)
-    /// This may affect one node or all of them.
+    /// A node cannot connect to APNs. Other nodes may or may not be affected.
     public static let apnsCutOff = condition(
         132, "apns-cut-off", "A node cannot connect to APNs.",
         "Run carillon doctor on that node's host to test each step of the connection.")
-    /// The failure affects a whole app, not single destinations.
+    /// Every APNs request of an app is failing, not just those to particular tokens or channels.
     public static let apnsServesNothing = condition(
         133, "apns-serves-nothing", "All APNs requests of an app have been failing for more than 15 s.",
         "Run carillon doctor to check key_file, key_id, team_id, bundle_id and environment in [app.NAME]. If they are "
@@ -214,54 +214,54 @@ extension Code {
         "Updates have been pending for more than 15 s because their app has exhausted its send budget.",
         "Publish less often, or raise the rates in [budget.app] if APNs allows it. For Android, ask Google for a "
             + "higher quota and set fcm_per_minute.")
-    /// APNs did not serve the requests on this connection, but served others.
+    /// A node recently replaced an APNs connection whose requests failed while other connections worked.
     public static let connectionReplaced = condition(
         135, "connection-replaced", "A degraded APNs connection was replaced in the last 5 minutes.",
         "For InvalidProviderToken, check key_file, key_id and team_id in [app.NAME] with carillon doctor. If it recurs "
             + "for another reason, check the network and Apple's system status.", isWarning: true)
 
-    /// The usual cause is a wrong environment or bundle ID, which does not heal by itself.
+    /// APNs rejects most of an app's tokens, usually because the configured environment or bundle ID is wrong.
     public static let tokensRefused = condition(
         136, "tokens-refused", "APNs rejects most of an app's push tokens on a node. Those devices receive no updates.",
         "Check that bundle_id and environment in [app.NAME] match the build that registers the tokens. They are "
             + "retried when you correct the settings.")
 
-    /// Tokens of the app's own environment are not affected.
+    /// Pushes fail for an app's tokens in the APNs environment (sandbox or production) that is not its default.
     public static let otherEnvironmentFailing: Code = condition(
         176, "other-environment-failing", "Pushes to tokens of an app's other APNs environment are failing.",
         "If the key is valid in one environment only, set other_environment_key_id and other_environment_key_file in "
             + "[app.NAME]. Otherwise check the connection to that environment's host.", isWarning: true)
 
-    /// iOS devices are not affected.
+    /// A node cannot send an app's messages through FCM. iOS devices are not affected.
     public static let fcmFailing: Code = condition(
         177, "fcm-failing", "A node cannot send to an app's Android devices.",
         "Run carillon doctor with the node's variables, to check the service account, project and connection.")
 
-    /// The rejections are not trusted yet, because thousands of people do not delete an app within a minute.
+    /// APNs suddenly rejects most of an app's once valid tokens. They are kept, since a mass uninstall is unlikely.
     public static let tokensDied = condition(
         139, "tokens-died", "APNs suddenly rejected most of an app's previously valid push tokens.",
         "Check Apple's system status. The tokens are kept for 30 minutes and are restored if APNs accepts a sample. "
             + "Push-to-start tokens are retried with the next start.",
         isWarning: true)
 
-    /// APNs objects to the requests themselves, so another connection would not help.
+    /// APNs rejects all of an app's events for their content or rate, so another connection would not help.
     public static let eventsRefused = condition(
         137, "events-refused", "APNs rejects all events of an app because of their content or rate.",
         "Look up the reason in Docs/APNs.md 3.4 and check an event with carillon lint --kind KIND FILE. For "
             + "TooManyRequests, publish less often or lower the budgets.")
-    /// One refusal does not show whether the app's other events would be refused too.
+    /// APNs rejected an app's latest event. This is only a warning, because its other events may be accepted.
     public static let eventRefused = condition(
         138, "event-refused", "APNs rejected an app's most recent event.",
         "Look up the reason in Docs/APNs.md 3.4 and check the event with carillon lint --kind KIND FILE.",
         isWarning: true)
 
-    /// This can happen after an iOS upgrade: APNs accepts starts for tokens that no longer work.
+    /// APNs accepts an app's starts, but no update tokens follow, as when an iOS upgrade invalidates start tokens.
     public static let startsSilent = condition(
         170, "starts-silent", "APNs accepts an app's starts, but phones are not registering update tokens.",
         "Send a start to a test phone. If no activity appears, its push-to-start token is stale: users must open the "
             + "app so that it can register a new one.", isWarning: true)
 
-    /// These keys have nothing left to send, so they do not count as late.
+    /// Some keys' latest update was rejected or expired. With nothing left to send, they do not count as late.
     public static let statesMissed = condition(
         173, "states-missed",
         "The latest update of a channel or activity was rejected or expired in the last 15 minutes.",
@@ -269,19 +269,19 @@ extension Code {
 
     // MARK: Channels
 
-    /// Events for these channels are still accepted, and wait for a new APNs channel.
+    /// Some channels no longer exist at APNs. Their events are still accepted, and wait until they are recreated.
     public static let channelsMissing = condition(
         160, "channels-missing", "Some channels no longer exist at APNs and have not been recreated yet.",
         "Run carillon channel list --app APP. If this persists, check the node's log and run carillon doctor to test "
             + "channel management.")
-    /// Only the app can give devices the new channel ID.
+    /// Channels were recreated at APNs with new IDs. Phones get no updates until the app subscribes to the new ID.
     public static let channelsReplaced = condition(
         161, "channels-replaced",
         "Channels that no longer existed at APNs were recreated with new IDs in the last hour.",
         "Get the new ID with carillon channel show NAME --app APP and have the app subscribe to it. Devices subscribed "
             + "to the old ID receive no updates.",
         isWarning: true)
-    /// Existing channels keep working.
+    /// Creating or deleting an app's channels at APNs is failing. Existing channels keep working.
     public static let channelsUnmanaged = condition(
         162, "channels-unmanaged", "Requests to create or delete an app's channels are failing.",
         "Run carillon doctor to check the Broadcast capability and the management host (port 2195 or 2196). "
@@ -294,50 +294,50 @@ extension Code {
     public static let diskFailing = condition(
         140, "disk-failing", "A node cannot write to its disk, or cannot compact its growing database.",
         "Free disk space or replace the disk. A running node recovers automatically; restart it if it has exited.")
-    /// Compaction rereads old batches, so it finds corruption before the next restart would.
+    /// A running node's database is corrupt. Compaction rereads old batches, so it finds this before a restart would.
     public static let databaseDamaged = condition(
         174, "database-damaged", "A node's database is corrupt. The node is serving from memory and cannot restart.",
         "If the cluster is otherwise healthy, restart the node with an empty data directory on a working disk. Keep a "
             + "single-node cluster running until you can restore a backup (Docs/Backup.md): its only intact data is "
             + "in memory.")
-    /// A throttled volume is a typical cause.
+    /// A node's disk writes are slow, for example because its volume is throttled.
     public static let diskSlow = condition(
         171, "disk-slow", "Slow disk writes on a node are delaying acknowledgements and elections.",
         "Check for other workloads on the disk, and check the volume's limits (IOPS, burst credits).", isWarning: true)
-    /// Checksums reveal such rows when the node starts.
+    /// A node skipped stored rows at startup because their checksums were wrong.
     public static let rowsSpoilt = condition(
         172, "rows-spoilt", "A node skipped corrupt rows at startup.",
         "Replace the disk. The rows are restored from other replicas. In a single-node cluster, republish the latest "
             + "states and register the tokens again.", isWarning: true)
-    /// The directory or file disappeared while the node was running.
+    /// A node's data directory, or a file in it, disappeared while the node was running.
     public static let directoryGone = condition(
         148, "directory-gone", "A running node's data directory, or a file in it, was unmounted, moved or deleted.",
         "Remount it before you restart the node, or the node starts empty. If the data is lost, restart the nodes one "
             + "at a time, each once the cluster is healthy. If only node.sqlite-wal is missing, stop the node with "
             + "SIGTERM to save its contents, then start it again.")
-    /// The clock is too far from the cluster's median for a lease.
+    /// A node is refused a lease because its clock is too far from the cluster's median.
     public static let clockWrong = condition(
         141, "clock-wrong", "A node cannot get a lease because its clock differs from its peers' by more than 2 s.",
         "Synchronize the clock with NTP.")
-    /// The settings allow more connections than the process may have.
+    /// A node's settings allow more connections than its file descriptor limit does.
     public static let descriptorsShort = condition(
         142, "descriptors-short", "A node's file descriptor limit is too low for its configuration.",
         "Raise the hard limit with LimitNOFILE=, --ulimit nofile= or ulimit -Hn.",
         isWarning: true)
-    /// A node without descriptors keeps its connections, but cannot accept or open another.
+    /// A node is close to its file descriptor limit. At the limit it keeps its connections, but can add no more.
     public static let descriptorsRunOut = condition(
         186, "descriptors-run-out",
         "A node is using at least 90% of its file descriptors. At the limit, new connections fail.",
         "Look for unexpected connections with ss -tn, or raise the limit: immediately with prlimit --pid PID "
             + "--nofile=N, and permanently with LimitNOFILE= or --ulimit nofile=.", isWarning: true)
 
-    /// The directory is gone, or its permissions are wrong.
+    /// A node cannot read its key directory, which is gone or has the wrong permissions.
     public static let keysUnreadable = condition(
         143, "keys-unreadable", "A node cannot read its key directory, so new and revoked keys do not take effect.",
         "Restore the directory and its permissions. To revoke a key, delete its file, not the directory.",
         isWarning: true)
 
-    /// The files for HTTPS were replaced by ones that do not work.
+    /// A node's HTTPS certificate or key file was replaced by one that it cannot load.
     public static let tlsUnusable = condition(
         185, "tls-unusable",
         "A node cannot load its new HTTPS certificate or key and is still using the previous pair.",
@@ -349,33 +349,33 @@ extension Code {
         "Renew the files in http_certificate_file and http_key_file, or their phones_ counterparts. The node reloads "
         + "them automatically."
 
-    /// Automatic renewal should have replaced the certificate by now.
+    /// The HTTPS certificate expires so soon that automatic renewal should already have replaced it.
     public static let certificateEnds = condition(
         195, "certificate-ends",
         "The HTTPS certificate has less than 30 days and less than a sixth of its lifetime left.",
         certificateAdvice, isWarning: true)
-    /// The node still runs and can restart, because its other ports and replication do not need the certificate.
+    /// The HTTPS certificate has expired. The node can still run and restart, since nothing else needs it.
     public static let certificateExpired = condition(
         196, "certificate-expired", "The HTTPS certificate has expired, so clients reject it.",
         certificateAdvice)
 
-    /// The node dropped an outdated data directory, or its log was replaced by another recovered log.
+    /// A node discarded its data or Raft log for its peers', because it was outdated or another node was recovered.
     public static let dataGivenUp = condition(
         144, "data-given-up", "A node discarded its local data in favor of its peers' data.",
         "Ignore this if it was intended. If all nodes were restored from backups, or the discarded data was newer, see "
             + "Docs/Backup.md.", isWarning: true)
-    /// The option `--restored` is meant for a single start.
+    /// A node is running with `--restored`, which should be removed before its next restart.
     public static let restoredStart = condition(
         145, "restored-start", "A node was started with --restored and does not send events that were due before.",
         "Remove --restored before the next restart, or the events pending at that time are skipped too.",
         isWarning: true)
 
-    /// Nodes that hold replicas of the same data fill up together.
+    /// A node's disk is nearly full. Nodes with replicas of the same data tend to fill up together.
     public static let diskFilling = condition(
         146, "disk-filling", "A node's disk is nearly full. Once it is full, the node rejects events.",
         "Free space on the data volume. Check the other nodes too: replicas grow at the same rate.",
         isWarning: true)
-    /// Callers that use the token will be refused once it expires.
+    /// An HTTP bearer token expires within a month, after which its callers are refused.
     public static let tokenEnds = condition(
         147, "token-ends", "An HTTP token expires within a month.",
         "Create a new token with carillon keys new --role ROLE --http NAME and deploy it before the old one expires.",
@@ -384,35 +384,35 @@ extension Code {
 
     // MARK: Bounds
 
-    /// Existing keys and tokens are still served.
+    /// A node refuses new keys or tokens because a limit in `[limits]` is reached. Existing ones are still served.
     public static let limitReached = condition(
         180, "limit-reached", "A node has reached its limit of channels, activities or tokens and rejects new ones.",
         "Raise the setting in [limits] and restart the nodes one at a time, or delete unused entries.")
-    /// Nothing is refused yet.
+    /// A node is above 90% of its limit on keys or tokens. Nothing is refused yet.
     public static let limitNear = condition(
         181, "limit-near", "A node has used more than 90% of its limit of channels, activities or tokens.",
         "Raise the setting in [limits] before the limit is reached.", isWarning: true)
-    /// Updates, ends and replacement tokens are still accepted.
+    /// The cluster refuses new data for lack of memory. Updates, ends and replacement tokens are still accepted.
     public static let memoryFull: Code = condition(
         187, "memory-full", "A node is short of memory, so the cluster refuses new devices, tokens and keys.",
         "Give the nodes more memory, one at a time, or remove devices and activities.")
-    /// Nothing is refused yet.
+    /// A node needs more than 80% of its memory, counting its failover reserve. Nothing is refused yet.
     public static let memoryShort: Code = condition(
         188, "memory-short", "A node needs more than 80% of its memory, including its reserve for a failover.",
         "Give the nodes more memory before the cluster refuses new data.", isWarning: true)
-    /// Only a warning, because anyone who can reach the listener can cause it.
+    /// The phone listener recently refused requests. This is only a warning, because any caller can cause it.
     public static let phonesRefused: Code = condition(
         189, "phones-refused", "The phone listener has turned phones away in the last minute.",
         "Raise the limit that the text names, or spread the phones over more nodes.", isWarning: true)
-    /// Nodes whose clocks are all equally wrong cannot notice that by comparing them.
+    /// A node's clock differs from that of APNs. This also detects a cluster whose clocks are all equally wrong.
     public static let clockUnlikeAPNs = condition(
         182, "clock-unlike-apns", "A node's clock differs from the time in the latest APNs response.",
         "Synchronize the clock with NTP. Timestamps, expiration and provider tokens depend on it.", isWarning: true)
-    /// All clocks were ahead, or a compromised node has forged timestamps.
+    /// Stored keys have timestamps far in the future: all clocks were ahead, or a compromised node forged them.
     public static let stampsAhead = condition(
         183, "stamps-ahead", "A node loaded channels or activities with timestamps more than an hour in the future.",
         "Delivery continues. If no clock was wrong, a node may be compromised: see Docs/Security.md.", isWarning: true)
-    /// The cause is an attack, or two clients with the same routing identity.
+    /// libzmq may hold much unreadable input, from an attack or from two clients with the same routing identity.
     public static let memoryFlooded = condition(
         184, "memory-flooded", "Clients sent large amounts of unreadable data, which libzmq may never free.",
         "Find the responsible client among those listed and revoke its key. Restart the node to free the memory.",
@@ -420,38 +420,38 @@ extension Code {
 
     // MARK: The configuration
 
-    /// The node could not restart with this file.
+    /// A node could not reload its configuration file because it is invalid. A restart with that file would fail.
     public static let fileRefused = condition(
         150, "file-refused", "A node rejected its configuration file and is still using the previous configuration.",
         "Fix the errors that carillon reload --check reports, then run carillon reload.", isWarning: true)
-    /// Only some settings, such as rights, schemas and keys, take effect without a restart.
+    /// Changed settings are waiting for a restart. Only some, such as rights, schemas and keys, apply on a reload.
     public static let restartNeeded = condition(
         151, "restart-needed", "Some changed settings take effect only after a restart.",
         "Restart the nodes one at a time. carillon status shows which are safe to stop.", isWarning: true)
 
-    /// Some nodes would refuse requests that others accept.
+    /// The nodes' configurations differ, so some nodes would refuse requests that others accept.
     public static let configurationsDiffer = condition(
         152, "configurations-differ", "Apps, permissions or cluster-wide settings differ between nodes.",
         "Deploy the same cluster.toml to all nodes, run carillon reload, and restart any node that requires it.")
 
-    /// This is normal while the nodes are reloaded or restarted one after the other.
+    /// The nodes' configurations began to differ recently, which is normal during a rolling reload or restart.
     public static let configurationsChange = condition(
         153, "configurations-change", "A change to cluster.toml has not reached all nodes yet.",
         "Deploy the same file to the listed nodes, then run carillon reload or restart them. The cluster becomes "
             + "unhealthy if they still differ after 10 minutes.", isWarning: true)
 
-    /// This is only a warning, because the app may have been removed on purpose.
+    /// A node stores data of an app that is not configured. Only a warning, since the removal may be intended.
     public static let appMissing = condition(
         190, "app-missing", "A node stores activities, tokens or channels of an app that is not in its configuration.",
         "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, delete its "
             + "data: see 'Remove an app' in Docs/Operating.md.", isWarning: true)
-    /// This becomes `app-missing` an hour after the last of the events was due.
+    /// Acknowledged events cannot be sent, as their app is not configured. This later becomes `appMissing`.
     public static let appUnserved = condition(
         191, "app-unserved",
         "A node cannot send recently acknowledged events because their app is not in its configuration.",
         "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, this becomes "
             + "a warning an hour after its last event was due.")
-    /// An acknowledged event is about to be lost, which is intended only if its producer was removed on purpose.
+    /// A node withholds acknowledged events because their producer is not authorized. They fail after 10 minutes.
     public static let eventsWithheld = condition(
         192, "events-withheld",
         "A node is holding events because its configuration does not authorize their producer.",
@@ -462,10 +462,10 @@ extension Code {
 
     private static let newerAdvice = "Run this command with the node's version of carillon for details."
 
-    /// This stands for any code that a newer node calls unhealthy.
+    /// Stands in for an unknown health code that a node of a newer release reports as unhealthy.
     public static let troubleUnknown = condition(
         198, "trouble-unknown", "A node reports a health condition that this version does not recognize.", newerAdvice)
-    /// This stands for any code that a newer node calls a warning.
+    /// Stands in for an unknown health code that a node of a newer release reports as a warning.
     public static let warningUnknown = condition(
         199, "warning-unknown", "A node reports a warning that this version does not recognize.", newerAdvice,
         isWarning: true)

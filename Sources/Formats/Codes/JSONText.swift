@@ -11,7 +11,7 @@ public enum JSONText {
         text.withUTF8Buffer { append($0, to: &output) }
     }
 
-    /// Copies each run of bytes that need no escape at once. Most strings are a single such run.
+    /// Appends `bytes` as a JSON string with its quotes. Runs of bytes that need no escape are copied in one step.
     private static func append(_ bytes: UnsafeBufferPointer<UInt8>, to output: inout [UInt8]) {
         output.append(UInt8(ascii: "\""))
         var start = 0
@@ -30,8 +30,8 @@ public enum JSONText {
         output.append(UInt8(ascii: "\""))
     }
 
-    /// Returns the character at `index` and its length in bytes if it must be escaped. Besides what JSON requires, this
-    /// covers characters that would control a terminal or reverse the direction of the text.
+    /// Returns the code point at `index` and its length in bytes if it must be escaped, and otherwise nil. Besides what
+    /// JSON requires, this covers characters that would control a terminal or reverse the direction of the text.
     private static func escaped(at index: Int, of bytes: UnsafeBufferPointer<UInt8>) -> (UInt16, Int)? {
         let byte = bytes[index]
         if byte < 0x80 {

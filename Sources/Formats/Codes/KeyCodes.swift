@@ -35,11 +35,11 @@ extension Code {
     public static let allowListUnreadable = Code(
         "CRL-K107", "allow-list-unreadable", "The directory of authorized certificates cannot be read.",
         "Check the path and its permissions. The certificates loaded earlier remain valid.", exit: .config)
-    /// Two certificates of the directory have the same name or key.
+    /// Two certificates in the directory of authorized keys have the same name or key.
     public static let certificateDuplicate = Code(
         "CRL-K108", "certificate-duplicate", "Two authorized certificates share a name or a key.",
         "Remove one. Until then, the first by file name is used.", exit: .config)
-    /// The library was built without CURVE.
+    /// libzmq was built without CURVE.
     public static let curveUnavailable = Code(
         "CRL-K109", "curve-unavailable", "This libzmq was built without CURVE.",
         "Install a libzmq that was built with libsodium.", exit: .config)
@@ -56,12 +56,13 @@ extension Code {
         Unless the key was revoked, save the client's public certificate as ROLE/NAME.key in keys.directory. It takes \
         effect within two seconds.
         """, exit: .permission)
-    /// The client's key is valid only on another port.
+    /// The client's key is authorized, but its role may not use the port to which it connected.
     public static let keyElsewhere = Code(
         "CRL-K112", "key-elsewhere", "The client connected to the wrong port for its role.",
         "Producers, readers and admins connect to `producers` of [node.NAME], nodes to `control` and `data`.",
         exit: .permission)
-    /// The handshake cannot be decrypted. libzmq reports both causes alike.
+    /// The CURVE handshake cannot be decrypted: the client has the wrong server key, or a mismatched key pair. libzmq
+    /// does not say which.
     public static let serverKeyWrong = Code(
         "CRL-K113", "server-key-wrong",
         "The client has the wrong server key, or its own public and secret keys do not match.",
@@ -69,17 +70,17 @@ extension Code {
         Give the client this node's current keys/node/NAME.key, and load both client keys from the same \
         NAME.key_secret.
         """, exit: .permission)
-    /// One side encrypts, the other does not.
+    /// Only one of the client and the node uses CURVE encryption.
     public static let encryptionDiffers = Code(
         "CRL-K114", "encryption-differs", "Only one of the client and the node uses CURVE.",
         "Give the client its certificate and the node's public key, or neither if `insecure = true`.", exit: .permission
     )
-    /// HTTP, TLS, a ZeroMQ from before version 4, or a wrong socket type. libzmq reports them all alike.
+    /// The client speaks HTTP, TLS or ZeroMQ before version 4, or has the wrong socket type. libzmq does not say which.
     public static let notZeroMQ = Code(
         "CRL-K115", "not-zeromq", "The client does not use ZeroMQ 4, or has the wrong socket type.",
         "Check the port and libzmq version of the client at that address. Producers need a DEALER socket.",
         exit: .permission)
-    /// Removing the key would cut off its owner.
+    /// A key was not revoked, because its holder may still use it and would be disconnected.
     public static let keyInUse = Code(
         "CRL-K116", "key-in-use", "The key to be revoked may still be in use.",
         "Run carillon keys rotate NAME for the remaining steps, or add --force to disconnect its users.",
@@ -105,7 +106,8 @@ extension Code {
         "The new secret key of a rotation has no public certificate and may have been revoked.",
         "Remove it. If the rotation is still in progress on other machines, copy NAME.next.key from there instead.",
         exit: .config)
-    /// A client without CURVE may leave before it names its mechanism, which looks the same as a port check.
+    /// The peer disconnected during the handshake. It may be a port check, or a client without CURVE that left before
+    /// naming its security mechanism.
     public static let handshakeBrokenOff = Code(
         "CRL-K121", "handshake-broken-off",
         "The handshake was aborted: this was a port check, or only one side uses CURVE.",
@@ -113,7 +115,7 @@ extension Code {
         If a client cannot connect, give it its certificate and the node's public key, or neither if `insecure = \
         true`.
         """, exit: .permission)
-    /// A ZeroMQ greeting arrived at `http` or `probes`.
+    /// A ZeroMQ client connected to the node's `http` or `probes` port.
     public static let notHTTP = Code(
         "CRL-K122", "not-http", "A ZeroMQ client connected to an HTTP port.",
         "Connect it to `producers` of [node.NAME], not to `http` or `probes`.", exit: .permission)

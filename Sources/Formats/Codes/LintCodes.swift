@@ -1,7 +1,7 @@
 extension Code {
-    // Numbers: 1xx body, 2xx aps and event, 3xx timestamp, 4xx content state and attributes, 5xx alert and sound, 6xx
-    // dates and relevance, 7xx input-push, 8xx headers, 9xx schemas and Swift source. Slugs are those of Docs/APNs.md
-    // 4.8.
+    // The lint codes are numbered by subject: 1xx body, 2xx aps and event, 3xx timestamp, 4xx content state and
+    // attributes, 5xx alert and sound, 6xx dates and relevance, 7xx input-push, 8xx headers, 9xx schemas and Swift
+    // source. The slugs are the rule names in Docs/APNs.md 4.8.
 
     /// The payload has no bytes, or only whitespace.
     public static let bodyEmpty = Code(
@@ -15,15 +15,15 @@ extension Code {
     /// The root is not an object.
     public static let bodyNotObject = Code(
         "CRL-L103", "body-not-object", "The payload is not a JSON object.", "Send an object with an aps key.")
-    /// A name twice in one object.
+    /// A key appears twice in one JSON object of the payload.
     public static let bodyDuplicateKey = Code(
         "CRL-L104", "body-duplicate-key", "A key appears twice in one object; decoders differ in which value they use.",
         "Remove one of the two.")
-    /// Compressed bytes.
+    /// The payload is compressed instead of being plain JSON.
     public static let bodyCompressed = Code(
         "CRL-L105", "body-compressed", "The payload is compressed; APNs accepts only plain JSON.",
         "Send the payload uncompressed.")
-    /// More bytes than APNs takes.
+    /// The payload has more bytes than APNs accepts.
     public static let bodyTooLarge = Code(
         "CRL-L106", "body-too-large", "The payload, including its timestamp, exceeds the APNs size limit.",
         "Send at most 4096 bytes to activities and 5120 to channels.")
@@ -36,7 +36,7 @@ extension Code {
         "CRL-L108", "body-too-many-keys", "An object has too many keys.",
         "Use at most 256 keys in one object.")
 
-    /// No aps object.
+    /// The payload has no `aps` object.
     public static let apsMissing = Code(
         "CRL-L200", "aps-missing", "The payload has no aps object.",
         "Put event, content-state and Apple's other keys inside aps.")
@@ -44,17 +44,17 @@ extension Code {
     public static let apsUnknownKey = Code(
         "CRL-L201", "aps-unknown-key", "Live Activities do not use this key in aps.",
         "Check its spelling, and put custom keys outside aps.")
-    /// No event.
+    /// `aps.event` is missing.
     public static let eventMissing = Code(
         "CRL-L202", "event-missing", "aps.event is missing.", "Set aps.event to start, update or end.")
-    /// An event that does not exist.
+    /// `aps.event` is not `start`, `update` or `end`.
     public static let eventUnknown = Code(
         "CRL-L203", "event-unknown", "aps.event is not start, update or end.", "Set aps.event to start, update or end.")
-    /// A start on a channel.
+    /// A start is addressed to a broadcast channel, which can carry only updates and ends.
     public static let eventStartOnBroadcast = Code(
         "CRL-L204", "event-start-on-broadcast", "A channel cannot start a Live Activity.",
         "Start with a push-to-start token and input-push-channel.")
-    /// The event does not suit the token.
+    /// A start is addressed to an update token, or an update or end to a push-to-start token.
     public static let eventKindMismatch = Code(
         "CRL-L205", "event-kind-mismatch",
         "A start needs a push-to-start token; an update or end needs an update token.",
@@ -63,7 +63,7 @@ extension Code {
     public static let apsNull: Code = Code(
         "CRL-L206", "aps-null", "A field of aps is null, so Carillon sends the payload without it.", "Omit the key.")
 
-    /// No timestamp.
+    /// `aps.timestamp` is missing.
     public static let timestampMissing = Code(
         "CRL-L300", "timestamp-missing", "aps.timestamp is missing.",
         "Set it to Unix time in seconds. If Carillon sends the payload, lint with --publish instead.")
@@ -79,22 +79,22 @@ extension Code {
     public static let timestampMisplaced = Code(
         "CRL-L303", "timestamp-misplaced", "timestamp is outside aps, where the device ignores it.",
         "Move timestamp into aps.")
-    /// The timestamp lies ahead of the clock.
+    /// `aps.timestamp` is in the future.
     public static let timestampFuture = Code(
         "CRL-L304", "timestamp-future", "aps.timestamp is in the future, so the device ignores updates until then.",
         "Check the producer's clock.")
-    /// The timestamp is not above the last one.
+    /// `aps.timestamp` is not later than that of the previous push to the same activity or channel.
     public static let timestampNotNewer = Code(
         "CRL-L305", "timestamp-not-newer",
         "aps.timestamp is not later than the previous one for this activity or channel.",
         "Increase the timestamp with every push; the device shows only the newest.")
-    /// The timestamp was probably copied from an example, or is the time of something else.
+    /// `aps.timestamp` is more than 10 minutes old, perhaps because it was copied from an example.
     public static let timestampPast = Code(
         "CRL-L306", "timestamp-past",
         "aps.timestamp is over 10 minutes old; a device with a newer state drops the push.",
         "Set it to the current time.")
 
-    /// No content state.
+    /// A start or update has no `content-state`.
     public static let contentStateMissing = Code(
         "CRL-L400", "content-state-missing", "A start or update has no aps.content-state.",
         "Add the complete content state.")
@@ -107,33 +107,33 @@ extension Code {
         "CRL-L402", "content-state-missing-on-end",
         "An end without content state leaves the old content on the screen.",
         "Add the final content state if it differs.")
-    /// More data than an activity may have.
+    /// The content state and attributes together exceed ActivityKit's size limit.
     public static let contentStateTooLarge = Code(
         "CRL-L403", "content-state-too-large", "The content state and attributes exceed ActivityKit's size limit.",
         "Keep their total within 4096 bytes.")
-    /// No attributes-type on start.
+    /// A start has no `attributes-type` string.
     public static let attributesTypeMissing = Code(
         "CRL-L410", "attributes-type-missing", "A start has no aps.attributes-type, or it is not a string.",
         "Set it to the name of the app's ActivityAttributes type.")
-    /// No attributes on start.
+    /// A start has no `attributes` object.
     public static let attributesMissing = Code(
         "CRL-L411", "attributes-missing", "A start has no aps.attributes, or it is not an object.",
         "Add the attributes as a JSON object.")
-    /// A type that the app does not have.
+    /// `attributes-type` names a type that is not in the app's schema.
     public static let attributesTypeUnknown = Code(
         "CRL-L412", "attributes-type-unknown",
         "aps.attributes-type is not a type in the schema; the device drops the start.",
         "Use the exact name of the app's ActivityAttributes type.")
-    /// Attributes where they are not used.
+    /// An update or end has attributes, which only a start uses.
     public static let attributesOnUpdate = Code(
         "CRL-L413", "attributes-on-update", "Attributes are ignored in an update or end.",
         "Remove them, and put data that changes in content-state.")
 
-    /// A member that the Swift type needs.
+    /// The payload lacks a key for a required property of the app's Swift type.
     public static let schemaMissingKey = Code(
         "CRL-L420", "schema-missing-key", "A key that the app's type requires is missing; the device drops the update.",
         "Add the key with the exact spelling; only optional properties may be omitted.")
-    /// A value of another type than the Swift property.
+    /// A JSON value cannot be decoded as the type of its Swift property.
     public static let schemaType = Code(
         "CRL-L421", "schema-type", "A value does not decode as its Swift type; the device drops the update.",
         "See Docs/APNs.md 4.4 for the JSON form of each Swift type.")
@@ -141,16 +141,16 @@ extension Code {
     public static let schemaEnum = Code(
         "CRL-L422", "schema-enum", "A value is not a case of the Swift enum; the device drops the update.",
         "Use one of the cases, spelled exactly.")
-    /// A date as text.
+    /// The value for a Swift `Date` is a string instead of a number.
     public static let schemaDateString = Code(
         "CRL-L423", "schema-date-string", "A Swift Date is written as a string; the device drops the update.",
         "Send seconds since 2001-01-01 as a number: Unix time minus 978307200.")
-    /// A date counted from 1970.
+    /// The value for a Swift `Date` seems to count seconds from 1970 instead of from 2001.
     public static let schemaDateEpoch = Code(
         "CRL-L424", "schema-date-epoch",
         "A Swift Date is after 2040. It decodes, but is probably Unix time and shows 31 years late.",
         "Send seconds since 2001-01-01: Unix time minus 978307200.")
-    /// Without this warning, a misspelled optional property would be dropped silently.
+    /// A key matches no property of the app's Swift type. It may be a misspelled optional property.
     public static let schemaUnknownKey = Code(
         "CRL-L425", "schema-unknown-key", "A key is not a property of the app's type; the device ignores it.",
         "Check its spelling, or remove it.")
@@ -163,29 +163,29 @@ extension Code {
     public static let alertType = Code(
         "CRL-L501", "alert-type", "aps.alert is not an object, or its sound is not a string.",
         "Send an object with title, body and sound.")
-    /// The flat localisation keys of ordinary notifications.
+    /// The alert uses the flat localization keys of ordinary notifications, such as `title-loc-key`.
     public static let alertFlatLoc = Code(
         "CRL-L502", "alert-flat-loc",
         "aps.alert uses the localization keys of ordinary notifications; the device drops the push.",
         "Send title and body as objects with loc-key and loc-args.")
-    /// A title or body of the wrong shape.
+    /// An alert's title or body is neither a string nor a valid object with `loc-key`.
     public static let alertLocShape = Code(
         "CRL-L503", "alert-loc-shape", "An alert's title or body is neither a string nor a localization object.",
         "Send a string, or an object with loc-key (a string) and loc-args (an array of strings).")
-    /// A sound beside the alert.
+    /// `sound` is directly in `aps` instead of in `aps.alert`.
     public static let soundOutsideAlert = Code(
         "CRL-L510", "sound-outside-alert", "aps.sound is ignored in an update or end.", "Move it to aps.alert.sound.")
 
-    /// A date that is not a number.
+    /// `stale-date` or `dismissal-date` is not a number.
     public static let dateType = Code(
         "CRL-L600", "date-type", "A date is not a number.", "Use Unix time in seconds, as a JSON number.")
-    /// A date that is null.
+    /// `stale-date` or `dismissal-date` is null.
     public static let dateNull = Code(
         "CRL-L601", "date-null", "A date is null, so Carillon sends the payload without it.", "Omit the key.")
-    /// A date in milliseconds.
+    /// `stale-date` or `dismissal-date` seems to be in milliseconds instead of seconds.
     public static let dateMilliseconds = Code(
         "CRL-L602", "date-milliseconds", "A date looks like milliseconds.", "Use Unix time in seconds.")
-    /// A dismissal date on another event than end.
+    /// A start or update has a `dismissal-date`, which only an end uses.
     public static let dismissalOnNonEnd = Code(
         "CRL-L610", "dismissal-on-non-end", "dismissal-date is ignored in a start or update.",
         "Send it with the end event.")
@@ -202,33 +202,33 @@ extension Code {
     public static let relevanceType = Code(
         "CRL-L620", "relevance-type", "aps.relevance-score is not a number.", "Write it as a JSON number.")
 
-    /// Token and channel at once.
+    /// The payload has both `input-push-token` and `input-push-channel`.
     public static let inputPushConflict = Code(
         "CRL-L700", "input-push-conflict", "input-push-token and input-push-channel cannot be combined.",
         "Remove one of them.")
-    /// Not the number 1.
+    /// `input-push-token` has a value other than the number 1.
     public static let inputPushTokenValue = Code(
         "CRL-L701", "input-push-token-value", "aps.input-push-token is not the number 1.", "Set it to 1.")
-    /// The value is not a channel ID.
+    /// `input-push-channel` is not a base64 channel ID.
     public static let inputPushChannelFormat = Code(
         "CRL-L702", "input-push-channel-format", "aps.input-push-channel is not a padded base64 channel ID.",
         "Use the channel ID exactly as APNs returned it.")
-    /// Used by start only.
+    /// An update or end has `input-push-token` or `input-push-channel`, which only a start uses.
     public static let inputPushOnNonStart = Code(
         "CRL-L703", "input-push-on-non-start", "input-push keys are ignored in an update or end.", "Remove them.")
 
-    /// The path of the request.
+    /// The path of an APNs request does not suit its kind (device push or broadcast).
     public static let headerPath = Code(
         "CRL-L800", "header-path", "The path is not valid for this kind of APNs request.",
         "Send to /3/device/<token> or /4/broadcasts/apps/<bundle id>.")
-    /// The topic.
+    /// The `apns-topic` header is missing or malformed, or is present on a broadcast.
     public static let headerTopic = Code(
         "CRL-L801", "header-topic", "apns-topic is missing, malformed, or sent with a broadcast.",
         "Send <bundle id>.push-type.liveactivity to tokens, and no topic to channels.")
-    /// The push type.
+    /// The `apns-push-type` header is not `liveactivity`.
     public static let headerPushType = Code(
         "CRL-L802", "header-push-type", "apns-push-type is not liveactivity.", "Send liveactivity.")
-    /// The priority.
+    /// The `apns-priority` header is not 5 or 10, or is missing from a broadcast.
     public static let headerPriority = Code(
         "CRL-L803", "header-priority", "apns-priority is not 5 or 10, or missing from a broadcast.", "Send 5 or 10.")
     /// A broadcast without expiration.
@@ -243,15 +243,15 @@ extension Code {
     public static let headerExpirationPolicy = Code(
         "CRL-L806", "header-expiration-policy",
         "apns-expiration is not 0 on a channel without storage; APNs rejects the request.", "Send 0.")
-    /// An expiration that has no effect.
+    /// The `apns-expiration` header is in the past, later than APNs stores pushes, or 0 on a start.
     public static let headerExpirationRange = Code(
         "CRL-L807", "header-expiration-range",
         "apns-expiration is in the past, beyond the APNs storage limit, or 0 for a start.",
         "Stay within 8 hours for channels and 30 days for tokens. Allow a start several minutes.")
-    /// An identifier that is not a UUID.
+    /// The `apns-id` or `apns-request-id` header is not a UUID.
     public static let headerID = Code(
         "CRL-L808", "header-id", "apns-id or apns-request-id is not a UUID.", "Send 8-4-4-4-12 hexadecimal digits.")
-    /// A collapse ID that is too long.
+    /// The `apns-collapse-id` header is too long, or is present on a broadcast.
     public static let headerCollapseID = Code(
         "CRL-L809", "header-collapse-id", "apns-collapse-id is longer than 64 bytes, or sent with a broadcast.",
         "Use at most 64 bytes, and omit it from broadcasts.")
@@ -259,14 +259,14 @@ extension Code {
     public static let headerChannelID = Code(
         "CRL-L810", "header-channel-id", "apns-channel-id is missing from a broadcast or not padded base64.",
         "Send the channel ID exactly as APNs returned it.")
-    /// A header twice.
+    /// The same header appears twice in an APNs request.
     public static let headerDuplicate = Code(
         "CRL-L811", "header-duplicate", "A header appears twice; APNs rejects the request.", "Send it once.")
     /// A header that APNs does not know.
     public static let headerUnknown = Code(
         "CRL-L812", "header-unknown", "This is not an APNs header.", "Check its spelling, or remove it.")
 
-    /// A schema file of the wrong form.
+    /// The app's schema file is not in the expected format.
     public static let schemaUnreadable = Code(
         "CRL-L900", "schema-unreadable", "The schema file is invalid.",
         "See Docs/Reference/Lint.md for the format, or generate it with carillon schema FILE.swift.")

@@ -16,12 +16,12 @@ extension Code {
     /// No member has this name, or it was already removed.
     public static let unknownMember = Code(
         "CRL-N203", "unknown-member", "The cluster has no member with this name.", "Run carillon members to list them.")
-    /// An admin can remove only a member that does not respond.
+    /// A member cannot be removed, because it is running or was a few seconds ago.
     public static let memberLives = Code(
         "CRL-N204", "member-lives", "The member is running, or was a few seconds ago.",
         "Run carillon node drain and stop the node first. If it has just stopped, retry in a few seconds.",
         retryable: true, exit: .temporary)
-    /// Removing the member would lose data permanently.
+    /// A member was not removed, because it may hold the only current replicas of some shards.
     public static let memberNeeded = Code(
         "CRL-N205", "member-needed", "This member may hold the only current replicas of some shards.",
         "Restart it, or pass --accept-loss to discard its data.")
@@ -29,7 +29,7 @@ extension Code {
     public static let nothingToRecover = Code(
         "CRL-N206", "nothing-to-recover", "The data directory has no usable cluster log.",
         "Recover from another node's data directory.", exit: .data)
-    /// Recovering now would create a second coordinator.
+    /// `cluster recover` was refused because another node still runs. Recovering would create a second coordinator.
     public static let clusterLives = Code(
         "CRL-N207", "cluster-lives", "Another node of the cluster is still running.",
         "Stop all nodes first. Otherwise the cluster would split in two and send outdated states.", exit: .temporary)
@@ -40,7 +40,7 @@ extension Code {
         "Keep its data directory. Restart it, and send SIGUSR1 again once carillon status reports healthy.",
         exit: .temporary)
 
-    /// A drain or a change of weight could not be completed.
+    /// A drain or a change of weight was refused, and nothing was changed.
     public static let placementRefused: Code = Code(
         "CRL-N209", "placement-refused", "The shards cannot be moved as requested.",
         "Nothing was changed. Fix the cause and repeat the command.")

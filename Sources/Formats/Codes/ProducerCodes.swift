@@ -28,28 +28,28 @@ extension Code {
     public static let tooLarge = Code(
         "CRL-P106", "too-large", "The payload exceeds the APNs size limit.",
         "Send at most 4096 bytes to activities and 5120 to channels, aps.timestamp included.")
-    /// No room: a queue is full.
+    /// The node refused the request because a queue is full or a capacity limit is reached.
     public static let overloaded = Code(
         "CRL-P107", "overloaded", "The node has reached a queue or capacity limit.",
         "Retry only if the response gives a retry time.",
         retryable: true, exit: .temporary)
-    /// A lower revision than the record's, or an update after the end.
+    /// The event conflicts with one that its key already accepted, for example by having a lower revision.
     public static let superseded = Code(
         "CRL-P108", "superseded",
         "The event conflicts with one that was already accepted for this channel or activity.",
         "The current state is unchanged. An update needs at least the current revision, and a second"
             + " start must add a device, user or topic.")
-    /// The instance has ended.
+    /// The request is for an instance of an activity or channel that has already ended.
     public static let ended = Code(
         "CRL-P109", "ended", "This instance has ended and accepts no more events.",
         "Drop a request that is only late. To reuse the name, publish a start with `replace` or an update with "
             + "`begin`, and no `instance`. Later requests omit `instance`, or give that of the ack.")
-    /// Nothing is known of the key or event asked for.
+    /// The requested channel, activity or event does not exist, or has been forgotten.
     public static let unknownKey = Code(
         "CRL-P110", "unknown-key", "The channel, activity or event was not found.",
         "Check the app and name. An activity is forgotten `activity_keep_ms` after its end, and only its latest "
             + "instance can be read.")
-    /// The command of the header is not known.
+    /// The `command` field of the request's header names no known command.
     public static let unknownCommand = Code(
         "CRL-P111", "unknown-command", "The command is unknown.", "See the commands in Docs/Protocol/Producer.md.")
     /// A header field is missing or of the wrong type.
@@ -91,7 +91,7 @@ extension Code {
     public static let badEndpoint = Code(
         "CRL-P120", "bad-endpoint", "The ZeroMQ endpoint cannot be used.",
         "Use the form tcp://127.0.0.1:7400, and check that the port is free.", exit: .config)
-    /// The user took the activity off the screen of the named device.
+    /// A start was refused because the user dismissed this activity's card on the targeted device.
     public static let dismissed = Code(
         "CRL-P121", "dismissed", "The user dismissed this activity, so it is not restarted on that device.",
         "If the user wants it back, restart their card (this needs `identify_cards`), or let the app start it and "
@@ -103,7 +103,7 @@ extension Code {
         "Retry with the same event ID after the retry time. If it keeps failing, run carillon status.",
         retryable: true,
         exit: .temporary)
-    /// A limit that applies to each producer separately.
+    /// The producer has reached a limit of its own, such as its request rate. Other producers are not affected.
     public static let producerLimit = Code(
         "CRL-P123", "producer-limit", "The producer has reached one of its limits.",
         "Retry only if the response gives a retry time. Configurable limits are in the producer's section of "
@@ -115,13 +115,13 @@ extension Code {
         "CRL-P124", "reused-id", "This event ID was already used with a different payload or audience.",
         "Give each event a unique ID, and retry only with the original request.")
 
-    /// A request that needs the coordinator was not carried out.
+    /// A request that needs the coordinator was not carried out, because the cluster has none.
     public static let noCoordinator = Code(
         "CRL-P125", "no-coordinator", "The cluster has no coordinator.",
         "Retry after the retry time. If it keeps failing, start the voters. If a majority of their disks is "
             + "permanently lost, run carillon cluster recover --name NAME.", retryable: true, exit: .temporary)
 
-    /// A client or a socket could not be made.
+    /// A client or socket could not be created, because the process is out of file descriptors or threads.
     public static let outOfResources = Code(
         "CRL-P126", "out-of-resources", "The process is out of file descriptors or threads.",
         "Raise the limit: ulimit -n for file descriptors, ulimit -u or TasksMax= for threads.",
@@ -149,7 +149,7 @@ extension Code {
         "CRL-P136", "memory-limit", "The cluster is short of memory and accepts no new devices, tokens or keys.",
         "Retry later, or give the nodes more memory.", retryable: true, exit: .temporary)
 
-    /// The request needs a feature that an older member lacks.
+    /// The request needs a feature that some node lacks, because it still runs an older release.
     public static let upgradeIncomplete: Code = Code(
         "CRL-P137", "upgrade-incomplete", "The request needs every node to be upgraded.",
         "Finish the rolling upgrade, then send the request again.", retryable: true, exit: .temporary)

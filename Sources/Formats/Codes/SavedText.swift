@@ -81,7 +81,8 @@ public struct SavedText: Sendable {
         }
     }
 
-    /// Nil unless the bytes are valid UTF-16. Without a byte order mark, the first two characters must be ASCII.
+    /// Converts UTF-16 to UTF-8. Nil unless the bytes are valid UTF-16 that starts with a byte order mark or with two
+    /// characters whose high bytes are zero, as in ASCII.
     private static func decodedUTF16(_ bytes: [UInt8]) -> [UInt8]? {
         guard bytes.count.isMultiple(of: 2) else { return nil }
         let zeros: [Bool] = bytes.prefix(4).map { $0 == 0 }

@@ -7,12 +7,12 @@ extension Code {
     public static let storageUnusable = Code(
         "CRL-S101", "storage-unusable", "The data directory cannot be opened.",
         "Check that data_dir is a directory and that the node's user can write to it.", exit: .cannotCreate)
-    /// Written by a newer Carillon.
+    /// The database was written by a newer release, and this one cannot read it.
     public static let storageNewer = Code(
         "CRL-S102", "storage-newer", "The database was written by a newer version of Carillon.",
         "Run that version or a later one; no data was changed. To go back, see 'Rolling back' in Docs/Upgrading.md.",
         exit: .config)
-    /// Written by an older version whose format this one does not read.
+    /// The database was written by Carillon 0.1, and needs `carillon migrate`.
     public static let storageTooOld = Code(
         "CRL-S111", "storage-too-old", "The database was written by Carillon 0.1 and must be migrated.",
         "No data was changed. Stop all nodes and run carillon migrate (Docs/Upgrading.md).", exit: .config)
@@ -20,7 +20,7 @@ extension Code {
     public static let migrationRefused = Code(
         "CRL-S120", "migration-refused", "The data of Carillon 0.1 was not migrated.",
         "0.1 can still use its directories. See Docs/Upgrading.md.", exit: .data)
-    /// Not a database of Carillon.
+    /// The database file in the data directory was not created by Carillon.
     public static let storageForeign = Code(
         "CRL-S103", "storage-foreign", "The database belongs to another program.",
         "Set data_dir to a directory that only this node uses.", exit: .config)
@@ -38,12 +38,12 @@ extension Code {
     public static let storageIO = Code(
         "CRL-S106", "storage-io", "A database read or write failed. The write may not have been stored.",
         "Check the disk and the kernel log.", retryable: true, exit: .io)
-    /// The data directory is older than the cluster has last seen it.
+    /// The data directory is an outdated copy: the cluster has already seen this node with newer data.
     public static let storageOutdated = Code(
         "CRL-S108", "storage-outdated", "The data directory is an outdated copy of this node's data.",
         "No action is needed: the node renames the database to node.old.sqlite and syncs from its peers. To "
             + "restore all nodes from backups, see Docs/Backup.md.", exit: .io)
-    /// Disks were exchanged, or a machine was cloned.
+    /// The data directory belongs to another node, as when disks were swapped or a machine was cloned.
     public static let storageOfAnother = Code(
         "CRL-S109", "storage-of-another", "The data directory belongs to another node.",
         "Check data_dir and the volume mounts. Start a new or replacement node with an empty data directory.",
@@ -53,7 +53,7 @@ extension Code {
         "CRL-S110", "storage-short", "The database's latest commits are missing or cannot be verified.",
         "In a cluster, start this node with an empty data directory. If it is the only node, or all nodes "
             + "report this, start with --restored and publish the latest states again (Docs/Backup.md).", exit: .io)
-    /// The backup was copied to the wrong place, or this node has none.
+    /// The node was started with `--restored` but has no database. The backup may have been copied to the wrong place.
     public static let backupMissing = Code(
         "CRL-S112", "backup-missing", "The node was started with --restored, but its data directory has no database.",
         "Copy the backup's files directly into the data directory: cp -a BACKUP/. DATA_DIR/ (Docs/Backup.md). "

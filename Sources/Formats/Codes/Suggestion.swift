@@ -20,7 +20,7 @@ public enum Suggestion {
         return best?.name
     }
 
-    /// `; did you mean 'x'?`, to be added to a sentence, or nothing.
+    /// Returns `; did you mean 'x'?` with the nearest candidate, to append to a message. Empty if none is close enough.
     public static func phrase(for word: String, among candidates: some Sequence<String>) -> String {
         nearest(to: word, among: candidates).map { "; did you mean '\($0)'?" } ?? ""
     }

@@ -9,7 +9,7 @@ extension Code {
     public static let optionValueMissing = Code(
         "CRL-U102", "option-value-missing", "The option requires a value.", "Use --option VALUE or --option=VALUE.",
         exit: .usage)
-    /// A value of the wrong form, on the command line or in the variable behind an option.
+    /// An option's value is invalid, whether given on the command line or in the option's environment variable.
     public static let badOptionValue = Code(
         "CRL-U103", "bad-option-value", "Invalid option value.",
         "See the command's --help for valid values.", exit: .usage)
@@ -32,7 +32,7 @@ extension Code {
     public static let inputTooLarge = Code(
         "CRL-U111", "input-too-large", "The input exceeds this command's size limit.",
         "Use a smaller file.")
-    /// The file is truncated, or is not an export.
+    /// The file to import is truncated, or was not written by `carillon export`.
     public static let exportInvalid = Code(
         "CRL-U118", "export-invalid", "The input is not a complete export.",
         "Use a complete file from `carillon export`. Docs/Protocol/Export.md describes the format.", exit: .data)
@@ -50,7 +50,7 @@ extension Code {
         "CRL-U113", "output-exists", "The file already exists and was not overwritten.",
         "Use the existing file, or choose another directory.", exit: .cannotCreate)
 
-    /// A code that is not in the tables.
+    /// `carillon errors` was asked about a code that does not exist.
     public static let unknownCode = Code(
         "CRL-U120", "unknown-code", "Unknown error code.", "Run carillon errors to list all codes.", exit: .usage)
     /// An internal assumption was violated.

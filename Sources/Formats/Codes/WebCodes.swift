@@ -18,18 +18,18 @@ extension Code {
     public static let unknownPath = Code(
         "CRL-W103", "unknown-path", "No route matches this path.",
         "See the routes in /v1/openapi.json or Docs/Protocol/HTTP.md.")
-    /// The path takes other methods.
+    /// The path exists, but not for the request's HTTP method.
     public static let unknownMethod = Code(
         "CRL-W104", "unknown-method", "The method is not allowed for this path.",
         "Check the path, or use a method from the `Allow` header.")
-    /// A body above the limit.
+    /// The HTTP request's body exceeds a size limit.
     public static let bodyTooLong = Code(
         "CRL-W105", "body-too-long", "The request body is too large.", "Send a smaller body, or split the batch.")
     /// A token file without a valid hash or expiry.
     public static let tokenMalformed = Code(
         "CRL-W106", "token-malformed", "The token file does not contain a valid token hash.",
         "Remove it and create a new token: carillon keys new --role producer --http NAME.", exit: .config)
-    /// The file `NAME.next.token` is there already.
+    /// No new HTTP token can be created, because `NAME.next.token` from an unfinished rotation still exists.
     public static let tokenExists = Code(
         "CRL-W107", "token-exists", "A rotation of this token is still in progress.",
         "Once all clients use the new token, run on every node: mv NAME.next.token NAME.token.",
@@ -55,7 +55,7 @@ extension Code {
         "CRL-W123", "phone-key-unusable", "A key file in phone_keys cannot be used.",
         "Create a secret with openssl rand -hex 32, or a public key with openssl pkey -pubout.", exit: .config)
 
-    /// The codes of area W, which only HTTP requests can get.
+    /// The codes of area W: HTTP requests, their bearer tokens and the phones' JWTs.
     static let webCodes: [Code] = [
         tokenMissing, tokenUnknown, tokenExpired, unknownPath, unknownMethod, bodyTooLong, tokenMalformed, tokenExists,
         unsupportedEncoding, phoneTokenInvalid, phoneNotAllowed, phoneLimit, phoneKeyUnusable,

@@ -1,6 +1,6 @@
 /// The constants of the producer protocol (Docs/Protocol/Producer.md): one place for every name and bound.
 public enum ProducerProtocol {
-    /// Frame 0 of every message.
+    /// The protocol's name and version, which is the first frame of every message.
     public static let tag: [UInt8] = Array("CRL1".utf8)
     /// The supported versions, which `unsupported-version` lists.
     public static let versions = ["CRL1"]
@@ -22,9 +22,9 @@ public enum ProducerProtocol {
     /// The longest payload frame of a request, in bytes. It exceeds the APNs limit, so that a refusal can state the
     /// excess.
     public static let payloadBytesMax = 32_768
-    /// Longest status document, in bytes.
+    /// The maximum size in bytes of the JSON document in a `node-status` or `devices` response.
     public static let documentBytesMax = 1_048_576
-    /// Most members of a header; more are refused.
+    /// The maximum number of fields in a JSON header. A header with more is refused.
     public static let headerMembersMax = 64
 
     /// Longest token in hexadecimal digits.
@@ -39,13 +39,14 @@ public enum ProducerProtocol {
     public static let channelIDBytesMax = 256
     /// Most channels in one response.
     public static let channelsPerAnswerMax = 500
-    /// Most entries in any other list (capabilities, endpoints).
+    /// The maximum length of a header's string lists that have no limit of their own, such as capabilities and
+    /// endpoints.
     public static let listEntriesMax = 32
     /// Longest name of an attributes type in bytes.
     public static let attributesTypeBytesMax = 128
     /// Most tokens, and most starts, in one response about an activity.
     public static let activityEntriesMax = 100
-    /// Largest credit.
+    /// The largest credit, which is the number of publishes that a session may have unanswered at once.
     public static let creditMax = 65_535
     /// Most unanswered requests other than `publish` in a session.
     public static let unansweredRequestsMax = 256
@@ -53,6 +54,6 @@ public enum ProducerProtocol {
     public static let sequenceMax: Int64 = 9_007_199_254_740_991
     /// The retry time of a refusal that lasts until data expires or an operator adds capacity.
     package static let capacityRetryMilliseconds: Int64 = 30_000
-    /// The caller of all requests from the phone listener. No section of the configuration can have this name.
+    /// The caller name under which the phone listener submits all its requests. No configured producer can have it.
     package static let phoneCaller: String = "@phones"
 }

@@ -2,8 +2,8 @@ public import Codes
 
 /// Why a message could not be decoded, with the details that a `nack` needs.
 public struct WireFault: Error, Hashable, Sendable {
-    /// `malformed`, `unsupported-version`, `unknown-command`, `bad-field` or `too-large`; on the mesh also
-    /// `peer-too-old`.
+    /// The error code: `malformed`, `unsupported-version`, `unknown-command`, `bad-field` or `too-large`, and for mesh
+    /// frames also `peer-too-old`.
     public let code: Code
     /// What exactly was wrong; never holds values of the message.
     public let detail: String

@@ -1,22 +1,25 @@
 import Codes
 
-/// Bounds the phones' requests that wait for the cluster, and spreads the retries of those that it refuses.
-/// Times are in milliseconds since boot.
+/// Limits how many phone requests may wait for the cluster's response at once, and spreads the retries of the refused
+/// ones over time. Times are in milliseconds since boot.
 package struct PhoneLoad: Sendable {
-    /// Each refusal lengthens the period over which retries are spread by this much. The period shrinks as time passes.
+    /// Each refusal adds this much to the period over which refused phones are told to spread their retries.
     private static let retryMillisecondsEach: Int64 = 1
     private static let retryMillisecondsMin: Int64 = 1_000
-    /// iOS gives an app about 30 s in the background, and CarillonKit may add half to the delay.
+    /// The shortest and longest period over which retries are spread. iOS gives an app about 30 s in the background,
+    /// and CarillonKit may wait up to 50% longer than it is told to.
     private static let spreadMilliseconds: ClosedRange<Int64> = 3_000...15_000
 
     private let waitingMax: Int
     private var waiting: Int = 0
     private var retriesEnd: Int64 = 0
 
-    /// The bound is below the listener's `connections`, at which a phone would get no response at all.
+    /// Lets three quarters of the phone listener's `connections` wait, but at least 48 and at most 2,000. The margin
+    /// matters because a listener without a free connection cannot even send a refusal.
     package init(connections: Int) { waitingMax = min(2_000, max(48, connections * 3 / 4)) }
 
-    /// Counts a request until `end`; false if there is no room. The last third is kept for those that cannot wait.
+    /// Counts a request as waiting until `end()` is called. Returns false, without counting it, if there is no room.
+    /// Requests that can be delayed (`mayWait`) get only two thirds of `waitingMax`, so that urgent ones find room.
     package mutating func begin(mayWait: Bool) -> Bool {
         guard waiting < (mayWait ? waitingMax * 2 / 3 : waitingMax) else { return false }
         waiting += 1
@@ -25,7 +28,7 @@ package struct PhoneLoad: Sendable {
 
     package mutating func end() { waiting -= 1 }
 
-    /// The 503 for one phone.
+    /// Returns a 503 `overloaded` response with a random retry delay, whose range grows with recent refusals.
     package mutating func refusal(now: Int64, using random: inout some RandomNumberGenerator) -> HTTPResponse {
         retriesEnd = min(max(retriesEnd, now) + Self.retryMillisecondsEach, now + Self.spreadMilliseconds.upperBound)
         let spread: Int64 = max(Self.spreadMilliseconds.lowerBound, retriesEnd - now)

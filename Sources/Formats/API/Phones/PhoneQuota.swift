@@ -9,7 +9,7 @@ import Codes
 struct PhoneQuota: Sendable {
     private struct Account {
         let subject: String
-        /// A randomly seeded hash of the app, the user and, for a device, its ID.
+        /// The key in `fullAt`: a randomly seeded hash of the app, the user and, for a device's account, the device ID.
         let key: Int
         let count: Int64
     }
@@ -22,14 +22,15 @@ struct PhoneQuota: Sendable {
     private let setting: String
     private let count: Int64
     private let period: Int64
-    /// When each allowance is full again.
+    /// The time at which each allowance will have refilled completely, by `Account.key`.
     private var fullAt: [Int: Int64] = [:]
 
     init(_ count: Int, perMilliseconds period: Int64, setting: String) {
         (self.setting, self.count, self.period) = (setting, Int64(count), period * Self.unitsPerMillisecond)
     }
 
-    /// Counts one use, or returns the refusal.
+    /// Charges one use to the phone's device and user, and returns nil. If either allowance is spent or the table is
+    /// full, charges nothing and returns the error response.
     mutating func charge(_ phone: PhoneClaims, now: Int64) -> HTTPResponse? {
         let (accounts, now): ([Account], Int64) = (accounts(of: phone), now * Self.unitsPerMillisecond)
         for account in accounts {
@@ -58,7 +59,7 @@ struct PhoneQuota: Sendable {
         fullAt = fullAt.filter { $0.value > now * Self.unitsPerMillisecond }
     }
 
-    /// The time in which one use refills.
+    /// The time that the account's allowance needs to regain one use, in microseconds.
     private func cost(_ account: Account) -> Int64 { max(1, period / account.count) }
 
     private func next(_ account: Account, now: Int64) -> Int64 { max(fullAt[account.key] ?? now, now) + cost(account) }

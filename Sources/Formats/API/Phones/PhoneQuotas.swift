@@ -1,14 +1,15 @@
 import Codes
 package import Wire
 
-/// All allowances of the devices on one node. Times are in milliseconds since boot.
+/// One node's rate limits for each phone: on requests, on new update tokens and on sign-outs. Times are in milliseconds
+/// since boot.
 package struct PhoneQuotas: Sendable {
     private static let sweepMilliseconds: Int64 = 60_000
 
     private var requests: PhoneQuota
     private var newTokens: PhoneQuota
-    /// Sign-outs are limited because every node keeps each for hours. Their allowance is separate, so that new tokens
-    /// cannot use it up.
+    /// The daily limit on sign-outs, which every node must remember for hours. It is as large as `newTokens` but
+    /// separate, so that registering tokens cannot prevent a sign-out.
     private var signOuts: PhoneQuota
     private var sweepAt: Int64 = 0
 
@@ -18,24 +19,26 @@ package struct PhoneQuotas: Sendable {
         signOuts = newTokens
     }
 
-    /// Counts an authenticated request, valid or not, or returns the refusal.
+    /// Charges an authenticated request, valid or not, to the phone's per-minute limit. Returns the error response if
+    /// the limit is reached, and otherwise nil.
     package mutating func chargeRequest(_ phone: PhoneClaims, now: Int64) -> HTTPResponse? {
         requests.charge(phone, now: now)
     }
 
-    /// Counts what a valid request may make the cluster store, or returns the refusal.
+    /// Charges an update-token registration or a sign-out to its daily limit; other requests are free. Returns the
+    /// error response if the limit is reached, and otherwise nil.
     package mutating func chargeStorage(for call: PhoneRequest, _ phone: PhoneClaims, now: Int64) -> HTTPResponse? {
         if call.registersUpdateToken { return newTokens.charge(phone, now: now) }
         return call.signsOut ? signOuts.charge(phone, now: now) : nil
     }
 
-    /// Refunds that charge if the response shows that nothing was stored.
+    /// Refunds what `chargeStorage` charged for `call`, if the cluster's response shows that nothing was stored.
     package mutating func settle(_ call: PhoneRequest, _ phone: PhoneClaims, by response: GatewayMessage) {
         if call.registersUpdateToken, !Self.mayHaveAddedToken(response) { newTokens.refund(phone) }
         if call.signsOut, case .nack = response { signOuts.refund(phone) }
     }
 
-    /// Forgets idle devices, once a minute.
+    /// Frees the entries of allowances that have refilled completely. Does nothing if it last ran within a minute.
     package mutating func sweep(now: Int64) {
         guard now >= sweepAt else { return }
         sweepAt = now + Self.sweepMilliseconds

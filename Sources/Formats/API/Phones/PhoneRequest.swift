@@ -37,10 +37,12 @@ package struct PhoneRequest {
     package var registersUpdateToken: Bool { action == .register }
     package var isAboutCard: Bool { action == .restart || action == .check }
     package var signsOut: Bool { action == .signOut }
-    /// Whether the phone's cards get their updates while this request is delayed.
+    /// Whether the request may be refused first under load. True for card checks and device updates, because the
+    /// phone's cards keep getting updates without them.
     package var mayWait: Bool { action == .check || action == .updateDevice }
 
-    /// The request for the core.
+    /// Converts the request to the `ProducerMessage` that the core handles. Throws if the body is invalid, or names a
+    /// user, device, activity or topic that the JWT's `claims` do not allow.
     package func message(body: [UInt8], _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
         for (kind, name) in call.members.dropFirst() {
             try Self.require(Array(name.utf8), in: claims.activities, claim: "activities", field: kind)
@@ -54,7 +56,7 @@ package struct PhoneRequest {
         return try item.get()
     }
 
-    /// The fields of the body, with the user and device of the claims.
+    /// Parses the body's JSON fields and sets `user` and `device` from `claims`. Throws if the body names another.
     private static func fields(of body: [UInt8], _ claims: PhoneClaims) throws(Refused) -> [JSONValue.Member] {
         var json: JSONValue = .object([])
         do throws(JSONFault) {
@@ -108,13 +110,14 @@ package struct PhoneRequest {
         Refused(HTTPResponse(refusing: code, detail, field: field))
     }
 
-    /// Why the cluster had no room for the request; nil if that is not what the response says.
+    /// Returns the fault if `message` refuses the request because of a capacity limit that all phones share, such as
+    /// the cluster's memory. Nil for any other response.
     package static func sharedLimit(in message: GatewayMessage) -> Fault? {
         guard let nack = refusal(in: message) else { return nil }
         return nack.needsOperator || nack.known == .memoryLimit ? nack.fault : nil
     }
 
-    /// Whether a node was too busy for the request.
+    /// Whether `message` refuses the request because a node is momentarily overloaded, not because of a named limit.
     package static func isOverload(_ message: GatewayMessage) -> Bool {
         guard case .nack(let nack) = message else { return false }
         return nack.known == .overloaded && nack.field.isEmpty && sharedLimit(in: message) == nil
@@ -125,7 +128,8 @@ package struct PhoneRequest {
         return message.devicesDocument.flatMap { BulkResult($0).errors.first }.map { Nack(line: $0.fault) }
     }
 
-    /// The response for the phone.
+    /// Converts the cluster's response to the HTTP response for the phone, without details about nodes or other
+    /// devices.
     package static func response(_ message: GatewayMessage, isAboutCard: Bool = false) -> HTTPResponse {
         if isAboutCard, case .devices(_, let document) = message { return HTTPResponse(200, document) }
         // A phone drops a request that is refused permanently, so it must be told to retry when there may be room.
@@ -136,11 +140,11 @@ package struct PhoneRequest {
         }
         switch message {
         case .nack(let nack) where nack.known == .notAllowed || nack.known == .unknownApp:
-            // The claims allow the request, so the owner's configuration is behind. The phone must not give up.
+            // The JWT allows the request, so the shard's owner must have an outdated configuration. Ask for a retry.
             return HTTPResponse(refusing: .overloaded, "Not every node has the app's `phone_keys` yet")
         case .nack(let nack):
             let response = HTTPResponse(refusing: nack)
-            // The details of server errors name nodes.
+            // Drop the text of a 5xx error unless it is about `instance`, because such texts can name nodes.
             return response.status < 500 || nack.field == "instance"
                 ? response : HTTPResponse(refusing: nack.nearest, retryMilliseconds: nack.retryMilliseconds)
         case .channel(let found):

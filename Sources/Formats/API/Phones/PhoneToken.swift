@@ -20,7 +20,7 @@ package struct PhoneToken {
         (signedBytes, payload) = (Array(bytes[..<parts[1].endIndex]), parts[1])
     }
 
-    /// Call it only after verifying the signature with a key of `app`.
+    /// Decodes and validates the JWT's claims. Call it only after verifying the signature with a key of `app`.
     package func claims(for app: String, nowMilliseconds: Int64) throws(Fault) -> PhoneClaims {
         guard let json = Self.json(payload) else { throw Fault(.phoneTokenInvalid, "The claims are not valid JSON") }
         return try PhoneClaims(json, app: app, now: Double(nowMilliseconds) / 1000)
@@ -32,19 +32,19 @@ package struct PhoneToken {
     }
 }
 
-/// The device that a valid JWT names, and what it may use.
+/// The claims of a valid phone JWT: the app, user and device, and the topics and activities that it may use.
 package struct PhoneClaims {
     private static let lifetimeSecondsMax: Double = 86_400
     /// How far the signer's clock may be ahead.
     private static let skewSeconds: Double = 60
 
     let app: String
-    /// Empty for a device without a user.
+    /// The user's ID, from the claim `sub`. Empty for a device without a user.
     let user: String
     let device: String
-    /// Prefixes of topics.
+    /// The phone may follow only topics that begin with one of these prefixes.
     let topics: [String]
-    /// Prefixes of activity and channel names.
+    /// The phone may use only activities and channels whose names begin with one of these prefixes.
     let activities: [String]
 
     fileprivate init(_ json: JSONValue, app: String, now: Double) throws(Fault) {
@@ -90,6 +90,6 @@ package struct PhoneClaims {
 }
 
 extension JSONValue {
-    /// A user or device ID, which may be written as a number.
+    /// The value as a user or device ID: a string, or an integer converted to a string. Nil for any other JSON type.
     var identifier: String? { string ?? integer.map { String($0) } }
 }

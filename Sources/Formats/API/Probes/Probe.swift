@@ -3,7 +3,7 @@ public import LiveActivity
 
 /// The health and metrics endpoints. They need no authentication, so their responses reveal no names.
 public enum Probe: String, Sendable, CaseIterable {
-    /// Whether the loops are running. If they are not, the process should be restarted.
+    /// Reports whether the node's event loops are running. If they are not, the process should be restarted.
     case live = "/live"
     /// Whether the node is ready to receive requests.
     case ready = "/ready"
@@ -12,18 +12,18 @@ public enum Probe: String, Sendable, CaseIterable {
     /// Metrics for Prometheus.
     case metrics = "/metrics"
 
-    /// The probe of a path.
+    /// Finds the probe for a request's path, ignoring its query. Nil if no probe has that path.
     public init?(target: String) { self.init(rawValue: String(target.prefix { $0 != "?" })) }
 
     /// Whether the response needs the node's full status document.
     public var needsStatus: Bool { self == .health || self == .metrics }
 
-    /// The response to any other path.
+    /// The 404 response for a path that is not a probe. Its body lists the probes' paths.
     public static let unknown = HTTPResponse(
         404, Array((allCases.map(\.rawValue).joined(separator: " ") + "\n").utf8),
         contentType: "text/plain; charset=utf-8")
 
-    /// The response to `live` and `ready`: a word and a status.
+    /// Builds the response to `/live` or `/ready`: `text` as the body, with status 200 if `isWell` and otherwise 503.
     public static func response(_ isWell: Bool, _ text: String) -> HTTPResponse {
         HTTPResponse(isWell ? 200 : 503, Array((text + "\n").utf8), contentType: "text/plain; charset=utf-8")
     }

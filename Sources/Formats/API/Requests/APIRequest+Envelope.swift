@@ -6,7 +6,8 @@ internal import Wire
 extension APIRequest {
     package var hasEnvelope: Bool { if case .envelope = route.work { true } else { false } }
 
-    /// Decodes the request and replaces its `seq`, because all callers with the same token share a session.
+    /// Decodes the producer-protocol frames in `body`, and replaces the header's `seq` with `sequence`. Callers that
+    /// use the same token share a session, so their own sequence numbers could collide.
     func unwrap(_ body: [UInt8], sequence: Int64) throws(Refused) -> ProducerMessage {
         guard var frames = FrameEnvelope.decode(body), frames.count >= 2, let fields = Self.fields(of: frames[1]) else {
             throw Refused(HTTPResponse(refusing: .malformed, "The body must hold the frames of one protocol request"))

@@ -14,7 +14,8 @@ public struct APIRequest: Sendable {
     /// The longest body that the route accepts, in bytes.
     public var bodyBytesMax: Int { route.bodyBytesMax }
 
-    /// The capacity to reserve for a body of unknown length; nil unless most bodies are far below the limit.
+    /// The buffer size to reserve for a body of unknown length on a route that publishes one event, where bodies are
+    /// usually far below `bodyBytesMax`. Nil for other routes.
     package var usualBodyBytes: Int? { route.takesEventID ? ProducerProtocol.payloadBytesMax : nil }
 
     /// Finds the route for a method and path. A failure carries the response to send.
@@ -44,7 +45,7 @@ public struct APIRequest: Sendable {
 
     /// An error that ends a request with a ready-made response.
     public struct Refused: Error {
-        /// What the caller gets.
+        /// The error response to send to the caller.
         public let response: HTTPResponse
 
         init(_ response: HTTPResponse) { self.response = response }
@@ -58,7 +59,7 @@ public struct APIRequest: Sendable {
 
     /// What the server has to do for a request.
     public enum Order: Sendable {
-        /// Submit these requests to the core. Each response carries the sequence number of its request.
+        /// Submit the valid items to the core, as producer-protocol requests. Responses are matched by sequence number.
         case ask([Item])
         /// Stream the caller's receipts, resuming after this `Last-Event-ID`.
         case receipts(after: String)
@@ -70,11 +71,11 @@ public struct APIRequest: Sendable {
         case schema
         /// Collect the budgets of all nodes.
         case budget
-        /// The response is already known.
+        /// Send this response. Nothing has to be asked of the core.
         case response(HTTPResponse)
     }
 
-    /// One protocol request that the HTTP request contains, or the reason why it is invalid.
+    /// One producer-protocol request taken from the HTTP request, such as an event of a batch, or its error response.
     public typealias Item = Result<ProducerMessage, Refused>
 
     /// The maximum number of events in a batch.
@@ -181,7 +182,7 @@ public struct APIRequest: Sendable {
                 let text = "The header Idempotency-Key is required: give each event an ID, and reuse it for retries"
                 return .failure(Refused(HTTPResponse(refusing: .badField, text, field: "Idempotency-Key")))
             }
-            // Bytes that are not UTF-8 have become U+FFFD, so different keys would name one event.
+            // Invalid UTF-8 was replaced with U+FFFD, so two different `Idempotency-Key` values could yield one ID.
             guard !id.unicodeScalars.contains("\u{FFFD}") else {
                 return .failure(
                     Refused(HTTPResponse(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key")))
@@ -226,7 +227,8 @@ public struct APIRequest: Sendable {
         return lines.enumerated().map { event(Array($1), first + Int64($0)).map(headers.apply) }
     }
 
-    /// Reads `{"channel":"match/7","id":"goal-1","payload":{…}}`; the payload's bytes stay as they are.
+    /// Converts one event of a batch, such as `{"channel":"match/7","id":"goal-1","payload":{…}}`, to a publish request
+    /// with the sequence number `number`. The payload's bytes are not changed.
     private func event(_ line: [UInt8], _ number: Int64) -> Item {
         var json = JSONWriter()
         json.beginObject()

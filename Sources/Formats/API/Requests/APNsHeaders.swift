@@ -10,7 +10,8 @@ struct APNsHeaders {
             "apns-expiration", 0...plausibleSeconds.upperBound,
             "The expiry of events that have no `expires_at_ms`, in seconds since 1970. 0 means `no_store`."),
     ]
-    /// A smaller number is a duration, and a larger one is in milliseconds.
+    /// The accepted range of a nonzero `apns-expiration`, in seconds since 1970. A smaller number is probably a
+    /// duration given by mistake, and a larger one a time in milliseconds.
     private static let plausibleSeconds: ClosedRange<Int64> = 1_000_000_000...99_999_999_999
 
     private var priority: UInt8?
@@ -18,7 +19,7 @@ struct APNsHeaders {
 
     init(_ request: HTTPRequest) throws(APIRequest.Refused) {
         if let text = request.header["apns-priority"], !text.isEmpty {
-            // APNs also knows 1. The lowest priority that Carillon sends is 5.
+            // APNs also accepts priority 1. Carillon sends nothing below 5, so 1 becomes 5.
             priority = text == "1" ? 5 : UInt8(text)
             guard priority == 5 || priority == 10 else { throw Self.refusal("apns-priority", text, "5 or 10") }
         }

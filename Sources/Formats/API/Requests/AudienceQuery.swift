@@ -4,11 +4,11 @@ internal import Wire
 
 /// Turns the repeatable `topic`, `user` and `device` query parameters of a publish into header fields.
 struct AudienceQuery {
-    /// The parameter that only the query has.
+    /// The `topic` query parameter. An event in a batch uses `topics` instead.
     static let topic: Member = Member(
         name: "topic", kind: .array(.text(128)), meaning: "For a start: the devices that follow these topics.")
 
-    /// The audience lists, which only an event in a batch can have.
+    /// The `topics`, `users` and `devices` fields, with which an event in a batch names a start's audience.
     static let lineMembers: [Member] = [
         Member(name: "topics", kind: topic.kind, meaning: topic.meaning),
         Member(name: "users", kind: .array(.text(128)), meaning: "For a start: all devices of these users."),
@@ -20,14 +20,15 @@ struct AudienceQuery {
 
     private var values: [String: [String]] = [:]
 
-    /// Keeps the parameter and returns true if it names a part of the audience.
+    /// Stores a `topic`, `user` or `device` query parameter and returns true. Returns false for any other name.
     mutating func take(_ name: String, _ value: String) -> Bool {
         guard name == "topic" || name == "user" || name == "device" else { return false }
         values[name, default: []].append(value)
         return true
     }
 
-    /// Writes the fields, or returns a refusal.
+    /// Writes the stored parameters as fields of the publish header. Returns nil on success, or an error response if a
+    /// value is empty or the users cannot be paired with the devices.
     func write(into json: inout JSONWriter) -> HTTPResponse? {
         guard !values.isEmpty else { return nil }
         let (topics, users, devices) = (values["topic"] ?? [], values["user"] ?? [], values["device"] ?? [])

@@ -29,7 +29,8 @@ package enum BatchBody {
         return body.split(separator: separator).filter { line in line.contains { $0 > UInt8(ascii: " ") } }
     }
 
-    /// Collects the top-level value or, for an array, its elements: up to one more than a batch may have.
+    /// Collects the byte ranges of a batch's events: the array's elements, or else the single top-level value. It stops
+    /// at one more than `APIRequest.linesMax`, which is enough to detect an oversized batch.
     private struct Elements: JSONVisitor {
         let arrayDepth: Int
         private(set) var outerFieldCount: Int = 0

@@ -16,7 +16,8 @@ public struct BatchLoad: Sendable {
     /// Starts with no events in flight.
     public init() {}
 
-    /// Returns the refusal if the caller `name` may not begin another batch. The batch need not have been parsed.
+    /// Returns an error response if the caller `name`, or the node, has too many batched events in flight for another
+    /// batch. Nil if the batch may begin.
     public func refusal(for name: String) -> HTTPResponse? {
         guard linesByName[name, default: 0] < Self.nameLinesMax else {
             let text = "This producer has reached the fixed limit of \(Self.nameLinesMax) batched events in flight"

@@ -9,11 +9,12 @@ package import Wire
 /// batch has been refused as a whole, no further batch is sent, but those in flight are still awaited.
 package struct BulkUpload: Sendable {
     private static let windowMax: Int = 4
-    /// A slower response means that batches queue. A cluster refuses changes that have queued for seconds.
+    /// A batch's response time above which `window` falls to 1. A slower response means that batches are queuing, and
+    /// the cluster refuses changes that have queued for seconds.
     private static let promptMilliseconds: Int64 = 250
 
     private let app: String
-    /// The activity of update tokens; nil for devices.
+    /// The activity for which the upload registers update tokens. Nil if it uploads devices.
     private let activity: Target?
     private var rest: ArraySlice<UInt8>
     private var splitter: RecordSplitter = RecordSplitter()
@@ -23,10 +24,12 @@ package struct BulkUpload: Sendable {
     /// How many batches may be in flight. It doubles after a prompt response, and falls to 1 after a slow one.
     private var window: Int = 1
     private var result: BulkResult = BulkResult()
-    /// The earliest batch that was refused as a whole. It ends the upload.
+    /// The first line number and the nack of the earliest batch that was refused as a whole. Once it is set, no further
+    /// batch is sent.
     private var failure: (line: Int, nack: Nack)?
 
-    /// Nil if the request is not an upload, as with a single update token, or if its path or query is invalid.
+    /// Prepares an upload from a request's body. Nil if the request is not a bulk upload, as with a single update
+    /// token, or if it has a query or an invalid app or activity name.
     package init?(_ call: APIRequest, body: [UInt8], contentType: String) {
         guard call.takesRecords, call.query.isEmpty, let app = call.members.first?.value else { return nil }
         (self.app, rest) = (app, body[...])
@@ -45,7 +48,8 @@ package struct BulkUpload: Sendable {
     /// The sequence numbers of the unanswered batches.
     package var awaited: [Int64] { Array(inFlight.keys) }
 
-    /// The next batch, if one may be sent now.
+    /// Returns the next batch as a request with this sequence number, and counts it as in flight. Nil if `window` is
+    /// full, a batch has failed, or no lines are left.
     package mutating func next(sequence: Int64, now: Int64) -> ProducerMessage? {
         guard failure == nil, inFlight.count < window, let batch = upcoming else { return nil }
         inFlight[sequence] = (batch.numbers, now)
@@ -54,7 +58,7 @@ package struct BulkUpload: Sendable {
         return .devices(DeviceRequest(sequence: sequence, app: app, action))
     }
 
-    /// Takes the response to a batch.
+    /// Adds the core's response to a batch to the upload's result, or records the failure, and adjusts `window`.
     package mutating func take(_ message: GatewayMessage, now: Int64) {
         guard let sequence = message.sequence, let (numbers, sentAt) = inFlight.removeValue(forKey: sequence) else {
             return
@@ -67,7 +71,7 @@ package struct BulkUpload: Sendable {
 
     private static let timeout: Nack = Nack(.noAnswer, sequence: nil, retryMilliseconds: 1000)
 
-    /// The response. Unanswered batches count as timed out.
+    /// The HTTP response for the whole upload. Batches that are still in flight count as timed out.
     package var response: HTTPResponse {
         if let line = (inFlight.values.map { $0.numbers.first } + [failure?.line]).compactMap({ $0 }).min() {
             var nack = failure?.nack ?? Self.timeout
@@ -91,7 +95,7 @@ package struct BulkUpload: Sendable {
         return problem(Nack(line: first.fault, prefix: place))
     }
 
-    /// Problem details that also have the fields of the result.
+    /// Builds an error response from `nack`, and adds `extra` and the upload's counts and line errors to its body.
     private func problem(_ nack: Nack, extra: [JSONValue.Member] = []) -> HTTPResponse {
         var response = HTTPResponse(refusing: nack)
         response.body[response.body.count - 1] = UInt8(ascii: ",")

@@ -4,10 +4,10 @@ package import Wire
 
 /// Converts the `payload` and `timeline` of an HTTP event into a header field and frames of the producer protocol.
 package enum EventBody {
-    /// Room for an event and a full timeline, also when they are indented.
+    /// The largest body of a single event. It fits a payload and a full timeline, even as indented JSON.
     package static let bytesMax: Int = 262_144
 
-    /// The fields of an entry besides `payload`.
+    /// The fields of a timeline entry besides `payload`.
     static let entryMembers: [Member] =
         [
             Member.time("at_ms", "When the entry is due, in milliseconds since 1970.").required,
@@ -17,7 +17,8 @@ package enum EventBody {
             ["fallback", "stale_after_s", "dismiss_after_s", "end_after_idle_s"].contains($0.name)
         }
 
-    /// Whether the body of a single event is `{"payload":…,"timeline":…}` instead of the payload, which has `aps`.
+    /// Whether the body of a single event has the form `{"payload":…,"timeline":…}`, recognized by a top-level
+    /// `timeline` without `aps`. Otherwise the body is the APNs payload itself.
     static func isWrapped(_ body: [UInt8]) -> Bool {
         if body.starts(with: #"{"aps""#.utf8) { return false }
         var (hasAps, hasTimeline): (Bool, Bool) = (false, false)
@@ -28,7 +29,8 @@ package enum EventBody {
         return hasTimeline && !hasAps
     }
 
-    /// Copies the `known` fields and the timeline into the header, and returns the payload frames, byte for byte.
+    /// Copies the event's `known` fields and its timeline into the publish header `json`. Returns the unchanged
+    /// payloads as frames: first the event's, then one for each timeline entry.
     static func frames(of event: [UInt8], _ known: [Member], into json: inout JSONWriter) throws(APIRequest.Refused)
         -> [[UInt8]]
     {
@@ -52,7 +54,7 @@ package enum EventBody {
         }
     }
 
-    /// Reads entries in the form that HTTP requests have, with the same checks.
+    /// Parses and validates timeline entries, each a JSON object as in the `timeline` array of an HTTP request.
     package static func timeline(of entries: [[UInt8]]) throws(Fault) -> [TimelineEntry] {
         var json = JSONWriter()
         json.beginObject()

@@ -10,7 +10,7 @@ public struct HTTPRequest: Sendable {
     public var method: String
     /// Path and query, still escaped.
     public var target: String
-    /// Values of `fields`, by their names.
+    /// The request's headers, by lowercase name. Only those listed in `HTTPRequest.fields` are needed.
     public var header: [String: String]
     /// The whole body.
     public var body: [UInt8]
@@ -28,7 +28,7 @@ public struct HTTPRequest: Sendable {
 public struct HTTPTarget {
     /// The parts between the slashes.
     public let path: [String]
-    /// What follows the question mark, in its order.
+    /// The query parameters, in the order in which they were sent.
     public let query: [(name: String, value: String)]
 
     /// The maximum number of query parameters.
@@ -57,7 +57,8 @@ public struct HTTPTarget {
         (self.path, self.query) = (parts, query)
     }
 
-    /// The path as it arrived, for a message: printable ASCII, shortened, and without the query, which may be secret.
+    /// Returns the target's path for use in an error message: escaped to printable ASCII, shortened, and without the
+    /// query, which may be secret.
     static func shownPath(of target: String) -> String { shown(withoutAuthority(target).utf8.prefix { $0 != 0x3F }) }
 
     static func shown(_ bytes: some Collection<UInt8>) -> String {

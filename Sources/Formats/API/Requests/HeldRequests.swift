@@ -3,8 +3,8 @@ package import Wire
 
 /// Holds HTTP requests whose shard is between owners and resubmits them, so that callers need not retry a handoff.
 ///
-/// Changes to one key keep their order: later ones queue behind a held one, and a held one that a later one has
-/// overtaken is refused. Times are in milliseconds since boot.
+/// Changes to one key keep their order. A new request queues behind a held one for the same key, and a held request is
+/// refused if a later one for its key may have been applied. Times are in milliseconds since boot.
 ///
 /// The keys of `applied` are exactly the subjects of the held requests. `nextDeadline` is nil exactly when nothing is
 /// held. A request stops being held only in `release`, which returns it either as due or as refused.
@@ -13,7 +13,8 @@ package struct HeldRequests {
     package static let holdMilliseconds: Int64 = 2000
     private static let intervalMilliseconds: Int64 = 100
 
-    /// What a request changes.
+    /// What a request changes: one activity or channel, or the device registry. Requests with the same subject must
+    /// keep their order.
     private enum Subject: Hashable {
         case key(Key)
         case devices
@@ -26,12 +27,13 @@ package struct HeldRequests {
     }
 
     private var entries: [Int64: Entry] = [:]
-    /// The subjects of `entries`, each with the highest request number that may have changed it meanwhile.
+    /// For each subject of a held request, the highest sequence number of a request that may have changed that subject
+    /// since the last `release`, or 0. A held request with a lower number has been overtaken.
     private var applied: [Subject: Int64] = [:]
     /// When `release` is to be called; nil while nothing is held.
     package private(set) var nextDeadline: Int64?
 
-    /// Begins empty.
+    /// Starts with no requests held.
     package init() {}
 
     /// Holds a new request if an earlier change to its key is held, and returns whether it did.
@@ -42,8 +44,9 @@ package struct HeldRequests {
         return true
     }
 
-    /// Holds a request if its response shows that it should be retried, and returns whether it did. Call this with
-    /// every response. A request whose `arrivedAt` is nil is never held.
+    /// Holds a request for resubmission if `response` shows that its shard is temporarily unavailable, and returns
+    /// whether it did. Call this with every response, so that overtaking is noticed. A request whose `arrivedAt` is nil
+    /// is never held.
     package mutating func hold(
         _ request: ProducerMessage, after response: GatewayMessage, arrivedAt: Int64?, now: Int64
     ) -> Bool {
@@ -95,8 +98,9 @@ package struct HeldRequests {
         }
     }
 
-    /// `no-answer` comes early if the shard moves with the request in flight. Its result is unknown, so only
-    /// idempotent requests are repeated; events are deduplicated by ID.
+    /// Whether `request` can safely be resubmitted after `nack`. A `no-answer` nack can mean that the shard moved with
+    /// the request in flight. The result is then unknown, so only idempotent requests are repeated, including events,
+    /// which are deduplicated by ID.
     private static func mayRepeat(_ request: ProducerMessage, after nack: Nack) -> Bool {
         let isMoving: Bool = nack.known == .shardMoves || nack.known == .noCoordinator || nack.known == .draining
         switch request {

@@ -3,8 +3,9 @@ internal import LiveActivity
 
 /// Copies the members of a JSON request body verbatim into a producer-protocol header.
 enum ObjectBody {
-    /// Copies the members that `takes` does not consume. Returns a refusal if the JSON is invalid, a member is not in
-    /// `known`, or a required one is missing.
+    /// Copies the fields of the JSON object `body` into `json`, except those for which `takes` returns true. Returns
+    /// nil on success, or an error response if the JSON is invalid, a field is not in `known`, or a required one is
+    /// missing.
     static func copy(
         _ body: [UInt8], _ known: [Member], bytesMax: Int = 65_536, into json: inout JSONWriter,
         takes: (_ name: String, _ value: [UInt8]) -> Bool = { _, _ in false }

@@ -8,7 +8,8 @@ package struct WaitPreference: Sendable {
 
     package let seconds: Int64
 
-    /// Nil if the request does not ask to wait. The RFC requires that unusable preferences are ignored.
+    /// Parses `Prefer: wait=N`. Nil if the header is absent, or N is 0 or invalid: the RFC requires that unusable
+    /// preferences are ignored.
     package init?(_ request: HTTPRequest) {
         guard let header = request.header["prefer"] else { return nil }
         let preferences: [Substring] = header.lowercased().filter { !" \t\"".contains($0) }.split(separator: ",")

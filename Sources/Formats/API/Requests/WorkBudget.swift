@@ -11,19 +11,19 @@ public import Wire
 /// caller without an entry has no debt. Work is charged after it is done, so a debt can exceed `debtMax`; the caller is
 /// then refused until it has drained. Work is counted in bytes of body, and times are in milliseconds since boot.
 public struct WorkBudget: Sendable {
-    /// The name of the limit in refusals and metrics.
+    /// The name by which error responses and metrics identify this budget.
     public static let limit = "http_work"
-    /// The fixed cost of a line or request, because each gets its own response.
+    /// The fixed cost, in bytes of work, of each charged request or batch line, on top of its size.
     static let itemCost = 512
-    /// What a page of the console costs.
+    /// The cost of rendering a console page, in bytes of work.
     static let pageCost = 16 << 10
     /// The factor by which the bytes of a linted payload are multiplied.
     static let lintWeight = 4
-    /// The bytes that are free with each request to the core. The largest payload fits with all its members.
+    /// The bytes of body that are not charged for each valid request or batch line. The largest event fits.
     static let freeBytes = 8 << 10
-    /// A caller with this much debt is refused.
+    /// The debt, in bytes of work, at which a caller's requests are refused.
     static let debtMax: Int64 = 8 << 20
-    /// How much of a debt drains in a millisecond.
+    /// The bytes of work by which each caller's debt falls every millisecond.
     static let forgivenPerMillisecond: Int64 = 2 << 10
 
     /// When each caller's debt reaches zero, multiplied by `forgivenPerMillisecond`. Only authenticated callers have an
@@ -33,7 +33,8 @@ public struct WorkBudget: Sendable {
     /// Begins without debts.
     public init() {}
 
-    /// Returns the refusal if the caller `name` has used up its budget, so that its request must not be read.
+    /// Returns a 429 response if the caller `name` has used up its budget, and its request must not be read. Nil if the
+    /// request may proceed.
     public func refusal(for name: String, now: Int64) -> HTTPResponse? {
         guard let clear = clearAt[name] else { return nil }
         let excess = clear - now * Self.forgivenPerMillisecond - Self.debtMax
@@ -44,7 +45,8 @@ public struct WorkBudget: Sendable {
             field: Self.limit, retryMilliseconds: 1000 + excess / Self.forgivenPerMillisecond)
     }
 
-    /// Charges a request with a body of `bytes` that has been read as `order`.
+    /// Charges the caller `name` for a request with a body of `bytes`, given `order`, the result of parsing it.
+    /// Requests for the core pay only for invalid items and for bytes beyond `freeBytes` per valid item.
     public mutating func charge(
         _ order: Result<APIRequest.Order, APIRequest.Refused>, of call: APIRequest, bytes: Int, to name: String,
         now: Int64
@@ -58,11 +60,11 @@ public struct WorkBudget: Sendable {
         add(invalid * Self.itemCost + max(0, bytes - free), to: name, now: now)
     }
 
-    /// Charges a line or request of `bytes` that was passed to the core for free, if the core has refused it for
-    /// exceeding the caller's rate.
+    /// Charges the caller for a request or batch line of `bytes` if `nack` refuses it for exceeding
+    /// `requests_per_second`. Such a request was valid, so it was not charged when it was parsed.
     public mutating func charge(_ nack: Nack, bytes: Int, to name: String, now: Int64) {
         guard nack.known == .producerLimit, nack.field == "requests_per_second" else { return }
-        // These refusals arrive after many batches were accepted, and must not lock a fast backend out for long.
+        // Stop charging at `debtMax`. Rate refusals come in bursts, and must not lock a fast backend out for long.
         guard clearAt[name] ?? .min < now * Self.forgivenPerMillisecond + Self.debtMax else { return }
         add(Self.itemCost + min(bytes, Self.freeBytes), to: name, now: now)
     }

@@ -21,7 +21,8 @@ extension APIRequest {
         }
     }
 
-    /// The response to many events: a result for each, in their order, as lines or in one object.
+    /// Builds the response to a batch, with one result for each event, in order: as `{"results":[…]}` if `isWrapped`,
+    /// and otherwise as NDJSON.
     public func response(_ responses: [(item: Item, response: HTTPResponse)], isWrapped: Bool = false) -> HTTPResponse {
         if let refusal = refusal(ofBatch: responses) { return refusal }
         var body: [UInt8] = []
@@ -39,14 +40,15 @@ extension APIRequest {
         return HTTPResponse(route.success, body, contentType: "application/x-ndjson")
     }
 
-    /// The refusal of a whole batch: no event is readable, or the caller cannot publish to the app at all.
+    /// Returns one error response for the whole batch if none of its events could be parsed, or the caller cannot
+    /// publish to the app at all. Nil if each event should get its own result.
     private func refusal(ofBatch responses: [(item: Item, response: HTTPResponse)]) -> HTTPResponse? {
         guard !responses.contains(where: { $0.response.status == route.success }) else { return nil }
         if responses.allSatisfy({ (try? $0.item.get()) == nil }) { return responses.first?.response }
         return responses.first { $0.response.refusesWholeApp }?.response
     }
 
-    /// Whether the response has one line per event (NDJSON).
+    /// Whether this is the batch route, whose body has many events and whose response has a result for each.
     public var hasLines: Bool {
         if case .events = route.work { return true }
         return false
@@ -60,7 +62,7 @@ extension APIRequest {
         return body + Array(#","payload":"#.utf8) + payload + [UInt8(ascii: "}")]
     }
 
-    /// Leaves out `command` and `seq`, which every header begins with.
+    /// Returns a JSON header without its leading `command` and `seq` fields.
     private static func members(of header: [UInt8]) -> [UInt8] {
         var rest = header[...]
         rest = rest.dropFirst(#"{"command":""#.utf8.count).drop { $0 != UInt8(ascii: "\"") }.dropFirst()
@@ -72,7 +74,7 @@ extension APIRequest {
         return [UInt8(ascii: "{")] + rest
     }
 
-    /// Returns a single channel as a plain object instead of a list.
+    /// Returns the JSON of the response's first channel alone, without the `channels` list around it.
     private static func single(_ response: ChannelsAnswer) -> [UInt8] {
         let body = body(.channel(response))
         guard let all = try? JSONValue(parsing: body.span, limits: JSONLimits(bytesMax: 1 << 20)),

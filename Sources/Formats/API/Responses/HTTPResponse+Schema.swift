@@ -3,7 +3,7 @@ internal import LiveActivity
 
 /// The response of the schema route.
 extension HTTPResponse {
-    /// The parser's work limit. It is far more than real types need, since a state has at most 4 KiB.
+    /// The limit on the Swift parser's work for one request. Real types need far less, since a state has at most 4 KiB.
     private static let schemaEffortMax = 1 << 18
     private static let sourceFaultsMax = 16
 

@@ -4,7 +4,7 @@ public import Wire
 
 /// An HTTP response.
 public struct HTTPResponse: Sendable, Hashable {
-    /// A header field besides those that every response has.
+    /// An HTTP header to send in addition to the standard ones of every response.
     public struct Field: Sendable, Hashable {
         /// The field's name.
         public let name: String
@@ -19,11 +19,12 @@ public struct HTTPResponse: Sendable, Hashable {
     public var status: Int
     /// The media type of the body.
     public var contentType: String
-    /// Fields besides those that every response has.
+    /// The headers to send in addition to the standard ones of every response.
     public var header: [Field]
     /// The body.
     public var body: [UInt8]
-    /// Whether the app is unknown, or the caller may use none of its channels and activities.
+    /// Whether this is an error that any request to the app would get: the app is unknown, or the caller may use none
+    /// of its channels and activities.
     private(set) var refusesWholeApp: Bool = false
 
     /// Makes a response.
@@ -49,7 +50,8 @@ extension HTTPResponse {
 
     /// Converts a node's refusal to problem details.
     public init(refusing nack: Nack) {
-        // Clients retry 429 and 5xx even without Retry-After, and take 409 to mean that the event is obsolete.
+        // Use 422 when only an operator can help. Clients would retry a 429 or 5xx even without Retry-After, and would
+        // take a 409 to mean that the event is obsolete.
         let status = nack.needsOperator ? 422 : nack.nearest.httpStatus
         self.init(status, Self.problem(nack, status), contentType: "application/problem+json")
         refusesWholeApp = (status == 403 || status == 404) && (nack.field == "app" || nack.field == "role")

@@ -3,14 +3,14 @@ package import Wire
 
 /// Asks for the outcome of an acknowledged event on one key, and adds it to the ack.
 package struct OutcomeQuery: Sendable {
-    /// The fields of an outcome that the caller knows from its request and the ack.
+    /// The fields of an outcome that are not added to the ack, because the caller already has them.
     private static let knownFields: Set<String> = ["app", "channel", "activity", "instance", "id"]
 
     private let key: Key
     private let id: EventID
     private let fieldPrefix: String
 
-    /// One query, or two for an event that went to a channel and an activity.
+    /// Returns the queries for an acknowledged event: one, or two if it went to both a channel and an activity.
     package static func all(for publish: Publish, _ ack: Ack) -> [OutcomeQuery] {
         let first = OutcomeQuery(key: publish.target.name.with(instance: ack.instance), id: publish.id, fieldPrefix: "")
         guard let activity = publish.activity, let half = ack.activity else { return [first] }

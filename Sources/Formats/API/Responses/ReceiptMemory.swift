@@ -5,10 +5,11 @@ public import Wire
 ///
 /// `receipts` holds at most `capacity` entries, with consecutive numbers that end at `last`.
 public struct ReceiptMemory: Sendable {
-    /// Most receipts that are kept.
+    /// The maximum number of receipts kept for one caller.
     public static let capacity = 256
 
-    /// Distinguishes this run of the node from others, whose receipt numbers are not comparable.
+    /// The ID of this run of the node process, and the prefix of every SSE event ID. Receipt numbers of different runs
+    /// are not comparable.
     private let run: String
     private var receipts: [(number: UInt64, event: [UInt8])] = []
     private var last: UInt64 = 0
@@ -26,8 +27,9 @@ public struct ReceiptMemory: Sendable {
         return event
     }
 
-    /// The first bytes of a stream that resumes after event `id`. An empty `id` replays no receipts, and gets an
-    /// `id` to resume from, since the stream may be cut before its first receipt.
+    /// Returns the first bytes of a receipt stream: the stored receipts after `id`, the client's `Last-Event-ID`. If
+    /// `id` is unknown or too old, that is a `gap` event and all stored receipts. An empty `id` replays nothing, but is
+    /// sent an ID to resume from, in case the stream is cut before its first receipt.
     public func beginning(after id: String) -> [UInt8] {
         guard !id.isEmpty else { return Array(": receipts\nid: \(run)-\(last)\n\n".utf8) }
         let parts = id.split(separator: "-")

@@ -3,7 +3,7 @@ public import Wire
 /// The newest state of a key as a server-sent event. Its ID is the state's version, so a client can resume with its
 /// last ID on any node.
 public struct StateChange: Sendable, Hashable {
-    /// What `Last-Event-ID` is compared with.
+    /// The SSE event ID: the state's epoch, version and storage time. Clients send it back as `Last-Event-ID`.
     public let id: String
     /// The encoded event.
     public let bytes: [UInt8]
@@ -20,6 +20,6 @@ public struct StateChange: Sendable, Hashable {
         self.bytes = bytes + Array("\n\n".utf8)
     }
 
-    /// The comment that opens a stream when there is no state to send yet.
+    /// An SSE comment line that opens a stream when there is no state to send yet.
     public static let nothing = Array(": nothing yet\n\n".utf8)
 }

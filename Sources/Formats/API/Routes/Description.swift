@@ -59,7 +59,7 @@ enum Description {
         return ([route.method.rawValue.lowercased()] + words).joined(separator: "-") + last
     }
 
-    /// The maximum lengths of path parameters; the default is 200.
+    /// The maximum length in bytes of each path parameter, by name. Those that are not listed may have 200.
     private static let bytesMax: [String: Int64] = ["id": 64, "app": 128, "node": 64, "topic": 128]
 
     private static func parameters(_ route: Route) -> [JSONValue] {

@@ -11,7 +11,7 @@ struct Member: Sendable, Hashable {
         case integer(ClosedRange<Int64>)
         case flag
         case word([String])
-        /// In a body, or a repeated query parameter that `AudienceQuery` reads.
+        /// A JSON array in a body, or a repeated query parameter that `AudienceQuery` reads.
         indirect case array(Kind)
         case object([Member])
     }

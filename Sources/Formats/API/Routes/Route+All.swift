@@ -40,7 +40,8 @@ extension Route {
             "For a start: the seconds that APNs stores it for an offline phone; 0 for the usual time."),
     ]
 
-    /// The members of an NDJSON line. They include what a single publish has in its path and `Idempotency-Key`.
+    /// The fields of an event in a batch. They include the target and the ID, which a single publish has in its path
+    /// and its `Idempotency-Key` header.
     static let lineMembers: [Member] =
         [
             .text("channel", 200, "The target channel."),
@@ -143,7 +144,7 @@ extension Route {
 
     private static let channelID = Member.text("channel_id", 256, "Apple's ID of the channel, base64.", required: true)
 
-    /// The gateway allows these only to admins, over HTTP as over ZeroMQ.
+    /// The routes that only admins may use. The gateway enforces that, as it does for ZeroMQ.
     private static let administration: [Route] = [
         Route(
             .get, app + "/reconcile", "List the channels that only APNs or only the cluster has",

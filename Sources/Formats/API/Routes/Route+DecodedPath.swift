@@ -4,11 +4,13 @@ extension Route {
     typealias Match = (route: Route, members: [(name: String, value: String)])
 
     private static let parametersWithSlashes: Set<String> = ["channel", "activity", "id", "topic"]
-    /// A name of 200 bytes and an ID of 64 cannot make more segments.
+    /// The most segments that a path may have to be matched. It allows for a 200-byte name and a 64-byte event ID that
+    /// are full of slashes.
     private static let segmentsMax: Int = 140
     private static let longestFirst: [Route] = all.sorted { $0.parts.count > $1.parts.count }
 
-    /// The routes of all methods that fit, the most specific first.
+    /// Returns the routes, of any method, that match `path` when a parameter may span several segments. Longer routes
+    /// come first.
     static func matches(decoded path: [String]) -> [Match] {
         // A slash inside a segment shows that the path was not decoded.
         guard path.count <= segmentsMax, !path.contains(where: { $0.isEmpty || $0.contains("/") }) else { return [] }
@@ -19,7 +21,7 @@ extension Route {
         // A final word such as `events` is never part of a name, or a wrong method would create or delete a channel.
         let endingInAWord = matches.filter { $0.route.parts.last == path.last.map(Part.word) }
         guard endingInAWord.isEmpty else { return endingInAWord }
-        // The same holds for `events` before an event ID.
+        // Likewise, `…/events/ID` is taken as an event route, not as part of a channel or activity name.
         let eventRoutes = matches.filter { $0.route.parts.contains(.word("events")) }
         return eventRoutes.isEmpty ? matches : eventRoutes
     }

@@ -23,7 +23,7 @@ final class Route: Sendable {
         case lines
         /// Swift source.
         case source
-        /// The frames of a protocol request.
+        /// The frames of one producer-protocol request, encoded as a `FrameEnvelope`.
         case envelope
     }
 
@@ -43,7 +43,7 @@ final class Route: Sendable {
         case changes
         /// The budgets of all nodes.
         case budget
-        /// Any request of the producer protocol, with its response in the same form.
+        /// Any request of the producer protocol. Both it and its response are encoded as a `FrameEnvelope`.
         case envelope
         /// The OpenAPI document.
         case description
@@ -51,7 +51,7 @@ final class Route: Sendable {
         case code
     }
 
-    /// A part of the path.
+    /// One segment of the path template: a fixed word or a parameter.
     enum Part: Sendable, Hashable {
         case word(String)
         /// A path parameter with this name.
@@ -95,13 +95,13 @@ final class Route: Sendable {
         }
     }
 
-    /// Whether the header `Idempotency-Key` names the event.
+    /// Whether the route publishes a single event, whose ID is in the `Idempotency-Key` header.
     var takesEventID: Bool {
         if case .command("publish", _) = work { return true }
         return false
     }
 
-    /// Whether it publishes one event or a batch.
+    /// Whether the route publishes events, either singly or as a batch.
     var publishes: Bool {
         if case .events = work { return true }
         return takesEventID

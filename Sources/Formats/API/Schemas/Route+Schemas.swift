@@ -1,7 +1,8 @@
 internal import LiveActivity
 internal import Wire
 
-/// The bodies of each route, by media type. JSON comes first, because generators take the first type.
+/// The schemas of each route's request and response bodies, by media type. JSON comes first, because OpenAPI client
+/// generators use the first type.
 extension Route {
     typealias Content = [(type: String, schema: Schema)]
 
@@ -36,7 +37,7 @@ extension Route {
         }
     }
 
-    /// The command and its action, such as `devices list`.
+    /// The route's producer-protocol command and action, such as `devices list`. Empty if it has no command.
     private var command: String {
         guard case .command(let name, let fixed) = work else { return "" }
         return fixed["action"].map { "\(name) \($0)" } ?? name

@@ -1,7 +1,8 @@
 internal import LiveActivity
 internal import Wire
 
-/// Payloads, and the responses about events. Optional counts and flags are absent when they are zero or false.
+/// The OpenAPI schemas of payloads and of responses about events. A response omits its optional counts and flags when
+/// they are zero or false.
 extension Schema {
     private static let seconds: Schema = .integer.meaning("Seconds since 1970.")
     private static let outcome: Schema = .word(Outcome.allCases.map(\.rawValue)).named("Outcome")

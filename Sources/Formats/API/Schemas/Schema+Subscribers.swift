@@ -1,6 +1,7 @@
 internal import Wire
 
-/// The responses about devices, tokens, activities and channels. States are plain strings, because more may be added.
+/// The OpenAPI schemas of responses about devices, tokens, activities and channels. Their `state` and `status` fields
+/// are plain strings, not enums, because later releases may add values.
 extension Schema {
     private static let next: Schema = .either(.text, .null).meaning("The next page's `cursor`; null on the last.")
 

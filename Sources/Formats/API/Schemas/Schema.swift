@@ -41,14 +41,14 @@ struct Schema: Sendable {
 
     static func either(_ forms: Schema...) -> Schema { Schema(["anyOf": .array(forms.map(\.json))], using: forms) }
 
-    /// An object that may gain fields.
+    /// Returns a named object schema for a response. It allows unknown fields, because later releases may add some.
     static func object(
         _ name: String, _ required: KeyValuePairs<String, Schema>, optional: KeyValuePairs<String, Schema> = [:]
     ) -> Schema {
         object(Array(required) + Array(optional), required: required.map(\.key)).named(name)
     }
 
-    /// An object in which unknown fields are refused.
+    /// Returns an object schema for a request body. It forbids unknown fields.
     static func request(
         _ members: [Member], requiring more: KeyValuePairs<String, Schema> = [:],
         optional: KeyValuePairs<String, Schema> = [:]

@@ -1,14 +1,14 @@
 public import Codes
 
-/// Maps token hashes to their owners and expiry times.
+/// The HTTP bearer tokens that a node accepts: maps each token's hash to its caller and expiry time.
 public struct AccessTokens: Sendable {
     /// The caller to which a token belongs.
     public struct Owner: Sendable, Hashable {
         /// The caller's name, which determines its permissions and limits, as in a certificate.
         public let name: String
-        /// producer, reader or admin.
+        /// The caller's role: `producer`, `reader` or `admin`.
         public let role: String
-        /// A prefix of the token's hash, by which the audit log distinguishes a caller's tokens.
+        /// The first eight hex digits of the token's hash, by which the audit log tells a caller's tokens apart.
         public let mark: String
 
         /// Makes an owner.
@@ -19,7 +19,7 @@ public struct AccessTokens: Sendable {
     public struct End: Sendable, Hashable {
         /// The caller's name.
         public let name: String
-        /// In milliseconds since 1970.
+        /// When the caller's last token expires, in milliseconds since 1970.
         public let atMilliseconds: Int64
     }
 
@@ -62,7 +62,7 @@ public struct AccessTokens: Sendable {
             .sorted { ($0.atMilliseconds, $0.name) < ($1.atMilliseconds, $1.name) }.prefix(Self.endsMax).map(\.self)
     }
 
-    /// The token in a request's header; nil when there is none.
+    /// Returns the token from the request's `Authorization: Bearer` header, or nil if there is none.
     public static func token(in request: HTTPRequest) -> String? {
         guard let value = request.header["authorization"] else { return nil }
         let parts: [Substring] = value[...].split(at: " ")

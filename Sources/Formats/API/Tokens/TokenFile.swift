@@ -6,7 +6,7 @@ public struct TokenFile: Sendable, Hashable {
 
     /// The token's SHA-256 hash, of 32 bytes. Tokens are long and random, so they cannot be found by brute force.
     public let hash: [UInt8]
-    /// In milliseconds since 1970.
+    /// When the token expires, in milliseconds since 1970.
     public let expiresAtMilliseconds: Int64
 
     /// Makes the content of a file.
@@ -35,7 +35,7 @@ public struct TokenFile: Sendable, Hashable {
         self.init(hash: hash, expiresAtMilliseconds: milliseconds)
     }
 
-    /// The file's text.
+    /// Returns the text of the token file. `name` is the token's caller, and appears only in a comment.
     public func text(of name: String) -> String {
         """
         # Lets \(name) in over HTTP. This is a hash: the token itself was shown once, when it was made.

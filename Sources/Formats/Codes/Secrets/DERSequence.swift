@@ -1,4 +1,4 @@
-/// The header of a DER sequence, which every key and certificate starts with.
+/// The start of an ASN.1 DER sequence, parsed just enough to recognize a binary key or certificate.
 struct DERSequence {
     private let content: ArraySlice<UInt8>
     private let length: Int
@@ -8,7 +8,8 @@ struct DERSequence {
         let start: Int = 2 + max(0, Int(bytes[1]) - 0x80)
         length = start == 2 ? Int(bytes[1]) : bytes[2..<start].reduce(0) { $0 << 8 | Int($1) }
         content = bytes[start...]
-        // An integer or another sequence comes first. Text that starts with the digit 0 rarely passes this.
+        // Require an integer, or a sequence after a long-form length. The sequence tag 0x30 is also the ASCII digit 0,
+        // so this keeps ordinary text from being taken for DER.
         guard content.first == 0x02 || content.first == 0x30 && start > 2 else { return nil }
     }
 

@@ -7,8 +7,8 @@ public enum PEMContent: String, Sendable {
 
     private struct Problem: Error { let cause: String }
 
-    /// Accepts PEM (also indented, quoted, on one line or with literal `\n`), DER, and either of them in base64.
-    /// Throws `code` with the cause, which never quotes the input.
+    /// Returns `input` as strict PEM. Accepts PEM (also indented, quoted, on one line or with literal `\n`), DER, and
+    /// either of them in base64. Otherwise throws a fault with `code`, whose detail never quotes the input.
     public func normalized(_ input: [UInt8], code: Code, at place: String) throws(Fault) -> [UInt8] {
         do throws(Problem) {
             if let pem = try read(input) { return pem }
@@ -73,7 +73,8 @@ public enum PEMContent: String, Sendable {
         "&nbsp;": " ", "&#43;": "+",
     ]
 
-    /// The text without escapes and comment lines. A certificate that is commented out must stay untrusted.
+    /// Returns the text with `escapes` decoded and `#` comment lines removed, so that a certificate that is commented
+    /// out stays untrusted.
     static func unescaped(_ input: [UInt8]) -> [UInt8] {
         var rest: ArraySlice<UInt8> = ArraySlice(SavedText(input).plain.utf8)
         var text: [UInt8] = []

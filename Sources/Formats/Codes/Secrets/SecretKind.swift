@@ -12,7 +12,7 @@ public enum SecretKind: String, Sendable {
     /// A JSON Web Token signed with ES256.
     case providerToken = "an APNs provider token"
 
-    /// No secret is shorter, in bytes.
+    /// The length in bytes below which text is assumed to hold no secret, and is not searched.
     private static let lengthMin: Int = 36
 
     /// The kind of secret that a setting or argument holds, as it is or in base64; nil if it holds none.
@@ -47,8 +47,8 @@ public enum SecretKind: String, Sendable {
         return KeyBase64.decode(text) != nil && isRandom(text[...])
     }
 
-    /// Replaces each token with `[redacted]`. A damaged key has no reliable end, so all text after a key is removed
-    /// too.
+    /// Returns `text` with each HTTP or provider token replaced by `[redacted]`. For a private or CURVE key, everything
+    /// from the key on is replaced, because a damaged key has no reliable end.
     public static func redact(_ text: String) -> String {
         guard text.utf8.count >= lengthMin else { return text }
         var rest: ArraySlice<UInt8> = ArraySlice(text.utf8)
@@ -101,7 +101,8 @@ public enum SecretKind: String, Sendable {
             && key.contains(where: "^!*?&<>()[]{}@%$#".utf8.contains) && isRandom(key)
     }
 
-    /// Whether letters of both cases, digits and symbols alternate more often than in words, and it is not a hex ID.
+    /// Whether `text` looks like random key material: it switches between upper case, lower case, digits and symbols at
+    /// 45% or more of its bytes, and has letters beyond the hex digits in both cases.
     private static func isRandom(_ text: ArraySlice<UInt8>) -> Bool {
         let classes: [UInt8] = text.map { byte in KeyBase64.value(of: byte).map { $0 < 62 ? $0 / 26 : 3 } ?? 3 }
         let changes: Int = zip(classes, classes.dropFirst()).count { $0 != $1 }

@@ -7,7 +7,7 @@ public enum ChannelOperation: Hashable, Sendable {
     case create(StoragePolicy)
     /// Asks for the policy of a channel, which also tells whether it exists.
     case read(channelID: [UInt8])
-    /// Deletes a channel for ever.
+    /// Deletes a channel permanently.
     case delete(channelID: [UInt8])
     /// Asks for all channels of the app, up to 10,000.
     case list
@@ -35,7 +35,7 @@ public enum ChannelAnswer: Hashable, Sendable {
     /// leave another.
     case unusable(reason: String)
 
-    /// What a fault of the management session means for an operation.
+    /// Converts an error of the connection to APNs' management host into the result of `operation`.
     public init(_ fault: Fault, to operation: ChannelOperation) {
         let reason = fault.detail.isEmpty ? fault.code.slug : fault.detail
         switch fault.code {

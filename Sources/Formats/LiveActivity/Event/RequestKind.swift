@@ -3,12 +3,12 @@
 public enum RequestKind: UInt8, Sendable, CaseIterable {
     /// Update or end to one activity's push token.
     case device = 1
-    /// Push-to-start token.
+    /// A start, sent to a push-to-start token.
     case start = 2
-    /// A channel.
+    /// An update or end, sent to a broadcast channel.
     case broadcast = 3
 
-    /// The word for it: `device`, `start` or `broadcast`.
+    /// The kind's name in options and queries: `device`, `start` or `broadcast`.
     public var name: String {
         switch self {
         case .device: "device"
@@ -17,13 +17,13 @@ public enum RequestKind: UInt8, Sendable, CaseIterable {
         }
     }
 
-    /// Reads the word; case-sensitive.
+    /// Finds the kind with this `name`, which is case-sensitive. Nil if there is none.
     public init?(name: String) {
         guard let kind = Self.allCases.first(where: { $0.name == name }) else { return nil }
         self = kind
     }
 
-    /// Most bytes of the body, the timestamp included (Docs/APNs.md 4.6).
+    /// The largest payload that APNs accepts for this kind, in bytes and including the timestamp (Docs/APNs.md 4.6).
     public var payloadBytesMax: Int {
         self == .broadcast ? 5120 : 4096
     }

@@ -24,8 +24,8 @@ extension JSONBytes {
         }
     }
 
-    /// Skips whole words of plain ASCII; stops at a quote, a backslash, a control or non-ASCII byte, or where fewer
-    /// than eight bytes are left.
+    /// Skips plain ASCII eight bytes at a time. Returns the offset of the first quote, backslash, control or non-ASCII
+    /// byte, or the offset from which fewer than eight bytes are left.
     @inline(__always)
     private func skipPlain(_ start: Int) -> Int {
         var offset = start
@@ -74,7 +74,7 @@ extension JSONBytes {
         }
     }
 
-    /// The four hexadecimal digits after `\u`.
+    /// Returns the UTF-16 code unit of the `\uXXXX` escape whose backslash is at `start`.
     private func hexUnit(_ start: Int) throws(JSONFault) -> UInt32 {
         guard start + 6 <= count else { throw JSONFault(.unexpectedEnd, at: count) }
         var unit: UInt32 = 0
@@ -117,7 +117,8 @@ extension JSONBytes {
         return lead != 0 && (lead & 0x7 < 4 || lead == 4) ? offset + 4 : nil
     }
 
-    /// The same near the end of the document, byte by byte.
+    /// Validates one UTF-8 sequence like `isSequenceInWord`, but is safe when fewer than four bytes are left in the
+    /// document. Returns the offset after it, or nil if it is invalid.
     func isSequence(_ offset: Int) -> Int? {
         let left = min(count - offset, 4)
         let tail = (0..<4).map { $0 < left ? base[offset + $0] : 0 }

@@ -46,7 +46,7 @@ struct JSONBytes {
         return JSONFault(isSequence(offset) == nil ? .notUTF8 : .unexpectedByte, at: offset)
     }
 
-    /// Checks `true`, `false` or `null` by its first byte; returns the offset after it.
+    /// Validates the keyword `true`, `false` or `null` at `start`, and returns the offset after it.
     @inlinable
     @inline(__always)
     func word(_ start: Int) throws(JSONFault) -> Int {
@@ -58,7 +58,8 @@ struct JSONBytes {
         return try wordAtEnd(start)
     }
 
-    /// Checks a keyword letter by letter. This is used near the end of the document, and to find the wrong letter.
+    /// Validates `true`, `false` or `null` letter by letter, and returns the offset after it. This is the slow path of
+    /// `word`, for the end of the document and for locating a wrong letter.
     @usableFromInline
     func wordAtEnd(_ start: Int) throws(JSONFault) -> Int {
         switch base[start] {

@@ -1,6 +1,6 @@
 /// Names the usual reasons why JSON that looks right in an editor does not parse.
 extension JSONFault {
-    /// `words`, followed by the likely cause and its fix if the document shows one.
+    /// Returns the fault's message (`words`), followed by the likely cause and its fix if `bytes` suggests one.
     public func explanation(in bytes: Span<UInt8>) -> String {
         guard let cause = cause(in: bytes) else { return words }
         return "\(words): \(cause)"

@@ -4,11 +4,11 @@ public import Codes
 public struct JSONFault: Error, Hashable, Sendable {
     /// What is wrong with the document.
     public enum Reason: UInt8, Sendable, CaseIterable {
-        /// Nothing, or nothing but whitespace.
+        /// The document is empty or has only whitespace.
         case empty
         /// More bytes than `JSONLimits.bytesMax`.
         case tooLarge
-        /// Ends inside a value.
+        /// The document ends in the middle of a value.
         case unexpectedEnd
         /// A byte that no value, comma, colon or bracket can begin with here.
         case unexpectedByte
@@ -28,7 +28,7 @@ public struct JSONFault: Error, Hashable, Sendable {
         case tooDeep
         /// More members in one object than `JSONLimits.keysPerObjectMax`.
         case tooManyKeys
-        /// Bytes after the value.
+        /// The document continues after its top-level value.
         case trailingBytes
     }
 

@@ -55,8 +55,8 @@ struct JSONKeys {
         (entries, hashes, capacity) = (more.entries, more.hashes, more.capacity)
     }
 
-    /// Whether an equal key exists from index `first` on. Hashes are compared four at a time, so the slots after the
-    /// last are filled with a value that cannot match.
+    /// Whether the innermost object, whose keys begin at index `first`, already has a key equal to `entry`. Hashes are
+    /// compared four at a time, so the four slots after the last are first filled with a value that cannot match.
     private func contains(_ entry: Entry, _ hash: UInt32, _ first: Int, _ bytes: JSONBytes) -> Bool {
         (hashes + count).update(repeating: ~hash, count: 4)
         var block = first
@@ -122,7 +122,7 @@ struct JSONKeys {
     }
 }
 
-/// A Bloom filter over the names of one object: 256 bits, one per name.
+/// A 256-bit Bloom filter over the keys of one JSON object. Each key sets one bit.
 @usableFromInline
 struct JSONKeyFilter {
     private var words = InlineArray<4, UInt64>(repeating: 0)
@@ -130,7 +130,7 @@ struct JSONKeyFilter {
     @usableFromInline
     init() {}
 
-    /// Adds a hash. Returns false if it was certainly absent before.
+    /// Adds a key's hash. Returns true if the key may have been added before, and false if it certainly was not.
     @inline(__always)
     mutating func insert(_ hash: UInt32) -> Bool {
         let word = Int(hash >> 30)

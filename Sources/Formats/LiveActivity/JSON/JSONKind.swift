@@ -25,7 +25,7 @@ public enum JSONKind: UInt8, Sendable, Hashable {
     @inlinable
     public var isNumber: Bool { self == .integer || self == .decimal }
 
-    /// The word for messages: `an object`, `a string`, …
+    /// The kind as error messages name it, such as `an object` or `a string`.
     public var words: String {
         switch self {
         case .object: "an object"

@@ -1,13 +1,13 @@
 /// Limits that bound the work on a hostile document.
 public struct JSONLimits: Sendable, Hashable {
-    /// Most bytes of a document. Never above `UInt32.max`.
+    /// The maximum size of a document in bytes. Never above `UInt32.max`.
     public var bytesMax: Int
     /// The maximum nesting depth, at most 1024. A document of one scalar has depth 0.
     public var depthMax: Int
     /// The maximum number of fields in one object. The search for duplicates is quadratic in it at worst.
     public var keysPerObjectMax: Int
 
-    /// What a payload or a frame header may need: 64 KiB, depth 32, 256 keys per object.
+    /// The default limits, which suit payloads and protocol headers: 64 KiB, depth 32 and 256 keys per object.
     public static let standard = JSONLimits()
 
     /// Makes limits; out-of-range values are brought into range.

@@ -1,12 +1,12 @@
-/// A member of the root object, by byte ranges of the document.
+/// A field of a JSON object, described by the byte ranges of its name and value in the document.
 public struct JSONMember: Sendable, Hashable {
-    /// The name without its quotes.
+    /// The byte range of the field's name, without its quotes.
     public let name: Range<Int>
     /// Whether the name is written with escapes.
     public let nameEscaped: Bool
-    /// What the value is.
+    /// The JSON type of the field's value.
     public let kind: JSONKind
-    /// The value: strings without their quotes, containers with their brackets.
+    /// The byte range of the field's value. It excludes a string's quotes, and includes a container's brackets.
     public let value: Range<Int>
 
     /// Whether the name is `text`, escapes resolved.

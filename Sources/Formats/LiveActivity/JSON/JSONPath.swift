@@ -1,7 +1,7 @@
 /// The path from the root to an error, such as `aps.content-state.rows[3]`, for messages. Building it scans the
 /// document again, so use it only for documents that were refused.
 public struct JSONPath: Sendable, CustomStringConvertible {
-    /// Names joined by dots, positions in brackets; empty for the root.
+    /// The path as text, with dots between field names and array indices in brackets. Empty for the root.
     public let description: String
 
     /// Finds the path of `fault`, which must have come from scanning `bytes` with `limits`.
@@ -70,7 +70,7 @@ private struct PathVisitor: JSONVisitor {
         advance()
     }
 
-    /// The next element of the innermost array.
+    /// Moves the path on to the next element, if the innermost container is an array.
     private mutating func advance() {
         guard case .position(let position)? = steps.last else { return }
         replace(.position(position + 1))

@@ -1,6 +1,7 @@
 /// Finds the offset of a field by its path, for messages about files. It scans the document again.
 enum JSONPlace {
-    /// The offset of the name of the deepest field of `path` that exists; 0 if none does.
+    /// Returns the byte offset of the field at `path`. If it is missing, returns that of its deepest existing parent,
+    /// or 0 if there is none.
     static func offset(of path: [String], in bytes: Span<UInt8>, limits: JSONLimits) -> Int {
         var visitor = PlaceVisitor(path: path)
         // A fault can be ignored: the caller has already parsed the document, and an offset found earlier is valid.

@@ -24,7 +24,7 @@ struct JSONRun {
 
     @usableFromInline let bytes: JSONBytes
     @usableFromInline let limits: JSONLimits
-    /// The stack starts small, and grows once to the full depth limit if a document needs it.
+    /// The stack of open containers. It starts small, and grows once to the full depth limit if a document needs it.
     @usableFromInline var frames: UnsafeMutablePointer<Frame>
     @usableFromInline var framesMax: Int
     @usableFromInline var keys: JSONKeys
@@ -57,7 +57,7 @@ struct JSONRun {
         keys.deallocate()
     }
 
-    /// The whole document: one value with whitespace around it.
+    /// Parses the whole document, which must be one value with only whitespace around it.
     @inlinable
     mutating func document<Visitor: JSONVisitor>(_ visitor: inout Visitor, _ span: Span<UInt8>) throws(JSONFault) {
         var offset = bytes.skipWhitespace(0)
@@ -73,7 +73,8 @@ struct JSONRun {
         }
     }
 
-    /// One value at `offset`. True when it opened a container whose first element or member value comes next.
+    /// Parses the value at `offset` and advances `offset`. Returns true if it only opened a non-empty object or array,
+    /// whose first value comes next, and false if the value is complete.
     @inlinable
     @inline(__always)
     mutating func value<Visitor: JSONVisitor>(
@@ -106,7 +107,8 @@ struct JSONRun {
         return false
     }
 
-    /// Opens a container; false when it closes at once.
+    /// Parses the opening of an object or array. Returns true if the container is now open, and false if it was empty
+    /// and has been closed again.
     @inlinable
     @inline(__always)
     mutating func open<Visitor: JSONVisitor>(
@@ -151,7 +153,7 @@ struct JSONRun {
         }
     }
 
-    /// A member's name, its colon and the whitespace after it.
+    /// Parses an object's next field name and its colon, and leaves `offset` at the field's value.
     @inlinable
     @inline(__always)
     mutating func name<Visitor: JSONVisitor>(

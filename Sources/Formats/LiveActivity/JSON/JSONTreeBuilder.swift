@@ -1,4 +1,4 @@
-/// Builds a `JSONValue` while the document is scanned.
+/// Builds a `JSONValue` tree from the scanner's callbacks.
 struct JSONTreeBuilder: JSONVisitor {
     private(set) var root = JSONValue.null
     private var open: [Container] = []

@@ -1,14 +1,14 @@
 internal import Codes
 
-/// How a tree is written: on one line for streams, indented for people. Members keep their order, so output is stable.
+/// Serializes a `JSONValue`, compact or indented. Fields keep their order, so the output is stable.
 extension JSONValue {
-    /// Any integer; one beyond Int64 becomes its nearest bound.
+    /// Makes a JSON integer from any integer type, clamping the value to the range of `Int64`.
     public static func count(_ value: some BinaryInteger) -> JSONValue { .integer(Int64(clamping: value)) }
 
-    /// On one line, for streams of objects.
+    /// The value as compact JSON text on one line, as in NDJSON.
     public var line: String { text(indent: nil) }
 
-    /// Indented by two spaces, without a line break at the end.
+    /// The value as JSON text that is indented by two spaces, without a final line break.
     public var pretty: String { text(indent: 0) }
 
     private func text(indent: Int?) -> String {

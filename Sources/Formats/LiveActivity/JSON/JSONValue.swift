@@ -1,11 +1,11 @@
-/// A whole document as a tree, for settings of the simulator, responses and commands. The hot path of events scans
-/// payloads instead.
+/// A parsed JSON value as a tree, used for simulator settings, responses and commands. Event payloads are read with
+/// `JSONScanner` instead, which is faster.
 public indirect enum JSONValue: Sendable, Hashable {
     /// `null`.
     case null
     /// `true` or `false`.
     case bool(Bool)
-    /// A number without fraction and exponent that fits.
+    /// A number without fraction and exponent that fits in `Int64`.
     case integer(Int64)
     /// Any other number.
     case decimal(Double)

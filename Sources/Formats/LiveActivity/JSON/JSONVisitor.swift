@@ -15,7 +15,7 @@ public protocol JSONVisitor {
 
 /// A visitor that ignores everything, for checking only that a document is well-formed.
 public struct JSONValidator: JSONVisitor, Sendable {
-    /// Makes one.
+    /// Creates a validator.
     @inlinable
     public init() {}
 

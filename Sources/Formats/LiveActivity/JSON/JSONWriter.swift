@@ -52,7 +52,7 @@ public struct JSONWriter: Sendable {
     /// Writes `null`.
     public mutating func null() { raw("null".utf8) }
 
-    /// Writes bytes that are a well-formed value already.
+    /// Writes bytes that are already a well-formed JSON value, unchanged.
     public mutating func raw(_ value: some Sequence<UInt8>) {
         separate()
         bytes.append(contentsOf: value)

@@ -24,7 +24,8 @@ extension LintRule {
 
     private var language: String { need == .headers ? "" : "json" }
 
-    /// Nil for what cannot be shown in a line of text.
+    /// The example to print in Docs/Reference/Lint.md. Nil if it is empty, or has anything but printable ASCII and
+    /// newlines.
     private var shownExample: String? {
         let isText = example.utf8.allSatisfy { $0 == 0x0A || (0x20...0x7E).contains($0) }
         return example.isEmpty || !isText ? nil : example

@@ -1,29 +1,29 @@
 public import Codes
 
-/// A lint rule as the reference documents it: its code, its severity, the input that it needs and an example that
-/// breaks it.
+/// A lint rule as Docs/Reference/Lint.md describes it: its code, its severity, the input that it needs and an example
+/// that breaks it.
 public struct LintRule: Sendable {
     /// What a rule needs besides the payload.
     public enum Need: Sendable, Hashable {
-        /// Nothing.
+        /// The rule needs only the payload.
         case nothing
-        /// The app's types.
+        /// The rule needs the schema of the app's Swift types.
         case schema
-        /// What was sent before.
+        /// The rule needs facts about earlier pushes. The value is the history with which the example breaks the rule.
         case history(SentHistory)
-        /// The request's headers.
+        /// The rule checks the headers of the APNs request.
         case headers
     }
 
-    /// The code; its meaning and action are the rule's.
+    /// The code that the rule reports. Its `meaning` and `action` are the rule's description.
     public let code: Code
-    /// The usual severity. Some rules report a lower one in special cases, which their detail explains.
+    /// The usual severity of the rule's findings. In special cases, which the finding's `detail` explains, it is lower.
     public let severity: Finding.Severity
-    /// What it needs.
+    /// What the rule needs besides the payload.
     public let need: Need
-    /// The kind of request of the example.
+    /// The kind of APNs request as which `example` is linted.
     public let kind: RequestKind
-    /// A payload that breaks the rule, or headers, one `name: value` in each line.
+    /// An input that breaks the rule: a payload or, for a header rule, lines of the form `name: value`.
     public let example: String
 
     @inline(never)

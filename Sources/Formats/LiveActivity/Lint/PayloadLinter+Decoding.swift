@@ -1,5 +1,6 @@
 extension PayloadLinter {
-    /// The type that updates are compared with; nil when there is none, or more than one.
+    /// The app's activity type if `schemas` has exactly one, and otherwise nil. Updates and ends are checked against
+    /// it.
     public var onlyType: ActivitySchema? { schemas?.types.count == 1 ? schemas?.types.first : nil }
 
     /// The first error that would keep `onlyType` from decoding the payload's content state; nil if there is none.

@@ -1,14 +1,14 @@
 import Codes
 
-/// All rules: those of `PayloadInspector`, and those that need the app's types or what was sent before
-/// (Docs/APNs.md 4.8).
+/// Applies all lint rules to a payload: those of `PayloadInspector`, and those that need the app's schema or facts
+/// about earlier pushes (Docs/APNs.md 4.8).
 public struct PayloadLinter: Sendable {
-    /// The rules that need the payload only.
+    /// Applies the rules that need only the payload, without a schema or history.
     public var inspector: PayloadInspector
     /// The app's types; nil if they are unknown, in which case decoding is not checked. A start names its type. An
     /// update or end names none, so it is checked only if the set has exactly one.
     public var schemas: SchemaSet?
-    /// Whether to warn of keys that the types do not have. A newer app version may read them.
+    /// Whether to warn about payload keys that are not in the schema. They may be intended for a newer app version.
     public var warnsOfUnknownKeys: Bool
 
     /// Makes a linter.
@@ -33,7 +33,8 @@ public struct PayloadLinter: Sendable {
         if let schemas { check(&report, schemas, payload, unknownKeys: warnsOfUnknownKeys) }
         if !report.isAcceptable {
             report.layout = nil
-            // A misspelled key is already named by its error.
+            // Drop the unknown-key warnings. If such a key is a misspelled required one, the missing-key error names
+            // it.
             report.findings.removeAll { $0.code == .schemaUnknownKey }
         }
         return report
@@ -76,12 +77,13 @@ public struct PayloadLinter: Sendable {
         }
     }
 
-    /// The type to compare with; nil when it is not known.
+    /// Returns the activity type against which to check the payload: the one that a start names, or else the app's only
+    /// type, or else nil. Adds a finding if a start names a type that is not in `schemas`.
     private func type(of report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>) -> ActivitySchema? {
         let only = schemas.types.count == 1 ? schemas.types[0] : nil
         guard report.event == .start, let range = report.attributesTypeRange else { return only }
         let name = JSONText.string(payload, range)
-        // The name of a generic type includes its arguments.
+        // If the name is that of a generic type, such as `Match<Score>`, also try it without its arguments.
         if let type = schemas[name] ?? schemas[String(name.prefix { $0 != "<" })] { return type }
         let guess = Suggestion.phrase(for: name, among: schemas.types.map(\.name))
         report.add(

@@ -2,15 +2,15 @@
 public struct RequestHeaders: Sendable, Hashable {
     /// One header.
     public struct Field: Sendable, Hashable {
-        /// In lower case.
+        /// The header's name, in lower case.
         public let name: String
-        /// As it is sent.
+        /// The header's value, as it is sent.
         public let value: String
     }
 
-    /// In the order given.
+    /// The headers, in the order in which they were added.
     public private(set) var fields: [Field] = []
-    /// The policy of the channel; nil when it is not known or there is none.
+    /// The storage policy of the channel to which the request goes. Nil if it is unknown or this is not a broadcast.
     public var policy: LiveActivity.StoragePolicy?
 
     /// Makes headers. A header that is not in `fields` is not sent.

@@ -1,6 +1,6 @@
 public import Codes
 
-/// The types of an app, from one schema file or several Swift sources.
+/// An app's `ActivityAttributes` types, read from a schema file or derived from Swift source.
 public struct SchemaSet: Sendable, Hashable {
     /// All types, in the order of the file.
     public let types: [ActivitySchema]
@@ -17,7 +17,8 @@ public struct SchemaSet: Sendable, Hashable {
     /// The type of this name; nil when there is none.
     public subscript(_ name: String) -> ActivitySchema? { types.first { $0.name == name } }
 
-    /// The set with this type only. Throws `schema-type-unknown` with a suggestion.
+    /// Returns a set with only the type `name`. Throws `schema-type-unknown`, with a suggestion, if there is no such
+    /// type.
     public func only(_ name: String, place: String) throws(Fault) -> SchemaSet {
         guard let type = self[name] else {
             let names = types.map(\.name)

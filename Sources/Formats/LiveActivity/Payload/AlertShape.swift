@@ -2,7 +2,7 @@
 ///
 /// Depth 3 holds the alert's fields, depth 4 those of a title or body object, and depth 5 the elements of `loc-args`.
 struct AlertShape {
-    /// Where a rule is broken.
+    /// The byte offset and JSON path at which an alert breaks a rule.
     struct Place {
         let offset: Int
         let path: String
@@ -16,11 +16,11 @@ struct AlertShape {
         case key, arguments, other
     }
 
-    /// Localisation keys directly in the alert.
+    /// Where the alert first has a localization key of ordinary notifications, such as `title-loc-key`; nil if nowhere.
     private(set) var flat: Place?
-    /// A title or body that is neither a string nor a loc-key object.
+    /// Where the alert first has a title or body that is neither a string nor a valid `loc-key` object; nil if nowhere.
     private(set) var shape: Place?
-    /// A sound that is not a string.
+    /// Where the alert has a sound that is not a string; nil if it has none.
     private(set) var sound: Place?
 
     private var part = Part.other

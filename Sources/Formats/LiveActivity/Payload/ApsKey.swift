@@ -1,4 +1,4 @@
-/// The keys that Apple knows inside `aps` (Docs/APNs.md 4.1); raw values index the visitor's table.
+/// The keys that Apple defines inside `aps` (Docs/APNs.md 4.1). Raw values are indices into `PayloadVisitor.members`.
 enum ApsKey: Int, CaseIterable {
     case timestamp, event, contentState, attributesType, attributes, alert, staleDate, relevanceScore
     case dismissalDate, inputPushToken, inputPushChannel, sound
@@ -9,7 +9,7 @@ enum ApsKey: Int, CaseIterable {
         "filter-criteria",
     ]
 
-    /// The spelling.
+    /// The key as it is written in JSON.
     var name: StaticString {
         switch self {
         case .timestamp: "timestamp"
@@ -30,7 +30,7 @@ enum ApsKey: Int, CaseIterable {
     /// The key's path, for messages.
     var path: String { "aps.\(name)" }
 
-    /// The key of this name; nil when Apple does not know it.
+    /// Returns the `aps` key whose name is at `range` in `bytes`, or nil if it is not one of these.
     static func match(_ range: Range<Int>, escaped: Bool, in bytes: Span<UInt8>) -> ApsKey? {
         if escaped { return allCases.first { JSONText.equals(bytes, range, escaped: true, $0.name) } }
         // The length and the first letter leave only one candidate.
@@ -54,18 +54,18 @@ enum ApsKey: Int, CaseIterable {
     }
 }
 
-/// A member of `aps` as the visitor found it.
+/// The JSON type and position of one field of `aps`, as `PayloadVisitor` found it.
 struct ApsMember {
-    /// What the value is; nil when the payload has no such member.
+    /// The JSON type of the value; nil if the payload has no such field.
     var kind: JSONKind?
     /// Offset of the name's opening quote.
     var nameStart = 0
-    /// The value: strings without their quotes.
+    /// The byte range of the value, without the quotes of a string.
     var value = 0..<0
 
     var isPresent: Bool { kind != nil }
 
-    /// The value as it stands in the payload, quotes included.
+    /// The byte range of the value, including the quotes of a string.
     var spelled: Range<Int> {
         kind?.isString == true ? value.lowerBound - 1..<value.upperBound + 1 : value
     }

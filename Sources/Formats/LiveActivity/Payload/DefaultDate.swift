@@ -1,6 +1,7 @@
 /// Adds a date to a payload that does not set it.
 package enum DefaultDate {
-    /// Returns nil if `aps` has the field already. The date goes last, so the payload's layout stays valid.
+    /// Returns `payload` with the date field `name` added to `aps`. Nil if `aps` already has that field or cannot be
+    /// parsed. The field goes last, so the payload's `PayloadLayout` stays valid.
     package static func adding(_ name: StaticString, seconds: Int64, to payload: [UInt8]) -> [UInt8]? {
         var aps: Range<Int> = 0..<0
         var isSet: Bool = false

@@ -11,7 +11,7 @@ public struct Finding: Sendable, Hashable {
         /// APNs refuses it or the device drops it.
         case error = 2
 
-        /// The word for messages.
+        /// The severity as messages show it: `info`, `warning` or `error`.
         public var name: String {
             switch self {
             case .info: "info"
@@ -30,7 +30,7 @@ public struct Finding: Sendable, Hashable {
     public let severity: Severity
     /// Byte offset in the payload.
     public let offset: Int
-    /// The member, such as `aps.content-state`; empty for the whole payload.
+    /// The JSON path of the field concerned, such as `aps.content-state`; empty for the whole payload.
     public let path: String
     /// The specifics, which never quote a value of the payload. Empty if the code's meaning is enough.
     public let detail: String

@@ -3,7 +3,7 @@ extension JSONMember {
     /// The range of the value, including the quotes of a string.
     var spelled: Range<Int> { kind.isString ? (value.lowerBound - 1)..<(value.upperBound + 1) : value }
 
-    /// Nil unless the payload is valid JSON with an `aps` object.
+    /// Returns the payload's `aps` field. Nil unless the payload is valid JSON in which `aps` is an object.
     static func aps(in bytes: [UInt8]) -> JSONMember? {
         all(of: bytes.indices, in: bytes).first { $0.kind == .object && $0.isNamed("aps", in: bytes.span) }
     }
@@ -24,7 +24,8 @@ extension JSONMember {
         return members
     }
 
-    /// A field with the comma before it, or else with the one after it, if there is one.
+    /// Returns the byte range to cut in order to remove `fields[index]`: the field with the comma before it if
+    /// `takesPrevious`, and otherwise with the comma after it, if there is one.
     static func withComma(at index: Int, of fields: [JSONMember], takesPrevious: Bool) -> Range<Int> {
         let end: Int = fields[index].spelled.upperBound
         if takesPrevious { return fields[index - 1].spelled.upperBound..<end }

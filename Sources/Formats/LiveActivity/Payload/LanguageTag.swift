@@ -27,7 +27,8 @@ package struct LanguageTag: Sendable {
         (self.language, self.region, namesScript, hasVariant) = (language, region, named != nil, !rest.isEmpty)
     }
 
-    /// The index of the best translation for a device with this tag; of equally good ones, the first.
+    /// Returns the index in `offers` of the best translation for a device with this tag, or the first of equally good
+    /// ones. Nil if none suits its language and script.
     package func bestMatch(among offers: [LanguageTag]) -> Int? {
         var best: (index: Int, rank: (Int, Int, Int))?
         for index in offers.indices where offers[index].language == language && !language.isEmpty {
@@ -36,10 +37,12 @@ package struct LanguageTag: Sendable {
         return best?.index
     }
 
-    /// Compares by region, then by a named script, then by the length of a literal match.
+    /// Scores how well `offer` suits this tag; higher is better. Scores compare by closeness of region, then by whether
+    /// the offer names its script, then by the number of literally matching subtags. Nil if the offer is unusable
+    /// because it is in another script.
     private func rank(of offer: LanguageTag) -> (Int, Int, Int)? {
         let literal: Int = subtags.starts(with: offer.subtags) ? offer.subtags.count : 0
-        // A bare `zh` is the last resort for every script.
+        // An offer in another script is a last resort, and only if it is a prefix of this tag, as `zh` is of `zh-Hant`.
         if let script, let other = offer.script, script != other { return literal > 0 ? (0, 0, 0) : nil }
         let closeness: Int = offer.hasVariant && literal == 0 ? 1 : closeness(to: offer.region)
         return (closeness, offer.namesScript && script != nil ? 1 : 0, literal)
@@ -52,7 +55,7 @@ package struct LanguageTag: Sendable {
         return other == nil ? 3 : 2
     }
 
-    /// Language tags ignore case, and locale identifiers write `_` for `-`.
+    /// Normalizes one byte of a language tag: lowercases letters, and turns the `_` of locale identifiers into `-`.
     static func folded(_ byte: UInt8) -> UInt8 {
         if byte == UInt8(ascii: "_") { return UInt8(ascii: "-") }
         return byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") ? byte | 0x20 : byte

@@ -14,17 +14,19 @@ package struct LocalizedStart {
     package static let languagesMax: Int = 128
     package static let languageBytesMax: Int = 64
 
-    /// The payload without the field and without null fields. Its other bytes are unchanged.
+    /// The producer's payload without `aps.localized-alerts`, and with its null fields dropped. Other bytes are
+    /// unchanged.
     package let payload: [UInt8]
     package let alerts: [Alert]
-    /// Where the field, with one comma, and each alert are in the producer's payload.
+    /// The byte range of `localized-alerts`, with one comma, in the producer's payload. `offsets` has the position of
+    /// each translation there.
     private let removed: Range<Int>
     private let offsets: [Int]
     private let isObject: Bool
-    /// About the null fields that were dropped.
+    /// The lint warnings for the null fields that were dropped from the payload.
     private var warnings: [Finding] = []
 
-    /// Returns nil if the field is missing or null.
+    /// Separates a start's payload from its translations. Nil if `aps.localized-alerts` is missing or null.
     package init?(_ bytes: [UInt8]) {
         let fields: [JSONMember] = JSONMember.aps(in: bytes).map { JSONMember.all(of: $0.value, in: bytes) } ?? []
         guard let index = fields.firstIndex(where: { $0.isNamed("localized-alerts", in: bytes.span) }) else {
@@ -50,8 +52,8 @@ package struct LocalizedStart {
         }
     }
 
-    /// Lints the start and each translation. The findings point into the producer's payload; the layout and the ranges
-    /// belong to `payload`.
+    /// Lints the start and each translation. The offsets of the findings refer to the producer's original payload, but
+    /// the report's layout and ranges refer to `payload`, which lacks the translations.
     package func lint(
         with linter: PayloadLinter, nowMilliseconds: Int64, history: SentHistory = SentHistory()
     ) -> PayloadReport {

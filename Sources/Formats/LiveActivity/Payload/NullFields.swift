@@ -3,12 +3,12 @@ import Codes
 /// Drops the null fields of `aps` and of its alerts. JSON libraries write them for values that are not set, and Apple
 /// does not document how a phone treats them. Nulls in the state and the attributes belong to the app, and are kept.
 struct NullFields {
-    /// The payload with spaces in place of the fields, so that every other byte keeps its offset, line and column.
+    /// The payload with spaces in place of the null fields, so that every other byte keeps its offset, line and column.
     private(set) var payload: [UInt8]
-    /// A warning for each field.
+    /// A warning for each null field that was dropped.
     private(set) var findings: [Finding] = []
 
-    /// Returns nil if the payload has no such field.
+    /// Blanks out the payload's null fields. Nil if it has none to drop, or has no valid `aps`.
     init?(_ bytes: [UInt8]) {
         guard let aps = JSONMember.aps(in: bytes) else { return nil }
         payload = bytes
@@ -22,7 +22,7 @@ struct NullFields {
         var hasKeptField: Bool = false
         for (index, field) in fields.enumerated() {
             let place: String = "\(path).\(JSONText.string(bytes.span, field.name).prefix(64))"
-            // The node replaces the timestamp, whatever its value.
+            // A null timestamp can stay, because the node replaces the timestamp anyway.
             if field.kind == .null, place != ApsKey.timestamp.path {
                 blank(JSONMember.withComma(at: index, of: fields, takesPrevious: hasKeptField))
                 let isDate: Bool = place == ApsKey.staleDate.path || place == ApsKey.dismissalDate.path

@@ -3,7 +3,7 @@ import Codes
 /// Scans a payload once to find its event, the positions of its timestamp and alert, and its errors. It applies the
 /// rules that need neither a schema nor what was sent before (Docs/APNs.md 4.8).
 public struct PayloadInspector: Sendable, Hashable {
-    /// Most findings in one report; what comes after is left out.
+    /// The maximum number of findings in one `PayloadReport`.
     public static let findingsMax = 32
     /// How far `aps.timestamp` may lie ahead of the clock before it is reported, in seconds.
     public static let futureToleranceSeconds: Int64 = 10
@@ -12,7 +12,7 @@ public struct PayloadInspector: Sendable, Hashable {
     public static let pastToleranceSeconds: Int64 = 600
     /// How long the system keeps an ended activity on the Lock Screen, in seconds (Docs/APNs.md 5.7).
     public static let dismissalSecondsMax: Int64 = 4 * 3600
-    /// Most bytes of `content-state` and `attributes` together (Docs/APNs.md 4.6).
+    /// The maximum size of `content-state` and `attributes` together, in bytes (Docs/APNs.md 4.6).
     public static let activityBytesMax = 4096
 
     /// Whether `aps.timestamp` must be present and valid. False when publishing, because the node replaces it.
@@ -65,7 +65,7 @@ public struct PayloadInspector: Sendable, Hashable {
         return report
     }
 
-    /// The magic numbers of gzip, zlib and zstd.
+    /// Whether the payload starts with the magic number of gzip, zlib or zstd.
     private static func isCompressed(_ payload: Span<UInt8>) -> Bool {
         guard payload.count >= 4 else { return false }
         switch (payload[0], payload[1]) {

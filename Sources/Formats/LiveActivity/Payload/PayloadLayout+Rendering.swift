@@ -1,7 +1,7 @@
 extension PayloadLayout {
     private static var name: StaticString { "\"timestamp\":" }
 
-    /// Size of the rendered body in bytes, without rendering it.
+    /// Returns the number of bytes that `render` would append for a payload of `payloadBytes`. `quiet` omits the alert.
     public func renderedBytes(payloadBytes: Int, stampSeconds: Int64, quiet: Bool) -> Int {
         var bytes = payloadBytes - Int(stampLength) + Self.digitCount(stampSeconds)
         if stampInsertion != .replace { bytes += Self.name.utf8CodeUnitCount }
@@ -9,11 +9,11 @@ extension PayloadLayout {
         return quiet ? bytes - Int(alertLength) : bytes
     }
 
-    /// Appends the payload with its timestamp to `output`. All other bytes are the producer's, and `quiet` omits the
-    /// alert.
+    /// Appends the payload to `output`, with `stampSeconds` as its timestamp and, if `quiet`, without its alert. All
+    /// other bytes are the producer's.
     ///
-    /// Returns false and appends nothing if the layout does not fit the payload or the timestamp is negative. Both come
-    /// from disk or from another node, and are not trusted.
+    /// Returns false and appends nothing if the layout does not fit the payload or the timestamp is negative. Layout
+    /// and timestamp can come from disk or from another node, so they are not trusted.
     public func render(_ payload: Span<UInt8>, stampSeconds: Int64, quiet: Bool, into output: inout [UInt8]) -> Bool {
         let timestamp = Int(stampOffset)..<Int(stampOffset) + Int(stampLength)
         let alert = quiet ? Int(alertOffset)..<Int(alertOffset) + Int(alertLength) : 0..<0

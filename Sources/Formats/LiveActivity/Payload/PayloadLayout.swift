@@ -6,7 +6,7 @@
 public struct PayloadLayout: Hashable, Sendable {
     /// The offset of the bytes that the timestamp replaces, or of the insertion point if the payload has no timestamp.
     public var stampOffset: UInt16
-    /// Length of the bytes to be replaced.
+    /// The length of the producer's timestamp value, which rendering replaces. 0 if the payload has no timestamp.
     public var stampLength: UInt16
     /// Whether the digits need `"timestamp":` before them, and a comma after them when `aps` has other members.
     public var stampInsertion: Insertion
@@ -20,9 +20,9 @@ public struct PayloadLayout: Hashable, Sendable {
     public enum Insertion: UInt8, Sendable {
         /// The digits replace the producer's own timestamp.
         case replace = 0
-        /// `"timestamp":N` into an empty `aps` object.
+        /// The payload's `aps` is empty, and `"timestamp":N` is inserted into it.
         case alone = 1
-        /// `"timestamp":N,` before the first member of `aps`.
+        /// The payload has no timestamp, and `"timestamp":N,` is inserted before the first field of `aps`.
         case beforeMembers = 2
     }
 
@@ -38,7 +38,8 @@ public struct PayloadLayout: Hashable, Sendable {
         self.alertLength = alertLength
     }
 
-    /// Whether both ranges lie within a payload of this size. Check this for layouts from disk or from another node.
+    /// Whether the timestamp and alert ranges lie within a payload of this size. Check this for layouts from disk or
+    /// from another node.
     public func fits(payloadBytes: Int) -> Bool {
         Int(stampOffset) + Int(stampLength) <= payloadBytes && Int(alertOffset) + Int(alertLength) <= payloadBytes
     }

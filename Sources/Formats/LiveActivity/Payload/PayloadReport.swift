@@ -4,22 +4,24 @@ public struct PayloadReport: Sendable, Hashable {
     public internal(set) var event: EventKind?
     /// The positions of the timestamp and the alert; nil if a finding is an error.
     public internal(set) var layout: PayloadLayout?
-    /// What to send instead of a payload that has null fields in `aps`; nil for any other. `layout` belongs to it.
+    /// The payload with the null fields of `aps` blanked out, which is sent instead and to which `layout` refers. Nil
+    /// if the payload has no such fields.
     public internal(set) var payloadWithoutNulls: [UInt8]?
-    /// The layout even if there are errors, for payloads that an earlier release has accepted.
+    /// Like `layout`, but also set when there are errors. It serves payloads that an earlier release has accepted.
     package internal(set) var uncheckedLayout: PayloadLayout?
     /// The findings in the order of the rules, at most `PayloadInspector.findingsMax`.
     public internal(set) var findings: [Finding] = []
-    /// `aps.content-state` with its braces; nil when there is no such object.
+    /// The byte range of the `aps.content-state` object, with its braces; nil if there is no such object.
     public internal(set) var contentStateRange: Range<Int>?
-    /// `aps.attributes` with its braces; nil when there is no such object.
+    /// The byte range of the `aps.attributes` object, with its braces; nil if there is no such object.
     public internal(set) var attributesRange: Range<Int>?
-    /// `aps.attributes-type` without its quotes; nil when there is no such string.
+    /// The byte range of the `aps.attributes-type` string, without its quotes; nil if there is no such string.
     public internal(set) var attributesTypeRange: Range<Int>?
     /// Whether the payload has `aps.input-push-channel`, so that the card subscribes to a channel and reports no update
     /// token.
     public internal(set) var followsChannel = false
-    /// Whether there is a `timeline` beside `aps`, where it is only the app's own data.
+    /// Whether the payload has a `timeline` field beside `aps`. There it schedules nothing, and goes to the phone as
+    /// data.
     package internal(set) var hasRootTimeline: Bool = false
     /// `aps.timestamp` as the producer wrote it, in whole seconds; nil if it is missing or not a time in seconds.
     public internal(set) var producerTimestampSeconds: Int64?
@@ -50,7 +52,7 @@ public struct PayloadReport: Sendable, Hashable {
     /// Whether the payload may be sent: no finding is an error.
     public var isAcceptable: Bool { firstError == nil }
 
-    /// The error to name when only one can be named.
+    /// The first finding whose severity is `error`, or nil if there is none.
     public var firstError: Finding? { findings.first { $0.severity == .error } }
 
     /// The worst severity among the findings; nil when there are none.

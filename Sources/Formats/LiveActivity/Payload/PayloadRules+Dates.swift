@@ -2,7 +2,8 @@ import Codes
 
 /// Rules about times, which are seconds since 1970 everywhere inside `aps`.
 extension PayloadRules {
-    /// As seconds, this would be the year 5138, so a time from here on is taken for milliseconds (Docs/APNs.md 4.8).
+    /// The value from which a time is assumed to be in milliseconds by mistake. As seconds, it would be the year 5138
+    /// (Docs/APNs.md 4.8).
     private static var millisecondsFrom: Double { 1e11 }
 
     mutating func checkTimestamp(_ bytes: Span<UInt8>) {
@@ -49,7 +50,8 @@ extension PayloadRules {
         }
     }
 
-    /// The date in seconds; nil when it is missing or was reported as wrong.
+    /// Returns the date field `key` in seconds since 1970. Nil if it is missing, or if it is invalid, in which case a
+    /// finding is added.
     private mutating func date(_ key: ApsKey, _ bytes: Span<UInt8>) -> Double? {
         let member = visitor[key]
         guard let kind = member.kind else { return nil }
@@ -72,7 +74,8 @@ extension PayloadRules {
         return bytes[member.value.lowerBound] == 0x2D ? -.infinity : .infinity
     }
 
-    /// Rounds down by conversion, because `rounded` would need the C library. Returns nil for an absurdly large time.
+    /// Rounds down to whole seconds without `rounded`, which would need the C library. Nil for a magnitude of 1e15 or
+    /// more.
     private func whole(_ seconds: Double) -> Int64? {
         guard seconds.magnitude < 1e15 else { return nil }
         let whole = Int64(seconds)

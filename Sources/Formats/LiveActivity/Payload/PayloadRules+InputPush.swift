@@ -19,7 +19,7 @@ extension PayloadRules {
         }
     }
 
-    /// RFC 4648 4: the standard alphabet in groups of four, at most two `=` at the end.
+    /// Whether `text` is non-empty base64 in the standard alphabet, padded to groups of four (RFC 4648, section 4).
     static func isPaddedBase64(_ text: [UInt8]) -> Bool {
         !text.isEmpty && Base64.isValid(text)
     }

@@ -18,7 +18,8 @@ extension PayloadRules {
         if report.isAcceptable { report.layout = layout }
     }
 
-    /// Nil when an offset does not fit; such a payload is too large to be sent.
+    /// Computes the positions of the timestamp and the alert. Nil if the payload is too large for 16-bit offsets, and
+    /// thus far too large to send.
     func layout(_ aps: Range<Int>, _ bytes: Span<UInt8>) -> PayloadLayout? {
         guard bytes.count <= Int(UInt16.max) else { return nil }
         let timestamp = visitor[.timestamp]
@@ -38,7 +39,8 @@ extension PayloadRules {
             alertOffset: UInt16(alert.lowerBound), alertLength: UInt16(alert.count))
     }
 
-    /// The alert member with the comma after it or, for the last member, the one before it.
+    /// Returns the byte range of the `alert` field with the comma after it or, if it is the last field, the one before
+    /// it. Empty if there is no alert.
     private func alertWithComma(_ bytes: Span<UInt8>) -> Range<Int> {
         let alert = visitor[.alert]
         guard alert.isPresent else { return 0..<0 }

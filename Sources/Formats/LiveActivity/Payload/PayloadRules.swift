@@ -1,9 +1,10 @@
 import Codes
 
-/// The structural rules, applied to what the visitor noted.
+/// Applies the lint rules that need no schema or history to what `PayloadVisitor` found, and builds the
+/// `PayloadReport`.
 struct PayloadRules {
     let inspector: PayloadInspector
-    /// The scanner fills it in place, because it is large.
+    /// What the scan found. The scanner writes directly into this property, because the visitor is too large to copy.
     var visitor = PayloadVisitor()
     let kind: RequestKind
     let nowSeconds: Int64
@@ -29,7 +30,7 @@ struct PayloadRules {
         checkDates(bytes)
         checkInputPush(bytes)
         checkSize(aps.range, bytes)
-        // These come last, because there may be many of them and they must not crowd out an error.
+        // Unknown keys are checked last, because there may be many of them and they must not crowd out an error.
         checkUnknownKeys(bytes)
     }
 
@@ -39,12 +40,12 @@ struct PayloadRules {
         report.add(Finding(code, severity, at: offset, path: path, detail: detail))
     }
 
-    /// A finding about a member of `aps` that is there.
+    /// Adds a finding that points at the value of the `aps` field `key`, which must be present.
     mutating func add(_ code: Code, _ severity: Finding.Severity, _ key: ApsKey, _ detail: String = "") {
         add(code, severity, at: visitor[key].spelled.lowerBound, key.path, detail)
     }
 
-    /// A finding about a member of `aps` that is missing or of the wrong type.
+    /// Adds a finding for the `aps` field `key` when it is missing or has the wrong JSON type.
     mutating func addMissing(_ code: Code, _ severity: Finding.Severity, _ key: ApsKey) {
         guard let kind = visitor[key].kind else {
             return add(code, severity, at: visitor.aps?.range.lowerBound ?? 0, key.path)

@@ -1,6 +1,6 @@
-/// Notes where the members of `aps` lie and what they are; looks inside `alert` only.
+/// Records the position and JSON type of each field of `aps` during a scan. Of the values, it examines only `alert`.
 struct PayloadVisitor: JSONVisitor {
-    /// A member of the root object.
+    /// Which top-level field of the payload the scanner is in.
     private enum Root {
         case none, aps, timestamp, other
     }
@@ -8,12 +8,12 @@ struct PayloadVisitor: JSONVisitor {
     private(set) var members = InlineArray<12, ApsMember>(repeating: ApsMember())
     private(set) var alert = AlertShape()
     private(set) var isObject = false
-    /// `aps`; nil when there is none.
+    /// The JSON type and byte range of the payload's `aps` value; nil if there is none.
     private(set) var aps: (kind: JSONKind, range: Range<Int>)?
     private(set) var apsHasMembers = false
-    /// Names inside `aps` that Apple does not know, without quotes.
+    /// The byte ranges, without quotes, of the field names in `aps` that are not an `ApsKey`.
     private(set) var unknown: [Range<Int>] = []
-    /// Offset of a `timestamp` beside `aps`.
+    /// The offset of a `timestamp` field that is misplaced at the top level, outside `aps`; nil if there is none.
     private(set) var rootTimestamp: Int?
     /// Whether there is a `timeline` beside `aps`.
     private(set) var hasRootTimeline: Bool = false

@@ -3,16 +3,17 @@
 package struct StartPayload: Hashable, Sendable {
     /// How the started activity gets its updates.
     package enum Subscription: Hashable, Sendable {
-        /// As the producer's payload says.
+        /// Keeps any `input-push-token` or `input-push-channel` of the producer's payload.
         case unchanged
         case token
-        /// For iOS 17, which knows no such key and always issues a token.
+        /// Removes both `input-push-token` and `input-push-channel`. iOS 17 knows neither, and always issues an update
+        /// token.
         case neither
-        /// Apple's channel ID.
+        /// Subscribes the card to the broadcast channel with this APNs channel ID.
         case channel([UInt8])
     }
 
-    /// Any time with ten digits gives the same size.
+    /// A stand-in timestamp for computing a push's size. Every real timestamp has ten digits too.
     private static let sampleSeconds: Int64 = 1_800_000_000
     private static let stateKeys: [String] = ["content-state", "stale-date", "relevance-score"]
     private static let tokenKey: String = "input-push-token"
@@ -21,10 +22,11 @@ package struct StartPayload: Hashable, Sendable {
     package let bytes: [UInt8]
     package let layout: PayloadLayout
 
-    /// Returns nil if a part is not JSON, or if the result exceeds the size of a push once it has its timestamp.
+    /// Builds the push. Nil if a part is not JSON, or if the result with its timestamp exceeds APNs' size limit.
     ///
-    /// `update` is a whole payload. Its state replaces the start's, including a stale date or relevance score that it
-    /// omits, so a device that starts late shows what the others show. `alert` is the value of `aps.alert`.
+    /// `update` is the whole payload of the newest update. Its content state, stale date and relevance score replace
+    /// the start's, and the last two are removed if it omits them. A device that starts late thus shows what the others
+    /// show. `alert` is the JSON that replaces `aps.alert`.
     package init?(start: [UInt8], update: [UInt8]?, alert: [UInt8]?, subscription: Subscription) {
         guard let bytes = Self.compose(start: start, update: update, alert: alert, subscription: subscription),
             let layout = Self.layout(of: bytes),
@@ -34,7 +36,8 @@ package struct StartPayload: Hashable, Sendable {
         (self.bytes, self.layout) = (bytes, layout)
     }
 
-    /// The payload's bytes, whatever their size.
+    /// Builds the start's JSON as `init` does, but without checking its size. Nil if `start` or `update` cannot be
+    /// parsed.
     package static func compose(
         start: [UInt8], update: [UInt8]?, alert: [UInt8]?, subscription: Subscription
     ) -> [UInt8]? {

@@ -1,8 +1,9 @@
 import Codes
 
-/// The push of a timeline entry that is due. An entry without a state takes the newest one, byte for byte.
+/// The push for a timeline entry that is due. An entry without a content state reuses that of the key's newest event,
+/// byte for byte.
 package struct TimelinePayload: Hashable, Sendable {
-    /// What an entry's payload does.
+    /// The event kind of a timeline entry's payload, and whether it has an alert and a content state of its own.
     package struct Summary: Hashable, Sendable {
         package let event: EventKind
         package let hasAlert: Bool
@@ -19,10 +20,11 @@ package struct TimelinePayload: Hashable, Sendable {
     package let bytes: [UInt8]
     package let layout: PayloadLayout
     package let event: EventKind
-    /// Whether the alert was left out because it does not fit beside the newest state.
+    /// Whether the entry's alert was dropped because the push would have been too large with it.
     package let droppedAlert: Bool
 
-    /// Returns nil if `entry` is not a payload, or is an update for which there is no state.
+    /// Builds the push. Nil if `entry` is not a valid payload, is an update for which there is no state, or cannot be
+    /// made to fit APNs' size limit.
     ///
     /// `newest` is the payload of the key's newest event. `defaultDateSeconds` becomes the stale date of an update or
     /// the dismissal date of an end, unless the entry has one. A push that is too large loses that date first, and then
@@ -43,8 +45,8 @@ package struct TimelinePayload: Hashable, Sendable {
         func fitting(_ base: ScannedPayload?, _ fields: [UInt8]) -> (bytes: [UInt8], layout: PayloadLayout)? {
             base?.adding(fields + date, within: kind) ?? base?.adding(fields, within: kind)
         }
-        // The rest of the entry may not fit either. An end is then sent without the state, and an update with nothing
-        // else.
+        // For a push that is too large even without its alert: send an end without the inherited state, or an update
+        // with nothing but that state.
         func lastResort() -> (bytes: [UInt8], layout: PayloadLayout)? {
             if own.event == .end { return fitting(own.withoutAlert, []) }
             return state.isEmpty ? nil : fitting(ScannedPayload(Array(#"{"aps":{"event":"update"}}"#.utf8)), state)
@@ -58,7 +60,7 @@ package struct TimelinePayload: Hashable, Sendable {
 
 /// A payload with the positions of the fields of `aps`.
 private struct ScannedPayload {
-    /// Any time with ten digits gives the same size.
+    /// A stand-in timestamp for computing a push's size. Every real timestamp has ten digits too.
     private static let sampleSeconds: Int64 = 1_800_000_000
 
     let layout: PayloadLayout
@@ -91,12 +93,13 @@ private struct ScannedPayload {
 
     func has(_ key: ApsKey) -> Bool { visitor[key].isPresent }
 
-    /// A comma and the field, or nothing.
+    /// Returns the `aps` field `key` as `,"name":value`, ready to append to another `aps`. Empty if it is absent.
     func field(_ key: ApsKey) -> [UInt8] {
         has(key) ? Array(",\"\(key.name)\":".utf8) + bytes[visitor[key].spelled] : []
     }
 
-    /// Returns nil if the push would be too large. The fields go last in `aps`, so the layout stays valid.
+    /// Returns the payload with `fields` appended to `aps`, and its layout, which that leaves valid. Nil if the push
+    /// would exceed the size limit of `kind`.
     func adding(_ fields: [UInt8], within kind: RequestKind) -> (bytes: [UInt8], layout: PayloadLayout)? {
         let size: Int = layout.renderedBytes(
             payloadBytes: bytes.count + fields.count, stampSeconds: Self.sampleSeconds, quiet: false)

@@ -5,7 +5,8 @@ package struct TranslationChooser {
 
     package init(languages: [[UInt8]]) { offers = languages.map(LanguageTag.init) }
 
-    /// The index of the best translation; nil for the default alert.
+    /// Returns the index in `languages` of the best translation for a device's language. Nil if none fits, so that the
+    /// device gets the default alert.
     package mutating func index(for language: [UInt8]) -> Int? {
         if offers.isEmpty { return nil }
         if let known = choices[language] { return known }

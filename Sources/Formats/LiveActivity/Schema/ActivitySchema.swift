@@ -1,13 +1,14 @@
-/// What an app's `ActivityAttributes` type looks like to a device (Docs/APNs.md 4.4).
+/// The schema of one of an app's `ActivityAttributes` types: the JSON that a device can decode as its attributes and
+/// content state (Docs/APNs.md 4.4).
 public struct ActivitySchema: Hashable, Sendable {
-    /// Name of the type: `attributes-type` of a push-to-start.
+    /// The Swift type's name, which a start gives in `aps.attributes-type`.
     public let name: String
-    /// Shape of the attributes, without unchecked properties.
+    /// The properties of the attributes, except those that the schema leaves unchecked, such as `Any`.
     public let attributes: [Shape.Property]
-    /// Shape of `ContentState`, without unchecked properties.
+    /// The properties of `ContentState`, except those that the schema leaves unchecked, such as `Any`.
     public let contentState: [Shape.Property]
-    /// A numeric field of the content state that should never decrease, such as a sequence number. The simulator tracks
-    /// it on each phone.
+    /// The name of a numeric content-state field that should never decrease, such as a sequence number, or nil. The
+    /// simulator tracks it on each phone.
     public let monotoneField: String?
     let attributesType: ValueType
     let contentStateType: ValueType
@@ -34,7 +35,7 @@ public struct ActivitySchema: Hashable, Sendable {
         contentStateTable = SchemaTable(contentStateType)
     }
 
-    /// Types are equal when they are described alike.
+    /// Two schemas are equal if their names, attribute types, content-state types and monotone fields are.
     public static func == (left: ActivitySchema, right: ActivitySchema) -> Bool {
         left.name == right.name && left.attributesType == right.attributesType
             && left.contentStateType == right.contentStateType && left.monotoneField == right.monotoneField
@@ -45,10 +46,10 @@ public struct ActivitySchema: Hashable, Sendable {
 }
 
 extension ActivitySchema {
-    /// Whether a `content-state`, an object with its braces, decodes.
+    /// Whether a device could decode `bytes`, the JSON object in `content-state`, as this type's `ContentState`.
     public func decodesState(_ bytes: Span<UInt8>) -> Bool { contentStateTable.decodes(bytes) }
 
-    /// Whether `attributes`, an object with its braces, decode.
+    /// Whether a device could decode `bytes`, the JSON object in `attributes`, as this type.
     public func decodesAttributes(_ bytes: Span<UInt8>) -> Bool { attributesTable.decodes(bytes) }
 }
 

@@ -1,14 +1,15 @@
 import Codes
 
 extension SchemaTable {
-    /// Whether the document decodes. A date after 2040 does decode, although it shows the wrong time.
+    /// Whether `JSONDecoder` would decode `bytes` as this type. Warnings, such as for a date after 2040, do not count.
     func decodes(_ bytes: Span<UInt8>) -> Bool {
         var check = SchemaCheck(self)
         do throws(JSONFault) { try JSONScanner.scan(bytes, visitor: &check) } catch { return false }
         return !check.mismatches.contains(where: \.isError)
     }
 
-    /// What is wrong with the object at `range` of a payload that the scanner has accepted; paths begin with `root`.
+    /// Checks the object at `range` of a valid JSON payload against this type, and returns the findings. Their paths
+    /// begin with `root`, such as `aps.content-state`.
     func findings(in payload: Span<UInt8>, at range: Range<Int>, root: String, unknownKeys: Bool) -> [Finding] {
         let bytes = payload.extracting(range)
         var check = SchemaCheck(self)
@@ -41,8 +42,8 @@ extension SchemaTable {
         return path
     }
 
-    /// Returns a finding for each required property that the object lacks. It points at a similar key, or else at the
-    /// object.
+    /// Returns a finding for each required property that the object lacks. A finding's offset is that of a similarly
+    /// spelled key, or else that of the object.
     private func missing(
         _ node: Int, _ object: Range<Int>, _ path: String, _ bytes: Span<UInt8>, base: Int
     ) -> [Finding] {

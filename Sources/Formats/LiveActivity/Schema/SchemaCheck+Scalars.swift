@@ -1,6 +1,6 @@
 import Codes
 
-/// Strings, numbers, booleans and null.
+/// Checks scalar JSON values (strings, numbers, booleans and null) against the schema.
 extension SchemaCheck {
     mutating func check(_ kind: JSONKind, _ range: Range<Int>, _ node: SchemaTable.Node, _ bytes: Span<UInt8>) {
         if kind == .null, node.isOptional { return }
@@ -76,7 +76,7 @@ extension SchemaCheck {
         }
     }
 
-    /// The lower bound of a range must not be above the upper one.
+    /// Remembers `value` if it is a range's lower bound. If it is the upper bound, records a mismatch if it is smaller.
     private mutating func checkBound(_ value: Double, _ range: Range<Int>) {
         if top.position == 1 {
             top.lower = value
@@ -114,7 +114,7 @@ extension SchemaCheck {
         note(.schemaEnum, at: range.lowerBound, "expected one of \(list)")
     }
 
-    /// Whether a number, however spelled, is a value of the type.
+    /// Whether the value is a whole number within the range of `type`, even if it is written like `1.0` or `1e3`.
     static func isInteger(
         _ kind: JSONKind, _ range: Range<Int>, _ type: Shape.IntegerType, _ bytes: Span<UInt8>
     ) -> Bool {
@@ -128,7 +128,7 @@ extension SchemaCheck {
         return Double(whole) == value && type.bounds.contains(whole)
     }
 
-    /// 8-4-4-4-12 hexadecimal digits of either case.
+    /// Whether `text` is a UUID: 8-4-4-4-12 hexadecimal digits of either case.
     static func isUUID(_ text: [UInt8]) -> Bool {
         guard text.count == 36 else { return false }
         return text.indices.allSatisfy { index in

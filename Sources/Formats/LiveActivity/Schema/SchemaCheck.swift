@@ -15,16 +15,17 @@ struct SchemaCheck: JSONVisitor {
         case position(Int)
     }
 
-    /// A mismatch, recorded before the names for its message are read.
+    /// A difference between the document and the schema. Its path is kept as byte ranges, and becomes text only when a
+    /// `Finding` is made.
     struct Mismatch {
         let code: Code
         let offset: Int
         let steps: [Step]
         let detail: String
-        /// The struct whose members are missing, and where its object lies.
+        /// For missing required keys: the struct's index in `SchemaTable.nodes`, and the byte range of the JSON object.
         var missing: (node: Int, object: Range<Int>)?
 
-        /// Whether decoding fails.
+        /// Whether the mismatch makes decoding fail on the device. False for a mere warning.
         var isError: Bool { code != .schemaUnknownKey && code != .schemaDateEpoch }
     }
 
@@ -35,7 +36,8 @@ struct SchemaCheck: JSONVisitor {
         let offset: Int
         /// How many elements or fields have been read.
         var position = 0
-        /// The node of the next value; negative if the value is skipped.
+        /// The index in `SchemaTable.nodes` of the type that the next value must have; negative if the value is
+        /// skipped.
         var expected: Int
         var name = 0..<0
         var hint = 0
@@ -56,13 +58,13 @@ struct SchemaCheck: JSONVisitor {
     /// Whether to warn of fields that the struct does not have, which a decoder ignores.
     var notesUnknownKeys = false
     private(set) var mismatches: [Mismatch] = []
-    /// The innermost container; kept out of the array because every name and value looks at it.
+    /// The innermost open container. It is kept apart from `outer` for speed, because every name and value uses it.
     var top: Frame
     /// The number of open containers that are being checked.
     private(set) var depth = 0
     /// The containers around the innermost one.
     private var outer: [Frame] = []
-    /// The scanner's depth of the container that is being skipped, if any.
+    /// While an object or array is being skipped unchecked, its depth as the scanner counts it. Otherwise nil.
     private var passedOver: Int?
 
     init(_ table: SchemaTable) {
@@ -146,7 +148,7 @@ struct SchemaCheck: JSONVisitor {
         finish(frame, range)
     }
 
-    /// Advances to the next value and returns its node; nil if the value is skipped.
+    /// Advances to the next value, and returns the index in `table.nodes` of its expected type; nil if it is skipped.
     @inline(__always)
     private mutating func next() -> Int? {
         guard depth > 0 else { return 0 }
@@ -218,7 +220,7 @@ struct SchemaCheck: JSONVisitor {
 }
 
 extension SchemaTable.Kind {
-    /// Whether a container of this kind is how the type is written.
+    /// Whether this Swift type is encoded as the JSON container `kind`, which is an object or an array.
     func isWritten(as kind: JSONKind) -> Bool {
         switch self {
         case .structure, .cases, .dictionary: kind == .object
@@ -227,7 +229,7 @@ extension SchemaTable.Kind {
         }
     }
 
-    /// How the type is written, for messages.
+    /// The JSON that this type needs, as the start of an error message, such as `expected a string`.
     var words: String {
         switch self {
         case .unchecked: "expected any value"

@@ -2,11 +2,11 @@ public import Codes
 
 /// Why a schema cannot be read, with the path of the invalid field.
 public struct SchemaFault: Error, Hashable, Sendable {
-    /// For example `types.MatchAttributes.contentState.phase`.
+    /// The path of the invalid field, for example `types.MatchAttributes.contentState.phase`.
     public var path: String { steps.joined(separator: ".") }
     /// The member names of the path.
     public var steps: [String]
-    /// What is wrong there.
+    /// What is wrong with the field, worded to follow its path, such as `must be an object`.
     public var problem: String
 }
 

@@ -4,7 +4,7 @@
 /// the enum has integer raw values. For an array, a range or a dictionary, `first` is the node of the element. For
 /// pairs and durations, `first` and `count` are the nodes of the two parts. The table never changes after `init`.
 struct SchemaTable: Sendable {
-    /// What a value must be.
+    /// The kind of Swift type that a JSON value must decode as.
     enum Kind: Sendable {
         case integer(Shape.IntegerType)
         case unchecked, double, float, float16, boolean, string, date, url, uuid, data
@@ -15,7 +15,7 @@ struct SchemaTable: Sendable {
         case cases, structure
     }
 
-    /// One value of the shape.
+    /// One type within the schema: the root, or the type of a property or element.
     struct Node: Sendable {
         var kind: Kind
         var isOptional = false
@@ -26,7 +26,7 @@ struct SchemaTable: Sendable {
         var required = 0
     }
 
-    /// A member of a struct or case, a case itself, or a name of an enum.
+    /// A name that a node accepts: a property of a struct or enum case, an enum case, or an enum's raw string.
     struct Member: Sendable {
         let nameStart: Int
         let nameEnd: Int
@@ -37,10 +37,10 @@ struct SchemaTable: Sendable {
     private(set) var nodes: [Node] = []
     private(set) var members: [Member] = []
     private(set) var numbers: [Int64] = []
-    /// UTF-8 of all member names.
+    /// The UTF-8 bytes of all member names, concatenated. `Member.nameStart` and `nameEnd` are offsets into it.
     private(set) var names: [UInt8] = []
 
-    /// The root is node 0.
+    /// Flattens `shape` into the table, with its root as `nodes[0]`.
     init(_ shape: ValueType) {
         _ = add(shape)
     }
@@ -50,7 +50,8 @@ struct SchemaTable: Sendable {
         String(decoding: names[member.nameStart..<member.nameEnd], as: UTF8.self)
     }
 
-    /// Finds the member of `node` with this name. The search begins at `hint`, because encoders usually keep the order.
+    /// Returns the index, counted from `node.first`, of the member whose name is at `range`; nil if there is none. The
+    /// search begins at index `hint`, because encoders usually write fields in order.
     @inline(__always)
     func member(of node: Node, named range: Range<Int>, in bytes: Span<UInt8>, hint: Int) -> Int? {
         var index = hint
@@ -62,7 +63,7 @@ struct SchemaTable: Sendable {
         return nil
     }
 
-    /// The same for a name whose escapes are resolved.
+    /// Like `member(of:named:in:hint:)`, for a name that had JSON escapes and has been unescaped.
     func member(of node: Node, unescaped name: [UInt8]) -> Int? {
         member(of: node, named: 0..<name.count, in: name.span, hint: 0)
     }
@@ -84,7 +85,7 @@ struct SchemaTable: Sendable {
         switch inner {
         case .array(let element), .range(let element), .dictionary(_, let element): node.first = add(element)
         case .duration:
-            // The high and low halves of a 128-bit count of attoseconds.
+            // A `Duration` is encoded as two integers: the high and low halves of a 128-bit count of attoseconds.
             node.first = add(.integer(.int))
             node.count = add(.integer(.uint))
         case .pairs(let key, let value):

@@ -17,14 +17,16 @@ extension ActivitySchema {
 }
 
 extension ValueType {
-    /// A root that is not a struct has no properties, and its type goes in a second field.
+    /// Returns the schema file's fields for this root type. A struct lists its properties under `name`. Any other type
+    /// leaves that empty, and is written under `name` + `Shape`.
     fileprivate func fields(named name: String) -> [JSONValue.Member] {
         let field = JSONValue.Member(name, Self.document(properties))
         if case .structure = self { return [field] }
         return [field, JSONValue.Member(name + "Shape", document)]
     }
 
-    /// Whether these are pairs that would be read back as an object if they were written as a dictionary.
+    /// Whether this is a `.pairs` type with `String` or `Int` keys. A schema file must spell that as `pairs`, because a
+    /// `dictionary` with such keys would be read back as a JSON object.
     private var needsExplicitPairs: Bool {
         if case .pairs(let key, _) = self { key == .string || key == .integer(.int) } else { false }
     }

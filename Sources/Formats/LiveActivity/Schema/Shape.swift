@@ -1,11 +1,11 @@
 /// The Swift type of a value in `ContentState` or `ActivityAttributes`, as a plain `JSONDecoder` reads it
 /// (Docs/APNs.md 4.4).
 public indirect enum Shape: Hashable, Sendable {
-    /// A whole number, however spelled, in the range of its type.
+    /// An integer type: any whole JSON number within its range, even if it is written like `1.0`.
     case integer(IntegerType)
     /// `Double`, `Float`.
     case double
-    /// `Bool`: not 0 or 1.
+    /// `Bool`: `true` or `false`. The numbers 0 and 1 do not decode.
     case boolean
     /// `String`.
     case string
@@ -29,32 +29,33 @@ public indirect enum Shape: Hashable, Sendable {
     case pairs(key: Shape, Shape)
     /// `ClosedRange` of a number or date: `[lower, upper]`, lower not above upper.
     case range(Shape)
-    /// `enum: String`.
+    /// An enum with these `String` raw values.
     case enumeration([String])
-    /// `enum: Int`.
+    /// An enum with these integer raw values.
     case numbers([Int64])
-    /// An enum with associated values: an object of one member, the case, whose value is an object of its labels.
+    /// An enum without raw values. Its JSON is an object with the case's name as its only key, and an object of the
+    /// associated values under that, as in `{"moving":{"km":3}}`.
     case cases([Case])
     /// A nested struct.
     case structure([Property])
 
-    /// `Int` and its relatives.
+    /// Swift's fixed-width integer types.
     public enum IntegerType: String, Hashable, Sendable, CaseIterable {
-        /// 64 bits with sign.
+        /// A signed 64-bit integer.
         case int = "Int"
-        /// 8 bits with sign.
+        /// A signed 8-bit integer.
         case int8 = "Int8"
-        /// 16 bits with sign.
+        /// A signed 16-bit integer.
         case int16 = "Int16"
-        /// 32 bits with sign.
+        /// A signed 32-bit integer.
         case int32 = "Int32"
-        /// 64 bits.
+        /// An unsigned 64-bit integer.
         case uint = "UInt"
-        /// 8 bits.
+        /// An unsigned 8-bit integer.
         case uint8 = "UInt8"
-        /// 16 bits.
+        /// An unsigned 16-bit integer.
         case uint16 = "UInt16"
-        /// 32 bits.
+        /// An unsigned 32-bit integer.
         case uint32 = "UInt32"
 
         /// The type of this name; `Int64` is `Int` and `UInt64` is `UInt`.
@@ -97,9 +98,9 @@ public indirect enum Shape: Hashable, Sendable {
 
     /// A named value of a struct or case.
     public struct Property: Hashable, Sendable {
-        /// Coding key, exact.
+        /// The property's JSON key, which must match exactly.
         public var name: String
-        /// Type.
+        /// The property's type.
         public var shape: Shape
 
         /// Describes a property.

@@ -13,7 +13,8 @@ extension ValueType {
         self = shape
     }
 
-    /// The dictionary with these keys: an object for `String` and `Int`, otherwise an array.
+    /// Returns the type of a Swift dictionary: `.dictionary` (a JSON object) for `String` and `Int` keys, and otherwise
+    /// `.pairs` (an array of alternating keys and values).
     static func dictionary(from key: ValueType, to value: ValueType) -> ValueType {
         switch key {
         case .string: .dictionary(keysAreIntegers: false, value)
@@ -23,7 +24,7 @@ extension ValueType {
     }
 }
 
-/// Recursive descent over a type's spelling.
+/// A recursive-descent parser for a type name in a schema file, such as `[String: Int]?`.
 private struct ShapeNameReader {
     private static let depthMax = 32
     private let text: [UInt8]

@@ -47,7 +47,7 @@ indirect enum ValueType: Hashable, Sendable {
         }
     }
 
-    /// Whether the checker can compare two values, as the bounds of a range.
+    /// Whether this is a number or a date, so that two values can be compared as the bounds of a range.
     var isOrdered: Bool { isNumber || self == .date }
 
     /// The properties of a struct; empty for other types.
@@ -106,7 +106,7 @@ extension ValueType {
         }
     }
 
-    /// The properties that have a `Shape`. Omitting the others leaves them unchecked.
+    /// The struct's properties as public `Shape` values. Those that `Shape` cannot express are left out.
     var publicProperties: [Shape.Property] {
         properties.compactMap { property in property.shape.publicShape.map { Shape.Property(property.name, $0) } }
     }

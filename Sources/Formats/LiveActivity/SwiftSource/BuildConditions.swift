@@ -1,7 +1,7 @@
 /// Tracks `#if` blocks as they evaluate on iOS. A condition is true, false, or nil when it depends on the build.
 struct BuildConditions {
     private struct Block {
-        /// Whether an earlier branch, or the current one, is taken.
+        /// Whether this `#if` has taken its current or an earlier branch. Nil if that depends on the build.
         var isTaken: Bool? = false
         var mayCompile: Bool = true
         var branch: Int = 0
@@ -20,10 +20,10 @@ struct BuildConditions {
 
     /// Whether some iOS build compiles the current line.
     var mayCompile: Bool { blocks.last?.mayCompile ?? true }
-    /// Identifies the innermost branch that depends on the build; 0 if there is none.
+    /// A unique number for the innermost enclosing `#if` branch that only some builds compile; 0 if there is none.
     var branch: Int { blocks.last?.branch ?? 0 }
 
-    /// Applies one line that starts with `#`.
+    /// Updates the state for an `#if`, `#elseif`, `#else` or `#endif` line. Other directives are ignored.
     mutating func apply(_ line: String) {
         let keyword = line.dropFirst().prefix(while: \.isLetter)
         let condition = String(line.dropFirst(1 + keyword.count).prefix { $0 != "/" }.filter { !$0.isWhitespace })
@@ -45,7 +45,8 @@ struct BuildConditions {
                 branch: isActive == nil ? branchCount : branch))
     }
 
-    /// Evaluates terms joined by `||` and `&&`. Parenthesized groups and continued lines count as unknown.
+    /// Evaluates an `#if` condition of terms joined by `||` and `&&`. Nil if the result depends on the build, or if the
+    /// condition has parenthesized groups or continues on the next line.
     private static func evaluate(_ condition: String) -> Bool? {
         let hasGroup = zip("&" + condition, condition).contains { $1 == "(" && !$0.isLetter }
         guard !hasGroup, condition.last != "|", condition.last != "&" else { return nil }

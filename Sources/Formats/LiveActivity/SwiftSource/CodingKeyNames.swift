@@ -2,7 +2,8 @@
 struct CodingKeyNames {
     typealias Key = (name: String, isConditional: Bool)
 
-    /// Nil if the type declares no such enum, so that everything keeps its name.
+    /// The JSON keys by property or case name. Nil if the type has no `CodingKeys` enum, so that names are used as
+    /// keys.
     private var keys: [String: [Key]]?
 
     /// Reads the nested enum `name`. Fails if its keys are computed or depend on the build.
@@ -23,7 +24,7 @@ struct CodingKeyNames {
         self.keys = keys
     }
 
-    /// Empty for a property that is not decoded. Branches of `#if` can give several keys.
+    /// The JSON keys of `property`: normally one, none if it is not decoded, or several from different `#if` branches.
     subscript(property: String) -> [Key] {
         guard let keys else { return [(property, false)] }
         return keys[property] ?? []

@@ -4,12 +4,12 @@
 /// and its `decodeIfPresent` form, outside any block and before any `return`.
 struct CustomDecoder {
     let place: SourcePlace
-    /// The enum of its one keyed container; nil if it reads the decoder in any other way.
+    /// The name of the keys enum in `container(keyedBy:)`. Nil unless that call is the only use of the decoder.
     private(set) var keysName: String?
-    /// The type read for each case of that enum.
+    /// The type that the initializer decodes for each coding key, by the key's case name.
     private(set) var reads: [String: TypeSpelling] = [:]
 
-    /// `body` includes its braces. `argument` is the name of the decoder parameter.
+    /// Analyzes the tokens of an `init(from:)`. `body` includes its braces, and `argument` names the decoder parameter.
     init(body: ArraySlice<SourceToken>, argument: String, place: SourcePlace) {
         self.place = place
         guard body.count(where: { $0.isWord(argument) }) == 1, body.allSatisfy({ $0.branch == place.branch }),

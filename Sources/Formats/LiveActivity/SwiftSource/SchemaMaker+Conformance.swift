@@ -25,15 +25,17 @@ extension SchemaMaker {
         return synthesizedStruct(type, around)
     }
 
-    /// A protocol extension cannot set a struct's properties itself, so in practice only enums, wrappers of one
-    /// value and subclasses get a decoder from another module.
+    /// Whether the undeclared protocol or superclass `name` might give `type` its `init(from:)`. A protocol extension
+    /// cannot set a struct's properties itself, so in practice that happens only to enums, wrappers of one value and
+    /// classes.
     private static func maySupplyDecoder(_ name: String, to type: SourceType) -> Bool {
         if name.hasSuffix("Attributes") || name.hasSuffix("ContentState") { return false }
         guard case .structure = type.kind else { return true }
         return type.properties.count == 1 || name.hasSuffix("Codable") || name.hasSuffix("Decodable")
     }
 
-    /// A subclass of a decodable class inherits its decoder, which ignores the subclass's properties.
+    /// Returns the superclass's shape if `type` is a subclass of a decodable class, and otherwise nil. The inherited
+    /// decoder ignores the subclass's own properties.
     private mutating func inherited(_ type: SourceType, _ around: Scope) -> ValueType? {
         guard case .class = type.kind, let first = type.parents.first else { return nil }
         let spelling = TypeSpelling.named([first], arguments: [], type.place)
@@ -59,8 +61,8 @@ extension SchemaMaker {
         return partly(shape, "\(reason), of which only unconditional decode calls are read")
     }
 
-    /// The cases of the `CodingKeys` that the compiler writes. Nil if the decoder may mean another enum: that of an
-    /// enclosing type, of a superclass or in another file.
+    /// Returns the case names and positions of the `CodingKeys` that the compiler synthesizes for `type`. Nil if its
+    /// `init(from:)` may refer to another enum: that of an enclosing type, of a superclass or in another file.
     private mutating func synthesizedKeys(of type: SourceType, _ around: Scope) -> [(String, SourcePlace)]? {
         if case .class = type.kind, !["Codable", "Decodable", "NSObject"].contains(type.parents.first) { return nil }
         let decoder = type.decoders[0]
@@ -72,7 +74,8 @@ extension SchemaMaker {
 
     // MARK: - Raw values
 
-    /// Nil if the standard library has no decoder for the raw type, so that the compiler synthesizes one.
+    /// Returns the shape of a `RawRepresentable` type, which decodes from its raw value. Nil if the standard library
+    /// has no such decoder for the raw type, so that the compiler synthesizes one.
     private mutating func rawRepresentable(_ type: SourceType, _ around: Scope) -> ValueType? {
         let scope = around + [type]
         let explicit = type.properties.first { $0.name == "rawValue" }?.type ?? type.computed["rawValue"]
@@ -101,7 +104,7 @@ extension SchemaMaker {
             guard type.cases.allSatisfy({ $0.rawValue == nil || $0.rawValue?.kind == .string }) else { return nil }
             return .enumeration(type.cases.map { $0.rawValue?.text ?? $0.name })
         }
-        // A conditional case shifts the implicit values after it.
+        // An enum case inside `#if` shifts the implicit raw values after it, so they cannot be listed.
         guard case .integer = raw, !type.cases.contains(where: { $0.place.isConditional(within: type.place) }) else {
             return nil
         }

@@ -5,7 +5,7 @@ extension SchemaMaker {
         "Float64", "CGFloat", "Decimal", "TimeInterval", "CFTimeInterval", "CLLocationDegrees", "CLLocationDistance",
         "CLLocationSpeed", "CLLocationDirection",
     ]
-    /// Static properties of system types that have the type itself.
+    /// Static properties whose value has the type that declares them, so that `= Date.now` implies the type `Date`.
     private static let constants: Set<String> = ["now", "distantFuture", "distantPast", "zero", "min", "max", "pi"]
 
     mutating func resolve(_ spelling: TypeSpelling, _ scope: Scope) -> ValueType {
@@ -16,7 +16,8 @@ extension SchemaMaker {
         case .other(let what, _): return unchecked("\(what) is not supported").asOptional
         case .named(let path, let arguments, _): return named(path, arguments, scope)
         case .call(let type, let hasArguments):
-            // A failable initializer makes the property optional.
+            // Infer `T` from `= T(…)` only if that initializer cannot fail. A failable one would make the property
+            // optional.
             let target = unaliased(type, scope)
             let declared = target.match?.type
             let isTotal = declared.map(\.cases.isEmpty) ?? (!hasArguments || target.name == "Date")
@@ -41,7 +42,8 @@ extension SchemaMaker {
         return ("", nil)
     }
 
-    /// A dictionary is an object only if its key is exactly `String` or `Int`, or is `CodingKeyRepresentable`.
+    /// Returns the shape of a dictionary. It is a JSON object only if its key is exactly `String` or `Int`, or is
+    /// `CodingKeyRepresentable`. Otherwise it is an array of alternating keys and values.
     private mutating func dictionary(_ key: TypeSpelling, _ value: TypeSpelling, _ scope: Scope) -> ValueType {
         let (name, match) = unaliased(key, scope)
         let values = shape(value, scope)
@@ -78,7 +80,7 @@ extension SchemaMaker {
         }
         let isSystem = path.count == 1 || (path.count == 2 && Self.modules.contains(path[0]))
         if isSystem, let shape = builtIn(path[path.count - 1], arguments, scope) { return shape }
-        // It could be an alias of an optional, so even its key may be absent.
+        // An undeclared type could be an alias of an optional, so the property's key may even be absent.
         return unchecked("\(path.joined(separator: ".")) is not declared in these files").asOptional
     }
 

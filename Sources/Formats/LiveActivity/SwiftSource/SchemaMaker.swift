@@ -2,12 +2,12 @@
 struct SchemaMaker {
     typealias Scope = SourceModule.Scope
 
-    /// Limits for one activity type, because structs that each use another several times expand exponentially.
+    /// The most shapes to derive for one activity type. Nested structs can otherwise expand exponentially.
     private static let shapesMax: Int = 4096
     private static let depthMax: Int = 24
     private static let argumentShapesMax: Int = 128
     private static let warningsMax: Int = 256
-    /// About the bytes that a shape takes in a schema.
+    /// The effort charged for each derived shape, which is roughly the bytes that it takes in a schema file.
     private static let shapeEffort: Int = 8
 
     let module: SourceModule
@@ -69,7 +69,8 @@ struct SchemaMaker {
         return ActivitySchema(name: type.name, attributesType: attributes, contentStateType: state)
     }
 
-    /// An app and its widget often each have a copy of the type.
+    /// Adds `schema` to `schemas`, merging it with any of the same name. An app and its widget often each declare the
+    /// type.
     private mutating func add(_ schema: ActivitySchema, to schemas: inout [ActivitySchema]) {
         guard let index = schemas.firstIndex(where: { $0.name == schema.name }) else { return schemas.append(schema) }
         schemas[index] = ActivitySchema(
@@ -77,7 +78,7 @@ struct SchemaMaker {
             contentStateType: common([schemas[index].contentStateType, schema.contentStateType]))
     }
 
-    /// The shape on which several declarations of one name agree.
+    /// Returns the shape that all declarations of one name share. If they differ, warns and returns an unchecked shape.
     mutating func common(_ shapes: [ValueType]) -> ValueType {
         shapes.dropFirst().allSatisfy { $0 == shapes[0] }
             ? shapes[0] : unchecked("the type has several declarations that differ").asOptional
@@ -97,7 +98,8 @@ struct SchemaMaker {
         return resolve(spelling, scope)
     }
 
-    /// Resolves a generic argument. Each use copies it into the schema, so each use is charged its cost.
+    /// Resolves a generic argument, and returns it with its cost in shapes and effort. That cost is charged again at
+    /// each use of the parameter, because each use copies the argument into the schema.
     mutating func argument(_ spelling: TypeSpelling, _ scope: Scope) -> SourceType.Kind {
         let before = (shapes: shapes, effort: effortLeft)
         let shape = shape(spelling, scope)
@@ -108,7 +110,7 @@ struct SchemaMaker {
         return .parameter(shape, cost: cost)
     }
 
-    /// The shape of a declaration.
+    /// Derives the shape of the declared `type`, which is nested in `around`. A recursive use is left unchecked.
     mutating func expand(_ type: SourceType, _ around: Scope) -> ValueType {
         if case .parameter(let argument, let cost) = type.kind {
             shapes += cost.shapes

@@ -2,16 +2,16 @@
 struct SourcePlace: Hashable {
     let file: Int
     let offset: Int
-    /// See `SourceToken.branch`.
+    /// The number of the innermost enclosing `#if` branch that only some builds compile; 0 if there is none.
     var branch: Int = 0
 
-    /// Whether a build can contain `owner` but not this.
+    /// Whether this position is inside an `#if` branch that a build can omit while it still compiles `owner`.
     func isConditional(within owner: SourcePlace) -> Bool {
         branch != 0 && (branch != owner.branch || file != owner.file)
     }
 }
 
-/// A type as it is spelled.
+/// A Swift type as the source writes it, before its names are resolved.
 indirect enum TypeSpelling {
     /// `Name`, `Outer.Inner`, `Name<Argument>`.
     case named([String], arguments: [TypeSpelling], SourcePlace)
@@ -42,10 +42,10 @@ struct SourceProperty {
     let name: String
     /// Nil if the property has no annotation and its type cannot be inferred from the initial value.
     var type: TypeSpelling?
-    /// A constant with a value is never decoded.
+    /// Whether a synthesized decoder reads the property. False for a `let` with an initial value.
     var isDecoded: Bool
     var hasValue: Bool = false
-    /// Why it cannot be checked.
+    /// Why the schema must leave this property unchecked, for the warning. Nil if it can be checked.
     var problem: String?
     let place: SourcePlace
 }
@@ -71,7 +71,7 @@ struct SourceType {
         case `protocol`
         /// A generic parameter with its argument.
         case parameter(ValueType, cost: (shapes: Int, effort: Int))
-        /// An actor, a file, a module.
+        /// Any other declaration, such as an actor, or the file or module that holds the top-level types.
         case other(String)
     }
 
@@ -80,12 +80,12 @@ struct SourceType {
     var name: String
     /// Names of what it inherits from or conforms to.
     var parents: [String] = []
-    /// Names in its `where` clause.
+    /// The type and protocol names in the declaration's `where` clause.
     var constraints: [String] = []
     var genericParameters: [String] = []
-    /// An attribute that may be a macro that generates a decoder.
+    /// The name of an attribute on the type that may be a macro which generates its decoder; nil if there is none.
     var macro: String?
-    /// Computed properties by name.
+    /// The types of the computed properties, by property name.
     var computed: [String: TypeSpelling] = [:]
     var hasFailableInitializer: Bool = false
     var hasRawValueInitializer: Bool = false
@@ -94,13 +94,13 @@ struct SourceType {
     var properties: [SourceProperty] = []
     var cases: [SourceCase] = []
     var types: [SourceType] = []
-    /// Its `init(from:)`. Branches of `#if` can declare several.
+    /// The type's hand-written `init(from:)` initializers. There can be several in different `#if` branches.
     var decoders: [CustomDecoder] = []
     let place: SourcePlace
-    /// For an extension: the path of what it extends.
+    /// For an extension, the path of the extended type, such as `["Match", "ContentState"]`.
     var extended: [String] = []
 
-    /// The effort that each use of the type costs, which is roughly the bytes of the names that it adds to a schema.
+    /// The effort that `SchemaMaker` charges for each use of the type: roughly the bytes of the names that it adds.
     var weight: Int {
         var sum = parents.count + types.count
         for property in properties { sum += 1 + property.name.utf8.count }
@@ -114,7 +114,8 @@ struct SourceType {
 
     func type(_ name: String) -> SourceType? { types.first { $0.name == name } }
 
-    /// Adds what an extension declares to the type of this path; false when there is none.
+    /// Merges the extension `addition` into the nested type at `path`, or into this type if `path` is empty. Returns
+    /// false if there is no such type.
     mutating func extend(_ path: ArraySlice<String>, by addition: SourceType) -> Bool {
         guard let first = path.first else {
             parents += addition.parents

@@ -14,16 +14,18 @@ struct SourceModule {
         var names: Set<String> = []
         /// The names that neither the files nor the system frameworks declare.
         var unknown: [String] = []
-        /// A protocol whose extension supplies `init(from:)` or `init(rawValue:)`.
+        /// The name of an adopted protocol whose extension supplies `init(from:)` or `init(rawValue:)`; nil if none
+        /// does.
         var decoderSource: String?
     }
 
-    /// System protocols that imply others.
+    /// For some protocols of the system and CarillonKit, the other protocols that adopting them implies.
     private static let implied: [String: [String]] = [
         "Codable": ["Decodable"], "ActivityAttributes": ["Decodable"], "OptionSet": ["RawRepresentable"],
         "CarillonAttributes": ["ActivityAttributes"],
     ]
-    /// Other system names that can appear in an inheritance list.
+    /// Standard protocols and types, besides those in `implied`, that an inheritance list may name without a
+    /// declaration.
     private static let system: Set<String> = [
         "Decodable", "Encodable", "Hashable", "Equatable", "Comparable", "Identifiable", "Sendable", "CaseIterable",
         "RawRepresentable", "CodingKey", "CodingKeyRepresentable", "Error", "LocalizedError", "AnyObject", "NSObject",
@@ -52,7 +54,7 @@ struct SourceModule {
         } while foreign.count < count
         for addition in foreign {
             if addition.name.hasPrefix("KeyedDecodingContainer") { overloads.formUnion(addition.decodeOverloads) }
-            // The first part may be the name of the app's module.
+            // In `extension A.B` with an undeclared `A`, `A` may be the app's module, so try the path without it.
             if addition.extended.count > 1, root.type(addition.extended[0]) == nil {
                 _ = root.extend(addition.extended.dropFirst(), by: addition)
             }

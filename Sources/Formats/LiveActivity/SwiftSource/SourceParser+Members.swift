@@ -1,12 +1,13 @@
-/// Stored properties and cases.
+/// Parses stored properties and enum cases.
 extension SourceParser {
-    /// Attributes that do not change what is decoded.
+    /// Swift attributes that are known not to change how a type or property is decoded.
     static let harmless: Set<String> = [
         "available", "MainActor", "objc", "usableFromInline", "inlinable", "preconcurrency", "backDeployed",
         "frozen", "objcMembers", "nonobjc", "dynamicMemberLookup", "propertyWrapper", "_spi", "_documentation",
     ]
 
-    /// `let a, b: Int`, `var c = 5 { didSet { … } }`.
+    /// Parses a `let` or `var` declaration, such as `let a, b: Int`, and adds its stored instance properties to
+    /// `scope`.
     mutating func properties(_ prefix: Prefix, _ scope: inout SourceType) throws(SourceFailure) {
         let isConstant = token.text == "let"
         advance()
@@ -29,7 +30,8 @@ extension SourceParser {
         scope.properties += found
     }
 
-    /// `var (a, b) = (1, 2)`.
+    /// Parses a tuple pattern such as `var (a, b) = (1, 2)`, and returns its names as properties that cannot be
+    /// checked.
     private mutating func pattern() throws(SourceFailure) -> [SourceProperty] {
         let (first, start) = (index, place)
         if token.isMark("(") { try skipBalanced() }
@@ -40,7 +42,8 @@ extension SourceParser {
         }
     }
 
-    /// Nil for a computed one, which is added to `computed`.
+    /// Parses the type, initial value and accessors that follow a property's name. Returns the stored property, or nil
+    /// for a computed one, whose type is recorded in `computed` instead.
     private mutating func property(
         _ name: String, _ isConstant: Bool, _ start: SourcePlace, _ computed: inout [String: TypeSpelling]
     ) throws(SourceFailure) -> SourceProperty? {
@@ -65,7 +68,8 @@ extension SourceParser {
         return property
     }
 
-    /// Reads a literal, `Name(…)` or `Name.member`. The result holds only if that is the whole expression.
+    /// Infers a type from an initial value that begins with a literal, `Name(…)` or `Name.member`; nil for anything
+    /// else. The caller must check that this consumed the whole expression.
     private mutating func inferredType() -> TypeSpelling? {
         let start = place
         _ = take("-")
@@ -94,7 +98,7 @@ extension SourceParser {
         }
     }
 
-    /// In `let a, b: Int` the type of `b` is that of `a` too.
+    /// Gives properties without a type or value the type of the next one, as Swift does for `a` in `let a, b: Int`.
     private func fillTypes(_ properties: inout [SourceProperty]) {
         var type: TypeSpelling?
         for index in properties.indices.reversed() {
@@ -106,7 +110,8 @@ extension SourceParser {
         }
     }
 
-    /// `case a, b = "x"`, `case moving(km: Double)`.
+    /// Parses a `case` declaration, such as `case a, b = "x"` or `case moving(km: Double)`, and adds its cases to
+    /// `scope`.
     mutating func cases(_ scope: inout SourceType) throws(SourceFailure) {
         advance()
         repeat {
@@ -188,7 +193,8 @@ extension SourceParser {
         }
     }
 
-    /// `Dictionary<String, Int>`: its comma does not end the value.
+    /// Skips generic arguments such as `<String, Int>`, whose comma must not end the expression. Returns false, without
+    /// moving, if the `<` does not begin such a list.
     private mutating func skipGenericArguments() -> Bool {
         guard token.touches, ahead().touches else { return false }
         let start = index

@@ -1,6 +1,7 @@
-/// Types as they are spelled.
+/// Parses the types that are written in declarations into `TypeSpelling` values.
 extension SourceParser {
-    /// Parses the type in a declaration. Unsupported syntax affects only that declaration.
+    /// Parses the type in a declaration. Unsupported syntax is skipped and returned as `.other`, so that the rest of
+    /// the file can still be read.
     mutating func declaredType() throws(SourceFailure) -> TypeSpelling {
         let (first, start) = (index, place)
         if let type = try? spelling(depth: 0) { return type }
@@ -21,7 +22,7 @@ extension SourceParser {
         let start = place
         var type = try base(depth)
         while token.isMark("?") || token.isMark("!"), !token.startsLine {
-            // Repeated marks decode like one, and a million nested optionals would overflow the stack.
+            // Wrap only once: `T??` decodes like `T?`, and a million nested optionals would overflow the stack.
             if case .optional = type {} else { type = .optional(type) }
             advance()
         }
@@ -86,7 +87,7 @@ extension SourceParser {
         return true
     }
 
-    /// `(T)` is `T`; anything else in parentheses is a tuple, or the parameters of a function.
+    /// Parses a type in parentheses. Returns `T` for `(T)`, and `.other` for a tuple or a function's parameters.
     private mutating func parenthesised(_ depth: Int) throws(SourceFailure) -> TypeSpelling {
         let start = place
         let opening = index

@@ -40,7 +40,7 @@ struct SourceParser {
         return true
     }
 
-    /// Consumes these tokens if all of them come next.
+    /// Consumes the next tokens and returns true if their texts equal `texts`. Otherwise consumes nothing.
     mutating func take(sequence texts: [String]) -> Bool {
         guard texts.indices.allSatisfy({ ahead($0).text == texts[$0] }) else { return false }
         for _ in texts { advance() }
@@ -87,7 +87,7 @@ struct SourceParser {
         }
     }
 
-    /// Attributes and modifiers.
+    /// Parses the attributes and modifiers before a declaration.
     private mutating func prefix() throws(SourceFailure) -> Prefix {
         var prefix = Prefix()
         while true {
@@ -111,7 +111,8 @@ struct SourceParser {
         }
     }
 
-    /// `class func` and `class var`, where `class` means static.
+    /// Whether the current token is the `class` of `class func` or `class var`, which is a modifier and declares no
+    /// class.
     private var isClassModifier: Bool {
         token.text == "class" && ["func", "var", "let"].contains(ahead().text) && ahead().kind == .word
     }
@@ -232,7 +233,7 @@ struct SourceParser {
         repeat { advance() } while token.kind != .end && !token.startsLine
     }
 
-    /// From an opening bracket to after the one that closes it.
+    /// Skips from the opening bracket at the current token to just after the matching closing one.
     mutating func skipBalanced() throws(SourceFailure) {
         let start = failure("unclosed bracket")
         var open: [Character] = []

@@ -20,18 +20,18 @@ struct SourceToken: Hashable {
     let text: String
     /// Byte offset in the file.
     let offset: Int
-    /// Whether it is the first of its line.
+    /// Whether this is the first token on its line.
     let startsLine: Bool
     /// Whether it follows the previous token without whitespace.
     let touches: Bool
-    /// The innermost `#if` branch around it that depends on the build; 0 if there is none.
+    /// A number for the innermost `#if` branch around the token that only some builds compile; 0 if there is none.
     var branch: Int = 0
 
     func isMark(_ character: Character) -> Bool { kind == .mark && text.first == character }
 
     func isWord(_ word: String) -> Bool { kind == .word && text == word }
 
-    /// A name: of a type, a property, a case.
+    /// Whether the token can be an identifier: a word, with or without backticks.
     var isName: Bool { kind == .word || kind == .quoted }
 }
 

@@ -93,7 +93,7 @@ struct SourceTokeniser {
 
     // MARK: - Whitespace, comments and directives
 
-    /// Skips one blank, comment or directive; false when there is none.
+    /// Skips one whitespace character, comment or `#if`-style directive. Returns false if there is none to skip.
     private mutating func skipBlank() throws(SourceFailure) -> Bool {
         guard let byte = peek() else { return false }
         switch byte {
@@ -122,7 +122,8 @@ struct SourceTokeniser {
         }
     }
 
-    /// The length of a no-break, typographic or zero-width space or a byte order mark; 0 for anything else.
+    /// The length in bytes of the no-break, typographic or zero-width space or byte order mark at the current position;
+    /// 0 for any other character.
     private var unicodeSpaceBytes: Int {
         guard let first = peek(), first >= 0x80 else { return 0 }
         return switch (first, peek(1) ?? 0, peek(2) ?? 0) {
@@ -231,7 +232,8 @@ struct SourceTokeniser {
         (0..<hashes).allSatisfy { peek(1 + $0) == UInt8(ascii: "#") }
     }
 
-    /// From the opening parenthesis to after the closing one; strings inside are taken as plain ones.
+    /// Skips a string interpolation, from its opening parenthesis to just after the closing one. String literals inside
+    /// it are assumed to have no interpolations of their own.
     private mutating func skipInterpolation(_ start: Int) throws(SourceFailure) {
         var depth = 0
         var isInString = false

@@ -5,12 +5,12 @@ public import Codes
 /// A part whose decoding cannot be derived from the source is left unchecked, with a warning. See
 /// Docs/Reference/Lint.md.
 public enum SwiftSource {
-    /// Most bytes of one file.
+    /// The maximum size of one source file, in bytes.
     public static let bytesMax = 16_777_216
 
-    /// One file.
+    /// A Swift source file to read.
     public struct File: Sendable {
-        /// As messages name it.
+        /// The file's name, as errors and warnings show it.
         public let name: String
         /// The file's contents.
         public let bytes: [UInt8]
@@ -21,9 +21,9 @@ public enum SwiftSource {
         }
     }
 
-    /// What was found.
+    /// The result of `SwiftSource.read`: the schemas, with any errors and warnings.
     public struct Reading: Sendable {
-        /// The types, in the order of the source.
+        /// A schema for each `ActivityAttributes` type, in the order of the source.
         public let schemas: [ActivitySchema]
         /// Errors that make the result unusable, such as broken syntax, each with file:line:column.
         public let faults: [Fault]

@@ -2,39 +2,41 @@ package import LiveActivity
 
 /// One page of activities. A page can be short or empty without being the last.
 public struct ActivityList: Hashable, Sendable {
-    /// Selects activities. One that is live and has a further start scheduled matches both.
+    /// A status by which to filter the list. A live activity with another start scheduled matches both `live` and
+    /// `scheduled`.
     public enum Status: String, CaseIterable, Sendable {
-        /// It has a start that is not due yet.
+        /// The activity has a start that is not due yet.
         case scheduled
-        /// It has had an event, and has not ended.
+        /// The activity has had an event, and has not ended.
         case live
-        /// Its latest instance has ended.
+        /// The activity's latest instance has ended.
         case ended
     }
 
     /// The latest instance of an activity.
     public struct Entry: Hashable, Sendable {
-        /// The name.
+        /// The activity's name.
         public let activity: String
         /// The instance number.
         public let instance: UInt32
-        /// A `Status`; `lost` if `lostCount` is above 0; or `none` if it has had no event but cancelled starts.
+        /// `scheduled`, `live` or `ended`, as in `Status`. It is `lost` instead if `lostCount` is above 0, and `none`
+        /// if the activity's only events were starts that have been cancelled.
         public let status: String
         /// When the latest event was stored, in milliseconds since 1970; 0 before the first.
         public package(set) var updatedAtMilliseconds: Int64 = 0
-        /// How many update tokens it has.
+        /// How many update tokens the activity has.
         public package(set) var tokenCount: Int = 0
         /// How many starts are scheduled.
         public package(set) var scheduledCount: Int = 0
-        /// The earliest 20 of them.
+        /// The activity's scheduled starts: the earliest 20 at most.
         public package(set) var scheduled: [ScheduledStartView] = []
         /// How many scheduled starts, events and timeline entries a recovery or restore has dropped.
         public package(set) var lostCount: Int = 0
-        /// The earliest 20 of them.
+        /// The scheduled items that a recovery or restore has dropped: the earliest 20 at most.
         package var lost: [PlanView] = []
-        /// Whether the name is that of a channel. Only the status `lost` lists channels.
+        /// Whether this entry is a channel instead of an activity. Channels are listed only when filtering by `lost`.
         public package(set) var isChannel: Bool = false
-        /// When its scheduled end is due, in milliseconds since 1970; nil if it has none.
+        /// When the activity's scheduled end is due, in milliseconds since 1970; nil if it has none.
         public package(set) var endsAtMilliseconds: Int64?
 
         package init(activity: String, instance: UInt32, status: String) {
@@ -67,13 +69,13 @@ public struct ActivityList: Hashable, Sendable {
             return .object(members)
         }
 
-        /// The approximate size as JSON. Escapes can at most double it.
+        /// The approximate size of this entry as JSON, in bytes. Escapes can at most double it.
         package var byteCount: Int {
             (scheduled.map(\.json) + lost.map(\.json)).reduce(160 + activity.utf8.count) { $0 + $1.line.utf8.count }
         }
     }
 
-    /// The activities of this page, by name. The pages themselves are in no useful order.
+    /// The activities of this page, sorted by name. Names are not sorted across pages.
     public let activities: [Entry]
     /// The cursor of the next page; nil on the last.
     public let next: String?

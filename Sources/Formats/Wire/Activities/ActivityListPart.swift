@@ -1,6 +1,6 @@
 package import LiveActivity
 
-/// One node's share of a page of activities.
+/// One node's contribution to a page of the activity list: the matching activities in the shards that it owns.
 package struct ActivityListPart: Hashable, Sendable {
     package struct Item: Hashable, Sendable {
         let shard: UInt16
@@ -16,7 +16,7 @@ package struct ActivityListPart: Hashable, Sendable {
     package var items: [Item] = []
     /// The shards that the node has read.
     package var shards: [UInt16] = []
-    /// The first position that the node has not read.
+    /// The position in the listing order (shard, then name) at which the node stopped reading; `.end` if it read all.
     package var stop: ActivityListing.Cursor = .end
 
     package init() {}
@@ -36,8 +36,9 @@ package struct ActivityListPart: Hashable, Sendable {
         ]
     }
 
-    /// Merges the nodes' parts into a page. The page ends at the first position that no node has read, so a shard move
-    /// or an outage never hides an activity. Returns nil if that is the cursor itself.
+    /// Merges the nodes' parts into a page. The page ends before the first shard that no node has read, and no later
+    /// than any part's `stop`, so a shard move or an outage never hides an activity. Returns nil if that leaves nothing
+    /// beyond the request's cursor.
     package static func merge(_ parts: [ActivityListPart], for listing: ActivityListing) -> ActivityList? {
         let read: Set<UInt16> = Set(parts.flatMap(\.shards))
         let gap: UInt16 = (listing.cursor.shard..<Shard.count).first { !read.contains($0) } ?? Shard.count

@@ -1,18 +1,19 @@
 /// The command `activities`: selects a page of an app's activities.
 package struct ActivityListing: Hashable, Sendable {
-    /// A position in the order of shards and names. All owners agree on it, so it stays valid when shards move.
+    /// A position in the activity list, which is ordered by shard and then by name. That order is the same on all
+    /// nodes, so a cursor stays valid when shards move.
     package struct Cursor: Hashable, Comparable, Sendable {
         package static let end: Cursor = Cursor(shard: Shard.count)
 
         package let shard: UInt16
         package let name: [UInt8]
 
-        /// A channel sorts after the activity of the same name.
+        /// Creates the position of `name` in `shard`. A channel sorts just after the activity of the same name.
         package init(shard: UInt16, name: [UInt8] = [], isChannel: Bool = false) {
             (self.shard, self.name) = (shard, isChannel ? name + [0] : name)
         }
 
-        /// Reads the shard, a dot, and the name in hexadecimal digits.
+        /// Parses a cursor's `text`: the shard number, a dot, and the name in hexadecimal. Nil if it is malformed.
         package init?(_ text: String) {
             let parts: [Substring] = text.split(separator: ".", omittingEmptySubsequences: false)
             guard parts.count == 2, let shard = UInt16(parts[0]), shard <= Shard.count else { return nil }
@@ -29,14 +30,16 @@ package struct ActivityListing: Hashable, Sendable {
         }
     }
 
-    /// The statuses of the protocol. `ActivityList.Status` is released, so a new case there would break switches.
+    /// The values of the `status` filter. It repeats the public `ActivityList.Status`, to which `lost` cannot be added
+    /// without breaking clients' switches.
     package enum Status: String, CaseIterable, Sendable {
         case scheduled, live, ended
-        /// A recovery or restore has dropped something that was scheduled for it, and it was not published again.
+        /// A recovery or restore has dropped a scheduled event of the activity, and it has not been published again.
         case lost
     }
 
-    /// A page ends once its entries have this size, so that it fits a document.
+    /// The size of entries, in bytes, at which a page ends. It keeps the response within
+    /// `ProducerProtocol.documentBytesMax`.
     package static let pageBytesMax: Int = 256 << 10
 
     package var prefix: String
@@ -44,7 +47,8 @@ package struct ActivityListing: Hashable, Sendable {
     /// The position at which the page begins.
     package var cursor: Cursor
     package var limit: Int
-    /// Set between nodes: the owner of this shard responds with an `ActivityListPart` for all its shards.
+    /// Set only in requests between nodes: a shard whose owner is asked for an `ActivityListPart` that covers all the
+    /// shards it owns. Nil in a client's request.
     package var partOf: UInt16?
 
     package init(prefix: String = "", status: Status? = nil, cursor: Cursor = Cursor(shard: 0), limit: Int = 100) {

@@ -3,7 +3,7 @@ package enum ActivityOperation: Hashable, Sendable {
     case restartCards
     case endCards
     case checkCard(generation: UInt16)
-    /// Without an ID, it applies to all unsent starts.
+    /// Reschedules the unsent start with this event ID or, if the ID is nil, all unsent starts.
     case moveStarts(EventID?, toMilliseconds: Int64)
     case cancelStarts(EventID?)
 
@@ -15,7 +15,8 @@ package enum ActivityOperation: Hashable, Sendable {
         case move, cancel
     }
 
-    /// A smaller time is in seconds, and would send the start at once.
+    /// The accepted range for a start's new time, in milliseconds since 1970. A smaller number was probably given in
+    /// seconds by mistake, and would send the start at once.
     package static let timesMilliseconds: ClosedRange<Int64> = 100_000_000_000...99_999_999_999_999
 
     package var isCheck: Bool { if case .checkCard = self { true } else { false } }

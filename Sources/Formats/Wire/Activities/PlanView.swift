@@ -8,13 +8,13 @@ package struct PlanView: Hashable, Sendable {
         case timeline
     }
 
-    /// With this bound, an activity's entry stays small.
+    /// The maximum number of lost scheduled items that the activity list shows for one activity.
     package static let listedMax: Int = 20
 
     package let kind: Kind
     /// The event's ID.
     package let id: String
-    /// In milliseconds since 1970.
+    /// When the item is or was due, in milliseconds since 1970.
     package let dueAt: Int64
 
     package init(_ kind: Kind, id: [UInt8], dueAt: Int64) {
@@ -33,12 +33,12 @@ package struct PlanView: Hashable, Sendable {
     package var json: JSONValue { ["kind": .string(kind.rawValue), "id": .string(id), "due_at_ms": .integer(dueAt)] }
 }
 
-/// What an import has done with a scheduled item of its file.
+/// Reports that an import has either revived or dropped a scheduled start, event or timeline entry from its file.
 package struct ImportedPlan: Hashable, Sendable {
     /// The line in the batch, counted from 1.
     package let line: Int
     package let plan: PlanView
-    /// Whether it will not be sent. Otherwise the import has revived it.
+    /// True if the item was dropped and will not be sent, and false if the import has scheduled it again.
     package let isLost: Bool
 
     package init(line: Int, _ plan: PlanView, isLost: Bool) {

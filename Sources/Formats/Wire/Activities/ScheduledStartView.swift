@@ -10,21 +10,22 @@ public struct ScheduledStartView: Hashable, Sendable {
         public let device: String
     }
 
-    /// With these bounds, an activity's report fits one header.
+    /// The maximum number of scheduled starts listed for one activity. With `namesMax`, it keeps an `ActivityReport`
+    /// within the size limit of a header.
     package static let listedMax: Int = 20
     private static let namesMax: Int = 5
 
     /// The start's event ID.
     public let id: String
-    /// When it is due, in milliseconds since 1970.
+    /// When the start is due, in milliseconds since 1970.
     public let notBeforeMilliseconds: Int64
     /// The first five topics, without those that the caller may not see.
     public private(set) var topics: [String]
-    /// How many topics it has.
+    /// How many topics the start names, including those that `topics` omits.
     public let topicCount: Int
     /// The first five users and devices, without those that the caller may not see.
     public private(set) var recipients: [Recipient]
-    /// How many users and devices it names.
+    /// How many users and devices the start names, including those that `recipients` omits.
     public let recipientCount: Int
 
     package init(
@@ -49,7 +50,8 @@ public struct ScheduledStartView: Hashable, Sendable {
         }
     }
 
-    /// Removes the other names. The counts still include them.
+    /// Removes the recipients and topics for which the closures return false. `recipientCount` and `topicCount` still
+    /// include them.
     package mutating func keep(users isUserShown: (String) -> Bool, topics isTopicShown: (String) -> Bool) {
         recipients.removeAll { !isUserShown($0.user) }
         topics.removeAll { !isTopicShown($0) }

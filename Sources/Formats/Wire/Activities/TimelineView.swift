@@ -7,17 +7,17 @@ public struct TimelineView: Hashable, Sendable {
         /// The `result` of an entry that is still to come.
         package static let pending: String = "pending"
 
-        /// The ID of the event that it is published as.
+        /// The event ID under which the entry is published when it is due.
         public let id: String
-        /// When it is due, in milliseconds since 1970.
+        /// When the entry is due, in milliseconds since 1970.
         public let atMilliseconds: Int64
         /// `update` or `end`.
         public let event: String
-        /// Whether it was given an alert.
+        /// Whether the producer gave the entry an alert, even if it was later published without it.
         public let hasAlert: Bool
         /// `pending`, `published`, `alert_late`, `alert_too_large`, `skipped`, `missed`, `no_state` or `not_allowed`.
         public let result: String
-        /// When it got that result, in milliseconds since 1970; nil while it is pending.
+        /// When the entry was published or dropped, in milliseconds since 1970; nil while it is pending.
         public let handledAtMilliseconds: Int64?
 
         package init(

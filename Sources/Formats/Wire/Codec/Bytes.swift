@@ -16,7 +16,7 @@ extension [UInt8] {
         }
     }
 
-    /// Copies two runs of bytes.
+    /// Creates an array with the bytes of `first` followed by those of `second`.
     init(joining first: UnsafeRawBufferPointer, _ second: UnsafeRawBufferPointer) {
         self.init(repeating: 0, count: first.count + second.count)
         withUnsafeMutableBytes { memory in
@@ -27,7 +27,7 @@ extension [UInt8] {
 }
 
 extension UnsafeRawBufferPointer {
-    /// Compares eight bytes at a time, which `elementsEqual` does not.
+    /// Whether both buffers hold the same bytes. It compares eight at a time, and so is faster than `elementsEqual`.
     package func hasSameBytes(as other: Self) -> Bool {
         guard count == other.count else { return false }
         let whole = count & ~7

@@ -2,7 +2,7 @@
 extension Coder {
     // MARK: Reading
 
-    /// Reads an integer; 0 after a problem.
+    /// Reads a big-endian integer. Returns 0 if this or an earlier read has failed (see `problem`).
     @inlinable
     public mutating func read<Number: FixedWidthInteger & BitwiseCopyable>() -> Number {
         var value = Number.zero
@@ -10,7 +10,7 @@ extension Coder {
         return value
     }
 
-    /// Reads length-prefixed bytes; empty after a problem.
+    /// Reads length-prefixed bytes. Returns an empty array if this or an earlier read has failed (see `problem`).
     public mutating func readBytes(limit: Int, prefix: Prefix = .twoBytes) -> [UInt8] {
         readCopy(readCount(prefix, limit: limit, smallest: 1))
     }
@@ -22,7 +22,8 @@ extension Coder {
         return ""
     }
 
-    /// Reads the count of elements that take at least `smallest` bytes each; 0 after a problem.
+    /// Reads the element count of a list. The read fails if the count exceeds `limit`, or if that many elements of
+    /// `smallest` bytes cannot fit in the remaining input. Returns 0 if this or an earlier read has failed.
     public mutating func readCount(_ prefix: Prefix, limit: Int, smallest: Int) -> Int {
         let count =
             switch prefix {
@@ -59,7 +60,7 @@ extension Coder {
     /// Writes bytes without a count.
     public mutating func write(_ bytes: UnsafeRawBufferPointer) { writeRaw(bytes, count: bytes.count) }
 
-    /// The same for a part of an array.
+    /// Writes the range `part` of `bytes`, without a length prefix.
     public mutating func write(_ part: Range<Int>, of bytes: [UInt8]) {
         bytes.withUnsafeBytes { write(UnsafeRawBufferPointer(rebasing: $0[part])) }
     }

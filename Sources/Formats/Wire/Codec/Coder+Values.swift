@@ -3,7 +3,7 @@
 ///
 ///     case .vote(let term, let isGranted): self = .vote(term: coder.coded(term), isGranted: coder.coded(isGranted))
 extension Coder {
-    /// An integer, big-endian, in the size of its type.
+    /// Writes `value` as a big-endian integer and returns it or, when reading, returns the integer that was read.
     @inlinable @inline(__always)
     public mutating func coded<Number: FixedWidthInteger & BitwiseCopyable>(_ value: consuming Number) -> Number {
         field(&value)
@@ -20,7 +20,7 @@ extension Coder {
         return value
     }
 
-    /// Length-prefixed bytes.
+    /// Writes `value` as length-prefixed bytes and returns it or, when reading, returns the bytes that were read.
     public mutating func coded(_ value: consuming [UInt8], limit: Int, prefix: Prefix = .twoBytes) -> [UInt8] {
         bytes(&value, limit: limit, prefix: prefix)
         return value
@@ -31,7 +31,8 @@ extension Coder {
         return value
     }
 
-    /// The count of elements that follow and take at least `smallest` bytes each; 0 after a problem.
+    /// Writes or reads a list's element count, and returns it. Reading checks it as `readCount` does, and gives 0 on
+    /// failure.
     public mutating func coded(count: Int, limit: Int, smallest: Int, prefix: Prefix = .twoBytes) -> Int {
         isReading ? readCount(prefix, limit: limit, smallest: smallest) : writeCount(count, prefix)
     }

@@ -17,9 +17,10 @@
 public struct Coder {
     /// Whether fields are filled from bytes, rather than written to them.
     public let isReading: Bool
-    /// The first thing that was wrong with the bytes read.
+    /// The first decoding error, or nil if there has been none. Once it is set, nothing more is read.
     public private(set) var problem: CodingProblem?
-    /// Whether the bytes come from a later version, which may append fields that this program does not know.
+    /// Whether `nested` ignores unread trailing bytes instead of failing. It is set for input from a later protocol
+    /// version, which may have appended fields.
     private let skipsRest: Bool
     /// The minor version of the mesh protocol whose fields are read or written.
     var meshMinor: UInt8 = MeshHeader.minor
@@ -52,7 +53,7 @@ public struct Coder {
         problem(decoding: bytes, fields) == nil
     }
 
-    /// The same for a part of an array, which is not copied.
+    /// Reads `fields` from a slice without copying it. Returns false if they are refused or bytes are left over.
     public static func decode(part bytes: ArraySlice<UInt8>, _ fields: (inout Coder) -> Void) -> Bool {
         bytes.withUnsafeBytes { problem(reading: $0, fields) } == nil
     }
@@ -70,8 +71,8 @@ public struct Coder {
         return coder.problem
     }
 
-    /// The bytes of `fields`. If they need more than a kilobyte and more than `capacity`, the first run of `fields`
-    /// only measures them and a second one writes them, so it must write the same both times.
+    /// Returns the bytes that `fields` writes. If they exceed both 1 KiB and `capacity`, `fields` runs a second time
+    /// with a larger buffer, so it must write the same both times.
     public static func encode(capacity: Int = 0, _ fields: (inout Coder) -> Void) -> [UInt8] {
         let capacity = max(capacity, [UInt8].stackBytesMax)
         var size = 0
@@ -96,14 +97,14 @@ public struct Coder {
 
     // MARK: Refusing
 
-    /// Refuses the bytes that are being read.
+    /// Makes decoding fail with `problem`, unless it has failed already. Does nothing when writing.
     public mutating func refuse(_ problem: CodingProblem = .outOfRange) {
         guard isReading, self.problem == nil else { return }
         self.problem = problem
         end = position
     }
 
-    /// Refuses the bytes unless `condition` holds. It is evaluated only if all fields before it have been read.
+    /// Makes decoding fail unless `condition` holds. It is not evaluated when writing, or after an earlier failure.
     @inlinable
     public mutating func require(_ condition: @autoclosure () -> Bool) {
         if isReading, problem == nil, !condition() { refuse() }
@@ -130,7 +131,7 @@ public struct Coder {
         if isReading { position = end }
     }
 
-    /// Fields prefixed with their total length, so that a later version may append to them.
+    /// Reads or writes `fields` behind a prefix with their total length, so that a later version can append more.
     mutating func nested(prefix: Prefix = .twoBytes, _ fields: (inout Coder) -> Void) {
         guard isReading else {
             // The length is known only afterwards. A copy of the coder stays behind to fill it in.

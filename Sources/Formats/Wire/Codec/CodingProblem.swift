@@ -4,7 +4,7 @@ import Codes
 public enum CodingProblem: Sendable {
     /// The bytes end within a field.
     case short
-    /// Bytes are left although the sender speaks no higher minor version.
+    /// Bytes are left after the last field, and they cannot be extra fields of a newer protocol version.
     case trailing
     /// A count or length is above its bound.
     case tooLong

@@ -5,7 +5,7 @@
 public struct SplicedBytes: Hashable, Sendable {
     @usableFromInline struct Splice {
         let lender: [UInt8]
-        /// Where the borrowed run begins in `lender`, and in the whole.
+        /// The offset of the borrowed bytes in `lender`. `target` is their offset in the `SplicedBytes` value.
         let source: UInt16
         let target: UInt16
         let borrowedCount: UInt16
@@ -14,7 +14,8 @@ public struct SplicedBytes: Hashable, Sendable {
 
     @usableFromInline enum Form: @unchecked Sendable {  // the buffer is never changed after init
         case whole([UInt8])
-        /// The elements are the bytes before and after the borrowed run.
+        /// Some bytes are borrowed. The buffer's header says which, and its elements are the bytes before and after
+        /// them.
         case spliced(ManagedBuffer<Splice, UInt8>)
     }
 
@@ -49,8 +50,8 @@ public struct SplicedBytes: Hashable, Sendable {
         }
     }
 
-    /// The same bytes, with those from `target` on borrowed from a run of `lender`. Nil if they differ from that run,
-    /// or if either has more than 65,535 bytes.
+    /// Returns an equal value that borrows the range `run` of `lender` instead of storing its own copy of those bytes
+    /// at offset `target`. Nil if the bytes there differ, or if this value or `lender` exceeds 65,535 bytes.
     package func borrowing(_ run: Range<Int>, of lender: [UInt8], at target: Int) -> SplicedBytes? {
         withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> SplicedBytes? in
             let end: Int = target + run.count
@@ -74,7 +75,7 @@ public struct SplicedBytes: Hashable, Sendable {
         }
     }
 
-    /// Whether the borrowed run lies in this very array, rather than in an equal one.
+    /// Whether this value borrows from the very storage of `lender`, not merely from an equal array.
     package func borrows(from lender: [UInt8]) -> Bool {
         guard case .spliced(let buffer) = form else { return false }
         return buffer.header.lender.withUnsafeBytes { own in
@@ -82,12 +83,12 @@ public struct SplicedBytes: Hashable, Sendable {
         }
     }
 
-    /// Compares the bytes, wherever they lie.
+    /// Compares the contents, whether or not they are spliced.
     public static func == (left: Self, right: Self) -> Bool {
         left.withUnsafeBytes { own in right.withUnsafeBytes { own.hasSameBytes(as: $0) } }
     }
 
-    /// Hashes the bytes, wherever they lie.
+    /// Hashes the contents, whether or not they are spliced.
     public func hash(into hasher: inout Hasher) {
         hasher.combine(count)
         withUnsafeBytes { hasher.combine(bytes: $0) }
@@ -97,7 +98,8 @@ public struct SplicedBytes: Hashable, Sendable {
         Int(buffer.header.ownCount) + Int(buffer.header.borrowedCount)
     }
 
-    /// It is never inlined, so that readers of whole arrays carry none of its code.
+    /// Joins the own and borrowed bytes in temporary memory, and calls `body` with them. It is never inlined, so that
+    /// callers stay small for the common case of unspliced bytes.
     @usableFromInline @inline(never) static func withJoined<Result>(
         _ buffer: ManagedBuffer<Splice, UInt8>, _ body: (UnsafeRawBufferPointer) -> Result
     ) -> Result {

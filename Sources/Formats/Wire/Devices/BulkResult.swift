@@ -3,7 +3,7 @@ package import LiveActivity
 
 /// The result of registering many devices or update tokens. Each succeeds or fails independently.
 public struct BulkResult: Hashable, Sendable {
-    /// An item that was refused, or what was ignored of one.
+    /// An error about one device or token: why it was refused, or why one of its fields was ignored.
     public struct Failure: Hashable, Sendable {
         /// The item's line or position, counted from 1.
         public var line: Int
@@ -14,15 +14,15 @@ public struct BulkResult: Hashable, Sendable {
     /// The most entries in `errors`, and in `ignored`.
     public static let errorsMax: Int = 1_000
 
-    /// How many items are stored.
+    /// How many of the devices or tokens were accepted and stored.
     public package(set) var accepted: Int = 0
     /// How many devices or update tokens are new.
     public package(set) var created: Int = 0
     /// How many items were refused.
     public private(set) var refused: Int = 0
-    /// The first refused items, in order.
+    /// The errors of the refused items, in line order: the first `errorsMax` at most.
     public private(set) var errors: [Failure] = []
-    /// What was not stored of accepted items, such as an invalid language beside a valid token.
+    /// The fields that were left out of otherwise accepted items, such as an invalid language beside a valid token.
     public private(set) var ignored: [Failure] = []
 
     package init() {}
@@ -41,7 +41,7 @@ public struct BulkResult: Hashable, Sendable {
         if list.count > errorsMax { list.removeLast() }
     }
 
-    /// Adds the result of a batch whose lines have these numbers in the whole input.
+    /// Adds a batch's result to this total. `numbers` maps the batch's lines to their line numbers in the whole input.
     package mutating func add(_ batch: BulkResult, numbers: [Int]) {
         accepted += batch.accepted
         created += batch.created

@@ -4,7 +4,8 @@ import Codes
 package struct DeviceLine: Hashable, Sendable {
     package struct Token: Hashable, Sendable {
         package var isStart: Bool
-        /// For an Android device, `FCMToken.address`. It starts all types.
+        /// An APNs token's hexadecimal digits or, for Android, the `FCMToken.address`, which can start any attributes
+        /// type.
         package var digits: [UInt8]
         package var attributesType: [UInt8] = []
     }
@@ -29,14 +30,17 @@ package struct DeviceLine: Hashable, Sendable {
     package private(set) var unmutedTopics: [[UInt8]] = []
     package private(set) var tokens: [Token] = []
     package private(set) var environment: TokenEnvironment?
-    /// Invalid traits that were left out so that the line's token is not lost, and the FCM token of an iOS device.
+    /// The fields that were skipped instead of failing the line: invalid traits (such as `language`) on a line that
+    /// also has a token, and an `fcm_token` from an iOS device.
     package private(set) var ignored: [WireFault] = []
-    /// Whether it has `muted` or a list for muting or ending, even an empty one. Nodes of 0.3 refuse those.
+    /// Whether the line has `muted`, `mute_topics`, `unmute_topics` or `end_topics`, even as an empty list. Nodes of
+    /// release 0.3 refuse those fields.
     package private(set) var controlsCards: Bool = false
 
-    /// Whether its token is an FCM token.
+    /// Whether the line registers an FCM token.
     package private(set) var isAndroid: Bool = false
-    /// Whether `os_version` confirms that, so that the token may replace APNs tokens.
+    /// Whether the line has an FCM token and an `os_version` that names Android. Only then may that token replace the
+    /// device's APNs tokens.
     package private(set) var namesAndroid: Bool = false
 
     package init(_ line: [UInt8]) throws(WireFault) {
@@ -76,7 +80,8 @@ package struct DeviceLine: Hashable, Sendable {
         if isAndroid { try settlePlatform(version: version) }
     }
 
-    /// Lets the system that `os_version` names decide what the line's FCM token means.
+    /// Checks the line's FCM token against `os_version`: drops it if that names iOS, and sets `namesAndroid` if it
+    /// names Android. Throws if the line is left with both an FCM token and APNs tokens.
     private mutating func settlePlatform(version: LineField?) throws(WireFault) {
         let text: [UInt8] = (try? version?.text(0...DeviceTraits.decoratedBytesMax)) ?? []
         switch PhoneSystem(osVersion: text) {
@@ -97,7 +102,7 @@ package struct DeviceLine: Hashable, Sendable {
         }
     }
 
-    /// The first topic in any list for which `isAllowed` is false.
+    /// Returns the first topic in the line's topic lists for which `isAllowed` is false, with the name of its list.
     package func firstTopic(failing isAllowed: ([UInt8]) -> Bool) -> (topic: [UInt8], field: String)? {
         func first(_ list: [[UInt8]], _ field: String) -> (topic: [UInt8], field: String)? {
             list.first { !isAllowed($0) }.map { ($0, field) }
@@ -108,7 +113,8 @@ package struct DeviceLine: Hashable, Sendable {
         return followed ?? left ?? muted
     }
 
-    /// Returns false if the field is not a trait.
+    /// Reads `field` into `traits` and returns true, or returns false if it is not a `DeviceTraits` field. An invalid
+    /// value is recorded in `ignored`.
     private mutating func readTrait(_ field: LineField) -> Bool {
         do { return try traits.read(field) } catch {
             if ignored.count < DeviceTraits.fields.count { ignored.append(error) }

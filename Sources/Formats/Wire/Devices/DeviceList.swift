@@ -2,13 +2,14 @@ package import LiveActivity
 
 /// One page of devices. A page can be short or empty without being the last.
 public struct DeviceList: Hashable, Sendable {
-    /// A push-to-start or ordinary token.
+    /// One of a device's own tokens: push-to-start, ordinary (for notifications) or FCM.
     public struct Token: Hashable, Sendable {
         /// `start`, `ordinary` or `fcm`.
         public let kind: String
-        /// The first and last digits.
+        /// The token, abbreviated to its first and last characters.
         public let token: String
-        /// Empty for an ordinary token, and for a push-to-start token that serves all types.
+        /// The attributes type that a push-to-start token starts. Empty if it serves all types, and for other kinds of
+        /// token.
         public let attributesType: String
         /// When it was last registered, in milliseconds since 1970.
         public let registeredAtMilliseconds: Int64

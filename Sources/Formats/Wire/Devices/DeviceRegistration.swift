@@ -25,7 +25,8 @@ public struct DeviceRegistration: Hashable, Sendable {
     public var ordinaryToken: PushToken?
     /// An Android device's token. A device that has APNs tokens ignores it, unless `osVersion` is like `Android 15`.
     public var fcmToken: FCMToken?
-    /// The APNs environment of the tokens given here or, without any, of those that the device has.
+    /// The APNs environment of the tokens in this registration. If it has none, this applies to the device's stored
+    /// tokens.
     public var environment: TokenEnvironment?
 
     /// Describes the changes to one device.

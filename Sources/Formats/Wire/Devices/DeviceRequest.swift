@@ -6,7 +6,7 @@ public struct DeviceRequest: Hashable, Sendable {
         case update(JSONLines)
         /// Registers an update token for each line.
         case tokens(Target, JSONLines)
-        /// Concerns all apps, whatever `app` says.
+        /// A page of an export or a batch of an import. It covers all apps, so the request's `app` is ignored.
         case transfer(TransferRequest)
         case remove(ends: Bool)
         case erase
@@ -27,9 +27,11 @@ public struct DeviceRequest: Hashable, Sendable {
     /// The user and device to remove or list; either may be empty.
     package var user: String
     package var device: String
-    /// Set by the node that authenticated the caller, so that the owner checks the lines against the right section.
+    /// Whether the caller has the admin role. The node that authenticated the caller sets it, so that a node to which
+    /// the request is forwarded applies an admin's permissions instead of a producer's.
     package var isFromAdmin: Bool = false
-    /// Whether an update skips lines with a token that another device has, and devices that recently signed out.
+    /// Whether an update skips a line whose token already belongs to another device, or whose device recently signed
+    /// out. CSV imports set it.
     package var keepsOwners: Bool = false
     /// The generation of the card whose update tokens are removed.
     package var generation: UInt16?
@@ -38,7 +40,8 @@ public struct DeviceRequest: Hashable, Sendable {
         (self.sequence, self.app, self.action, self.user, self.device) = (sequence, app, action, user, device)
     }
 
-    /// The activity whose owner responds; nil if the owner of the device registry does.
+    /// The activity that the request is about, whose shard owner handles it. Nil for requests about the device
+    /// registry, and for transfers and activity lists.
     package var target: Target? {
         switch action {
         case .transfer, .listActivities: nil
@@ -105,7 +108,8 @@ extension DeviceRequest {
         if lines != nil, !(user + device).isEmpty { throw header.fault("user", "put the user and device in each line") }
     }
 
-    /// Reads an `unregister`; nil if it has a token.
+    /// Reads an `unregister` command that selects tokens by user or device. Nil if it names a token, because that form
+    /// is a `Registration`.
     init?(unregistering header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         guard try header.name("token", limit: ProducerProtocol.tokenDigitsMax) == nil else { return nil }
@@ -148,7 +152,7 @@ extension DeviceRequest {
         return try Target(&header)
     }
 
-    /// The header, followed by the frames of the lines.
+    /// The request's frames after the protocol tag: the header, and then the NDJSON lines, if any.
     var frames: [[UInt8]] {
         var header = HeaderWriter(command: command)
         header.integer("seq", sequence)
@@ -207,7 +211,7 @@ extension ProducerMessage {
         if case .devices(let request) = self { request.lines?.count ?? 0 } else { 0 }
     }
 
-    /// What parsing those lines costs, counted in ordinary lines.
+    /// The cost of parsing the request's NDJSON lines: their number, or one for each 256 bytes if that is more.
     package var lineCost: Int {
         guard case .devices(let request) = self, let lines = request.lines else { return 0 }
         return max(lines.count, lines.byteCount / 256)

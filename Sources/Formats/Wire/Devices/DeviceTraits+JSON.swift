@@ -14,7 +14,7 @@ extension DeviceTraits {
         }
     }
 
-    /// Reads one field of a line. Returns false if it is not a trait.
+    /// Stores `given` and returns true if it is a trait, such as `os_version`. Returns false for any other field.
     mutating func read(_ given: LineField) throws(WireFault) -> Bool {
         guard let field = Self.fields.first(where: { $0.name ~= given }) else { return false }
         switch field.kind {
@@ -35,7 +35,8 @@ extension DeviceTraits {
         return number
     }
 
-    /// Takes the number of `Android 15`. A preview has a name instead, and leaves the version as it is.
+    /// Sets `osVersion` from the text after `Android`, such as `15`. For a preview's code name it sets nil, so that the
+    /// device's stored version stays unchanged.
     mutating func read(androidVersion text: [UInt8]) {
         guard case .text(_, let bytesMax) = Field.osVersion.kind else { return }
         osVersion = Self.versionNumber(in: text).flatMap { $0.count <= bytesMax ? $0 : nil }
@@ -44,8 +45,8 @@ extension DeviceTraits {
     static let decoratedBytesMax: Int = 256
     private static let versionWords: Set<Substring> = ["ios", "ipados", "iphone", "os", "version", "v"]
 
-    /// Reads `iOS 18.2`, `Version 18.2 (Build 22C152)`, `18_2` and `18,2`, but not another system's version, a build
-    /// such as `22C152` or a model such as `iPhone16,2`.
+    /// Extracts the dotted version number from text such as `iOS 18.2`, `Version 18.2 (Build 22C152)`, `18_2` or
+    /// `18,2`. Nil for another system's version, a build such as `22C152` or a model such as `iPhone16,2`.
     private static func versionNumber(in text: [UInt8]) -> [UInt8]? {
         func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
         guard let start = text.firstIndex(where: isDigit) else { return nil }
@@ -83,8 +84,8 @@ extension DeviceTraits {
         }
     }
 
-    /// The fields of a listed device: its texts, then `lists`, then its flags. An unknown text is empty, and an
-    /// unknown flag is null.
+    /// Returns the JSON fields of a device in a listing: the text traits, then the given `lists`, then the Boolean
+    /// traits. An unset text is written as empty, and an unset Boolean as null.
     package func listed(around lists: [JSONValue.Member]) -> [JSONValue.Member] {
         var texts: [JSONValue.Member] = []
         var flags: [JSONValue.Member] = []

@@ -1,12 +1,12 @@
-/// The types that describe a field, and the rules that hold for all fields.
+/// The types that describe a device trait's kind, help text and value, and the operations that apply to all traits.
 extension DeviceTraits {
     package enum Kind: Hashable, Sendable {
-        /// `bytesMax` limits requests, and must not exceed `storedBytesMax`.
+        /// A text trait. `bytesMax` is the longest value that a request may give, and must not exceed `storedBytesMax`.
         case text(Format, bytesMax: Int)
         case flag
     }
 
-    /// What a text must look like. The raw value stands for it in `--help`.
+    /// The required format of a text trait. The raw value is the placeholder for it in `--help`.
     package enum Format: String, Sendable {
         case version = "VERSION"
         case languageTag = "TAG"
@@ -40,15 +40,15 @@ extension DeviceTraits {
         }
     }
 
-    /// The longest text that the registry stores.
+    /// The maximum length, in bytes, of a text trait that the device registry stores.
     package static let storedBytesMax: Int = 64
     /// `Field.allCases`, built once.
     package static let fields: [Field] = Field.allCases
 
-    /// The size of all texts together.
+    /// The total size of the text traits, such as `osVersion` and `language`, in bytes.
     package var textByteCount: Int { Self.fields.reduce(0) { $0 + (self[$1]?.bytes?.count ?? 0) } }
 
-    /// The first text that is too long to store.
+    /// The first text trait that exceeds `storedBytesMax`, with its value; nil if none does.
     package var oversizedText: (field: Field, bytes: [UInt8])? {
         for field in Self.fields {
             if let bytes = self[field]?.bytes, bytes.count > Self.storedBytesMax { return (field, bytes) }
@@ -56,7 +56,8 @@ extension DeviceTraits {
         return nil
     }
 
-    /// Takes the fields that `update` has. A cleared text becomes nil, so that it equals one that was never set.
+    /// Overwrites the traits that are set in `update`. An empty text clears its trait to nil, as if it had never been
+    /// set.
     package mutating func apply(_ update: DeviceTraits) {
         for field in Self.fields {
             if let value = update[field] { self[field] = value.bytes?.isEmpty == true ? nil : value }

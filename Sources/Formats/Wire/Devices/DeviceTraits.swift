@@ -48,7 +48,8 @@ package struct DeviceTraits: Hashable, Sendable {
         }
     }
 
-    /// Uses switches instead of key paths, because bulk registration calls it for every field of every device.
+    /// The value of one trait, or nil if it is not set. It uses switches because key paths are too slow for bulk
+    /// registration, which reads every trait of every device.
     package subscript(field: Field) -> Value? {
         get {
             switch field {
@@ -74,7 +75,7 @@ package struct DeviceTraits: Hashable, Sendable {
 // MARK: The Swift client's properties
 
 extension DeviceRegistration {
-    /// The iOS version, such as `18.2`. Beside `fcmToken`, a value such as `Android 15` says that it is no iPhone.
+    /// The OS version, such as `18.2`. With `fcmToken`, use a value such as `Android 15` to confirm the platform.
     public var osVersion: String? {
         get { traits[.osVersion]?.string }
         set { traits.osVersion = newValue.map { Array($0.utf8) } }

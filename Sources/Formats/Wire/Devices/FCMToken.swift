@@ -3,7 +3,7 @@ public struct FCMToken: Hashable, Sendable, CustomStringConvertible, CustomDebug
     package static let sizes: ClosedRange<Int> = 16...480
     package static let rule: String = "must have 16 to 480 letters, digits and characters of `_-:.`"
     package static let apnsRule: String = "is hexadecimal like an APNs token, not an FCM token"
-    /// Tokens of both platforms are stored as addresses. This first byte tells FCM's from APNs' hexadecimal ones.
+    /// The first byte of an FCM token's stored form (`address`). It distinguishes that from a hexadecimal APNs token.
     private static let marker: UInt8 = UInt8(ascii: "@")
 
     package let bytes: [UInt8]
@@ -16,7 +16,7 @@ public struct FCMToken: Hashable, Sendable, CustomStringConvertible, CustomDebug
         self.bytes = bytes
     }
 
-    /// The token in a stored address, which may end in a slash and the card that it serves.
+    /// Extracts the token from a stored address, `@TOKEN` or `@TOKEN/CARD`. Nil if it is not a valid FCM address.
     package init?(address: [UInt8]) {
         guard address.first == Self.marker else { return nil }
         self.init(bytes: Array(address.dropFirst().prefix { $0 != UInt8(ascii: "/") }))
@@ -24,10 +24,11 @@ public struct FCMToken: Hashable, Sendable, CustomStringConvertible, CustomDebug
 
     package var address: [UInt8] { [Self.marker] + bytes }
 
-    /// Registration refuses such a value. It is still a valid address, because release 0.4 stored it.
+    /// Whether the value is 64 or more hex digits, like an APNs token sent in the wrong field. Registration refuses
+    /// that, but `FCMToken` allows it because release 0.4 may have stored such values.
     package var resemblesAPNsToken: Bool { bytes.count >= 64 && PushToken(bytes) != nil }
 
-    /// `dQw4…9f`: enough to tell two apart, too little to use.
+    /// The token abbreviated for logs, such as `dQw4…9f`, which cannot be used to send to the device.
     public var description: String {
         String(decoding: bytes.prefix(4), as: UTF8.self) + "…" + String(decoding: bytes.suffix(2), as: UTF8.self)
     }

@@ -3,10 +3,12 @@ import Codes
 /// The NDJSON of one request. It is forwarded unparsed, and only the node that applies it parses the lines.
 package struct JSONLines: Hashable, Sendable {
     package static let countMax: Int = 1_000
-    /// Fits the export record of the largest device, whose topics may double in length when they are escaped.
+    /// The maximum size of one line, in bytes. It fits the export record of the largest device, even if escaping
+    /// doubles the length of its topics.
     package static let lineBytesMax: Int = 384 << 10
     static let bytesMax: Int = 1 << 20
-    /// Fits the lowest `limits.frame_bytes`, with CURVE's overhead.
+    /// The size of the ZeroMQ frames into which the lines are cut. With CURVE's overhead, it fits the lowest allowed
+    /// `limits.frame_bytes`.
     private static let frameBytes: Int = 8_000
 
     private var bytes: [UInt8] = []
@@ -15,7 +17,7 @@ package struct JSONLines: Hashable, Sendable {
 
     package init() {}
 
-    /// Joins the frames, which may be cut anywhere.
+    /// Joins a request's frames, which may be split in the middle of a line, and finds the lines.
     init(frames: ArraySlice<[UInt8]>, sequence: Int64) throws(WireFault) {
         let size = frames.reduce(0) { $0 + $1.count }
         guard size > 0 else { throw WireFault(.malformed, "the request has no frame with lines", sequence: sequence) }
@@ -38,10 +40,11 @@ package struct JSONLines: Hashable, Sendable {
 
     package var count: Int { ends.count }
     package var byteCount: Int { bytes.count }
-    /// Whether the next line belongs in another request.
+    /// Whether the batch has reached its line count or size, so that the next line must go in another request.
     package var isFull: Bool { count >= Self.countMax || bytes.count >= Self.bytesMax / 2 }
 
-    /// Adds a line without newlines. One that is too long is cut just above the limit, so that it is refused alone.
+    /// Appends `line`, which must not contain a newline. An overlong line is truncated to one byte over `lineBytesMax`,
+    /// so that the node refuses only that line and not the whole request.
     package mutating func append(_ line: [UInt8]) {
         bytes += line.prefix(Self.lineBytesMax + 1)
         ends.append(bytes.count)

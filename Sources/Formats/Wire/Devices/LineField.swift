@@ -35,7 +35,8 @@ struct LineField {
         WireFault(.badField, "Unknown field '\(name)'" + Suggestion.phrase(for: name, among: names), field: name)
     }
 
-    /// A string, or an integer as it is written: exports often have numeric IDs.
+    /// Reads the value as text with a byte length in `sizes`. An integer is accepted as its digits, because other
+    /// systems often export numeric IDs.
     func text(_ sizes: ClosedRange<Int>, allowsDecimal: Bool = false) throws(WireFault) -> [UInt8] {
         guard member.kind.isString || member.kind == .integer || allowsDecimal && member.kind == .decimal else {
             throw fault("needs a string, not \(member.kind.words)")
@@ -63,11 +64,11 @@ struct LineField {
 
     func subject() throws(WireFault) -> [UInt8] { try text(1...ProducerProtocol.subjectBytesMax) }
 
-    /// The token's digits in lower case.
+    /// Reads the value as an APNs token, and returns its hexadecimal digits in lower case.
     func token() throws(WireFault) -> [UInt8] {
         var digits =
             member.kind == .escapedString ? JSONText.bytes(bytes.span, member.value) : Array(bytes[member.value])
-        // Without branches, because the digits are random.
+        // Validate and lowercase without branching, because branches on random hex digits would be mispredicted.
         let invalid: UInt8 = digits.withUnsafeMutableBufferPointer { digits in
             var invalid: UInt8 = 0
             for index in digits.indices {

@@ -1,12 +1,12 @@
 /// The operating system that an `os_version` names. An FCM token does not tell, because iOS apps can have one too.
 package enum PhoneSystem: Hashable, Sendable {
     case iOS
-    /// `version` is the text after the name, and may be empty.
+    /// Android. `version` is the text after the word `Android`, and may be empty.
     case android(version: [UInt8])
 
     package static let androidName: String = "Android"
 
-    /// Nil for a bare number, and for other systems.
+    /// Recognizes the system from the start of an `os_version`. Nil for a bare number, and for other systems.
     package init?(osVersion: [UInt8]) {
         let text: ArraySlice<UInt8> = osVersion.drop { $0 == 0x20 }
         func begins(with name: String) -> Bool { text.starts(with: name.utf8) { $0 | 0x20 == $1 | 0x20 } }

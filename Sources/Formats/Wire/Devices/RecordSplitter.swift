@@ -11,7 +11,7 @@ package struct RecordSplitter: Sendable {
         package var numbers: [Int] = []
     }
 
-    /// The rest of the input, from the record at which reading stopped.
+    /// Says at which record reading stopped because the input is broken, and why. Nothing from there on was read.
     package struct Unread: Sendable {
         /// The record's line, or its position in the array.
         package let number: Int
@@ -33,14 +33,15 @@ package struct RecordSplitter: Sendable {
     /// Whether an earlier record ended on the line on which this one began.
     private var sharesLine: Bool = false
     private var openArrays: Int = 0
-    /// Open braces and brackets; 0 in a record that is not an object.
+    /// How many braces and brackets are open in the current record; 0 between records, or if it is not an object.
     private var depth: Int = 0
     private var isInString: Bool = false
     private var isEscaped: Bool = false
 
     package init() {}
 
-    /// Consumes `input` until a batch is full. With `isLast`, the end of the input completes the batch too.
+    /// Consumes `input` and returns the next full batch, or nil if more input is needed or none is left. With `isLast`,
+    /// or once reading has stopped at a broken record, a partly filled batch is returned too.
     package mutating func next(from input: inout ArraySlice<UInt8>, isLast: Bool) -> Batch? {
         let count = input.withUnsafeBufferPointer { consume($0) }
         input = input.dropFirst(count)
@@ -80,7 +81,7 @@ package struct RecordSplitter: Sendable {
     }
 
     private mutating func take(_ byte: UInt8) {
-        // An unfinished record must not swallow those after it.
+        // A line that begins with `{` here starts a new record, so end the unfinished one before it swallows that.
         if isLineBlank, byte == UInt8(ascii: "{"), depth == 1 || !isArray && indent <= recordIndent {
             endRecord()
             guard unread == nil else { return }
@@ -110,7 +111,8 @@ package struct RecordSplitter: Sendable {
 
     private mutating func beginRecord(_ byte: UInt8) {
         switch byte {
-        // Concatenated files have byte order marks between records. Zeros are what a crash leaves of lost ones.
+        // Skip separators and byte order marks, which concatenated files have between records. Zero bytes are not
+        // skipped, because they may be records that a crash has wiped.
         case 1...0x20, 0xEF, 0xBB, 0xBF, UInt8(ascii: ","): break
         case UInt8(ascii: "[") where isArray || recordNumber == 0: (isArray, openArrays) = (true, openArrays + 1)
         case UInt8(ascii: "]") where isArray: openArrays = max(0, openArrays - 1)
@@ -138,7 +140,8 @@ package struct RecordSplitter: Sendable {
         (depth, isInString, isEscaped) = (0, false, false)
     }
 
-    /// After a stray quote or a missing brace, only a line break shows where the next record begins.
+    /// Whether the current record is broken, as by a stray quote or a missing brace, in such a way that it may contain
+    /// the records after it. Reading cannot safely continue then.
     private var mayHaveSwallowedOthers: Bool {
         guard isArray || sharesLine || depth > 0, record.dropFirst().contains(UInt8(ascii: "{")) else { return false }
         guard isArray || sharesLine else {

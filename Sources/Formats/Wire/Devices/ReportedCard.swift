@@ -7,11 +7,12 @@ package struct ReportedCard: Hashable, Sendable {
         case dismissed
         /// The app ended it on purpose.
         case closed
-        /// iOS says that it has ended: by a push, by the app or at the eight-hour limit.
+        /// iOS reports that the card has ended, whether by a push, by the app or at the eight-hour limit.
         case ended
-        /// It disappeared while the app was not running.
+        /// The card disappeared while the app was not running.
         case vanished
-        /// It went without the user's choice: at the eight-hour limit, with a setting, or at Carillon's request.
+        /// The card was removed without the user choosing so: at the eight-hour limit, by a setting, or at Carillon's
+        /// request.
         case removed
 
         package var name: String {
@@ -31,7 +32,7 @@ package struct ReportedCard: Hashable, Sendable {
     package var activity: [UInt8]
     package var instance: UInt32
     package var generation: UInt16
-    /// Nil if the list says only that the card has arrived.
+    /// What has become of the card. Nil if the device reports only that the card has arrived.
     package var status: Status?
 
     package init(activity: [UInt8] = [], instance: UInt32 = 1, generation: UInt16 = 0, status: Status? = nil) {

@@ -8,7 +8,7 @@
 /// lowered. The caller must report exactly one response for each request that was counted, and none for one that was
 /// not.
 public struct NodeCredit: Hashable, Sendable {
-    /// The credit last sent to the producer.
+    /// How many publishes may be unanswered at once, as last sent to the producer.
     public private(set) var credit: Int
     /// The number of counted publishes that await a response.
     public private(set) var unanswered = 0
@@ -17,7 +17,7 @@ public struct NodeCredit: Hashable, Sendable {
     private var underWay = 0
     private var former: Int
 
-    /// Begins with the credit of `ready`.
+    /// Starts a session with `credit`, the number of unanswered publishes that its `ready` message allows.
     public init(credit: Int) {
         let credit = Self.clamped(credit)
         self.credit = credit
@@ -36,7 +36,7 @@ public struct NodeCredit: Hashable, Sendable {
         return true
     }
 
-    /// Call with every `ack` or `nack` of a publish that was taken.
+    /// Records that an `ack` or `nack` was sent for a publish that `takePublish` counted.
     public mutating func notePublishResponse() {
         precondition(unanswered > 0, "more answers than publishes: \(self)")
         unanswered -= 1
@@ -50,13 +50,13 @@ public struct NodeCredit: Hashable, Sendable {
         return true
     }
 
-    /// Call with every response to another request that was taken.
+    /// Records that a response was sent for a request that `takeRequest` counted.
     public mutating func noteRequestResponse() {
         precondition(unansweredRequests > 0, "more answers than requests: \(self)")
         unansweredRequests -= 1
     }
 
-    /// Changes the credit; true when `credit` must be sent to the producer.
+    /// Sets the credit. Returns true if it has changed, in which case the producer must be sent a `credit` message.
     public mutating func change(to new: Int) -> Bool {
         let new = Self.clamped(new)
         guard new != credit else { return false }

@@ -1,9 +1,10 @@
-/// The producer's side of the credit: whether another publish may be sent now.
+/// The producer's side of a session's flow control. The node grants a *credit*, the number of publishes that may await
+/// a response at once.
 ///
 /// `send` must be called only while `available` is above 0, so `unanswered` exceeds `credit` only after the node has
 /// lowered the credit. Both are 0 while there is no session.
 public struct ProducerCredit: Hashable, Sendable {
-    /// The credit last received; 0 before `ready`.
+    /// How many publishes may be unanswered at once, as the node last said; 0 before its `ready` message.
     public private(set) var credit = 0
     /// Publishes sent and not yet answered.
     public private(set) var unanswered = 0
@@ -27,16 +28,17 @@ public struct ProducerCredit: Hashable, Sendable {
         unanswered = 0
     }
 
-    /// The node changed the credit; it may be below what is unanswered.
+    /// Applies a new credit from the node. It may be lower than `unanswered`, in which case nothing can be sent for
+    /// now.
     public mutating func change(to credit: Int) { self.credit = credit }
 
-    /// Call with every publish that is sent.
+    /// Counts a publish as sent and unanswered. `available` must be above 0.
     public mutating func send() {
         precondition(available > 0, "publish without credit: \(self)")
         unanswered += 1
     }
 
-    /// Call with every `ack` or `nack` of a publish; responses of a former session are ignored by the caller.
+    /// Counts the `ack` or `nack` of a publish. Do not call it for responses from an earlier session.
     public mutating func answer() {
         unanswered = max(0, unanswered - 1)
     }

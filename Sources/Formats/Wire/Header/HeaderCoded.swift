@@ -1,4 +1,4 @@
-/// A message that is a header with one command.
+/// A producer-protocol message that is encoded as a JSON header with a fixed `command`.
 protocol HeaderCoded {
     /// The value of `command`.
     static var command: StaticString { get }
@@ -9,7 +9,7 @@ protocol HeaderCoded {
 }
 
 extension HeaderCoded {
-    /// The whole header.
+    /// Encodes the message's JSON header, including `command`.
     func header() -> [UInt8] {
         var writer = HeaderWriter(command: Self.command)
         write(&writer)

@@ -2,7 +2,8 @@ import Codes
 
 /// Validates the framing of a message before its members are read.
 extension HeaderReader {
-    /// Checks frames 0 and 1 and their number, and finds the header's members.
+    /// Validates a message's frame count, protocol tag (frame 0) and JSON header (frame 1), and returns a reader for
+    /// that header.
     static func open(
         _ frames: [[UInt8]], headerBytesMax: Int, framesMax: Int = ProducerProtocol.framesMax
     ) throws(WireFault) -> HeaderReader {

@@ -28,7 +28,7 @@ extension HeaderReader {
         try requireWord(name, type) { $0.rawValue }
     }
 
-    /// Reads one of the cases of a type whose raw values are not its words.
+    /// Reads a required field as a case of `type`, using `spelling` instead of raw values to get each case's word.
     mutating func requireWord<Word: CaseIterable>(
         _ name: StaticString, _ type: Word.Type, spelling: (Word) -> String
     ) throws(WireFault) -> Word {
@@ -47,7 +47,7 @@ extension HeaderReader {
         try integer(name, in: 0...Int64.max) ?? 0
     }
 
-    /// Reads the caller's name of a user or device; empty when it is not there.
+    /// Reads a user ID or device ID; empty if the field is absent.
     mutating func subject(_ name: StaticString) throws(WireFault) -> String {
         guard let text = try self.name(name, limit: ProducerProtocol.subjectBytesMax) else { return "" }
         return String(decoding: text, as: UTF8.self)

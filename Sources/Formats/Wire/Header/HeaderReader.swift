@@ -9,7 +9,7 @@ import LiveActivity
 struct HeaderReader {
     let bytes: [UInt8]
     let members: [HeaderMember]
-    /// Sequence number of the request, for faults; nil until `sequence` was read.
+    /// The request's `seq`, which faults carry. Nil until `requireSequence` has read it.
     private(set) var sequence: Int64?
     private var next = 0
     /// One bit for each field that has been read, by its index in `members`.
@@ -23,7 +23,7 @@ struct HeaderReader {
         self.bytes = bytes
         self.members = members
         present = members.reduce(0) { present, member in
-            // The byte behind an empty name is its closing quote.
+            // Indexing is safe even for an empty name, because its closing quote is at that offset.
             present | (member.nameEscaped ? .max : Self.bit(first: bytes[member.name.lowerBound], member.name.count))
         }
     }
@@ -130,7 +130,7 @@ struct HeaderReader {
         return value
     }
 
-    /// Reads a name that must be there.
+    /// Reads a required string of 1 to `limit` bytes without control characters.
     mutating func requireName(_ name: StaticString, limit: Int) throws(WireFault) -> ArraySlice<UInt8> {
         guard let value = try self.name(name, limit: limit) else { throw missing(name) }
         return value
@@ -145,7 +145,7 @@ struct HeaderReader {
         return String(decoding: value, as: UTF8.self)
     }
 
-    /// Reads an object as a tree, if it is there.
+    /// Reads a JSON object as a `JSONValue`; nil if the field is absent.
     mutating func tree(_ name: StaticString) throws(WireFault) -> JSONValue? {
         guard let member = find(name) else { return nil }
         let json: [UInt8] = Array(bytes[member.value])
@@ -172,7 +172,7 @@ struct HeaderReader {
         return result
     }
 
-    /// Reads a list as trees; empty when it is not there.
+    /// Reads the elements of an array field as `JSONValue`s, which suits an array of objects; empty if it is absent.
     mutating func trees(_ name: StaticString, entries: Int) throws(WireFault) -> [JSONValue] {
         try elements(name, entries: entries).compactMap { element in
             let json: [UInt8] = Array(bytes[element.value])
@@ -194,7 +194,7 @@ struct HeaderReader {
         return result
     }
 
-    /// The length of a list; 0 for anything else.
+    /// The number of elements in the array field `name`; 0 if it is absent or not an array.
     mutating func length(of name: StaticString) -> Int { (try? elements(name, entries: .max).count) ?? 0 }
 
     private mutating func elements(_ name: StaticString, entries: Int) throws(WireFault) -> [HeaderMember] {

@@ -3,17 +3,17 @@ import LiveActivity
 
 /// One member of a header, or one element of a list in it (then without a name), as byte ranges of the header.
 struct HeaderMember {
-    /// The name without its quotes.
+    /// The byte range of the field's name, without its quotes.
     var name: Range<Int>
     /// Whether the name holds escapes.
     var nameEscaped: Bool
     /// The type of the value.
     var kind: JSONKind
-    /// The value; a string without its quotes, an object or array with its brackets.
+    /// The byte range of the value. It excludes a string's quotes, and includes the brackets of an object or array.
     var value: Range<Int>
 }
 
-/// Finds the parts of a header with the payload scanner, which checks every byte of it.
+/// Finds the fields of a JSON header with `JSONScanner`, which also validates the whole header.
 enum HeaderScanner {
     private static let limits = JSONLimits(
         bytesMax: max(ProducerProtocol.answerHeaderBytesMax, JSONLines.lineBytesMax), depthMax: 8,

@@ -23,10 +23,11 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
     /// For a decoder that has already checked length, UTF-8 and control characters.
     init(checked bytes: [UInt8]) { self.bytes = bytes }
 
-    /// A hash that stands for an identifier in rows and traces. It is stored, so it must never change.
+    /// Returns the 64-bit hash of an event ID, which stored rows and traces keep instead of the ID. Because it is
+    /// stored, the hash function must never change.
     public static func mark(of bytes: [UInt8]) -> UInt64 { mark(ofPart: bytes[...]) }
 
-    /// The same for an identifier that lies in a larger array.
+    /// Returns the same hash as `mark(of:)`, for an event ID given as a slice.
     public static func mark(ofPart bytes: ArraySlice<UInt8>) -> UInt64 { SipHash.hash(bytes, seed: (0, 0)) }
 
     /// Hashes all bytes at once.

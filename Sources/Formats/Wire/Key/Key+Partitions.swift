@@ -5,12 +5,13 @@
 extension Key {
     static func isPartition(_ bytes: [UInt8]) -> Bool { bytes[0] & 0xF0 == 0x80 }
 
-    /// Nil for a channel, and for the activity itself.
+    /// The shard of the partition that this key names. Nil if it is not a partition's key.
     package var partitionShard: UInt16? {
         Self.isPartition(bytes) ? UInt16(bytes[0] & 0x0F) << 8 | UInt16(bytes[1]) : nil
     }
 
-    /// The activity's partition in a shard; with nil, the activity itself.
+    /// Returns the key of this activity's partition in `shard` or, for nil, of the activity itself. A channel's key is
+    /// returned unchanged.
     package func with(partitionShard shard: UInt16?) -> Key {
         guard kind == .activity, shard != partitionShard else { return self }
         var bytes: [UInt8] = bytes

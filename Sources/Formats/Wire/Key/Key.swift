@@ -23,7 +23,7 @@ public struct Key: Hashable, Sendable {
         public var name: String { self == .channel ? "channel" : "activity" }
     }
 
-    /// Version of the layout above.
+    /// The version of the key's byte layout, stored in its first byte.
     public static let layoutVersion: UInt8 = 1
     /// Longest app name in bytes.
     public static let appBytesMax = 128
@@ -32,7 +32,7 @@ public struct Key: Hashable, Sendable {
     /// Longest key in bytes.
     public static let bytesMax = 10 + appBytesMax + nameBytesMax
 
-    /// The canonical bytes.
+    /// The key's encoded form: version, kind, app, name, instance and partition, as described on `Key`.
     public let bytes: [UInt8]
 
     /// Builds the key; nil when app or name is empty or too long, or the instance is 0.
@@ -79,20 +79,21 @@ public struct Key: Hashable, Sendable {
     private var nameStart: Int { 4 + Int(bytes[2]) }
     private var nameEnd: Int { bytes.count - 6 }
 
-    /// The kind.
+    /// Whether the key names a channel or an activity. A partition counts as an activity.
     public var kind: Kind { Self.isPartition(bytes) ? .activity : Kind(rawValue: bytes[1]) ?? .channel }
     /// The app's name.
     public var app: String { String(decoding: bytes[3..<nameStart - 1], as: UTF8.self) }
     /// The name without app and instance.
     public var name: String { String(decoding: bytes[nameStart..<nameEnd], as: UTF8.self) }
-    /// Everything before instance and partition: the same for all instances of a name; input of the shard hash.
+    /// The key's bytes without the instance and partition: version, kind, app and name. All instances of a name share
+    /// them, and the shard is computed from them.
     public var nameBytes: ArraySlice<UInt8> { bytes[..<nameEnd] }
-    /// Grows by one each time an ended name is started again.
+    /// The instance number, from 1. It grows by one each time the name is reused for a new run.
     public var instance: UInt32 { bytes[nameEnd..<nameEnd + 4].reduce(0) { $0 << 8 | UInt32($1) } }
     /// The last two bytes, which are unused. See `partitionShard` for the partitions of a large activity.
     public var partition: UInt16 { bytes[(nameEnd + 4)...].reduce(0) { $0 << 8 | UInt16($1) } }
 
-    /// The same name with another instance; itself when `instance` is 0, which no key has.
+    /// Returns the key of another instance of the same name. For 0, which is not a valid instance, returns this key.
     public func with(instance: UInt32) -> Key {
         guard instance > 0 else { return self }
         var bytes = bytes
@@ -111,6 +112,6 @@ extension Key {
 }
 
 extension Key: CustomStringConvertible {
-    /// `shop/channel/match/7#2`: app, kind, name, instance.
+    /// The app, kind, name and instance as text, such as `shop/channel/match/7#2`.
     public var description: String { "\(app)/\(kind.name)/\(name)#\(instance)" }
 }

@@ -1,10 +1,10 @@
-/// What the keys of all instances of a name share: `Key.nameBytes`.
+/// Identifies a channel or activity regardless of instance, by the prefix that all its keys share (`Key.nameBytes`).
 public struct KeyStem: Sendable {
-    /// Instance 1 and partition 0.
+    /// The six bytes that complete a stem to a `Key` with instance 1 and partition 0.
     static let firstInstance: [UInt8] = [0, 0, 0, 1, 0, 0]
 
-    /// The version, kind, app and name, as `Key` lays them out. If it is shared with a row, the row's value follows
-    /// them.
+    /// The version, kind, app and name, as `Key` lays them out. After `share`, this is a row's array, and the row's
+    /// value follows them.
     private var storage: [UInt8]
 
     /// Copies the stem of a key.
@@ -13,7 +13,7 @@ public struct KeyStem: Sendable {
     private var nameStart: Int { 4 + Int(storage[2]) }
     private var count: Int { nameStart + Int(storage[nameStart - 1]) }
 
-    /// `Key.nameBytes`.
+    /// The stem's bytes, which equal `Key.nameBytes` of any instance.
     public var bytes: ArraySlice<UInt8> { storage[..<count] }
 
     /// The key of the first instance. Each call allocates it.
@@ -25,12 +25,13 @@ public struct KeyStem: Sendable {
     /// Whether the key is that of an instance of this name.
     public func begins(_ key: Key) -> Bool { key.nameBytes.withUnsafeBytes(equals) }
 
-    /// Shares the row's memory instead of keeping its own, if the row's key equals this stem.
+    /// Saves memory by using the row's array as this stem's storage. Does nothing unless the row's key equals this
+    /// stem.
     public mutating func share(_ row: RowContent) {
         if row.withKey(equals) { storage = row.bytes }
     }
 
-    /// Copies the stem out of the row that it shares.
+    /// Gives the stem its own copy of its bytes again, so that it no longer keeps a row's array alive.
     public mutating func unshare() { storage = Array(bytes) }
 
     private func equals(_ other: UnsafeRawBufferPointer) -> Bool {
@@ -50,6 +51,6 @@ extension Key {
     /// Reads `nameBytes` as the key of the first instance; nil unless they are well-formed.
     public init?(nameBytes: [UInt8]) { self.init(bytes: KeyStem.keyBytes(nameBytes[...])) }
 
-    /// The key of the name's first instance, which stands for the name.
+    /// The key of instance 1 of this name, which is used to identify the name regardless of instance.
     public var base: Key { instance == 1 && partition == 0 ? self : KeyStem(self).key }
 }

@@ -2,7 +2,8 @@
 public enum Shard {
     /// The number of shards, which is the same in every cluster and can never change.
     public static let count: UInt16 = 4096
-    /// The number of the extra shard that holds device tokens. Every node has a replica of it.
+    /// The ID of the extra shard that holds the device registry: devices, their tokens and topics. Every node has a
+    /// replica of it.
     public static let registry: UInt16 = 4096
 }
 

@@ -1,10 +1,10 @@
 /// A cluster's identity and founding parameters, created at bootstrap and identical on all its nodes.
 public struct BootstrapConfiguration: Hashable, Sendable {
-    /// 16 random bytes, in every mesh frame.
+    /// The cluster's ID: 16 random bytes, which every mesh frame carries.
     public var cluster: NodeID
     /// `[cluster] name` at bootstrap.
     public var name: String
-    /// Key of the shard hash; unrelated to any secret.
+    /// The two 64-bit words that seed the hash from keys to shards. They are not secret.
     public var shardSeed: [UInt64]
     /// The first voters with their names.
     public var voters: [Voter]

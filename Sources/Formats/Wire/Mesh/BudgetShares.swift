@@ -1,24 +1,27 @@
-/// A part of an app's `cluster_per_second`. Parts are relative, so the coordinator needs no settings to divide them.
+/// One node's share of an app's cluster-wide rate limit, `cluster_per_second`. Shares are fractions, so the coordinator
+/// can divide them without knowing the limit.
 public struct BudgetShare: Hashable, Sendable {
-    /// The parts that make up the whole of `cluster_per_second`.
+    /// The value of `parts` that stands for all of `cluster_per_second`.
     public static let whole: UInt32 = 1_000_000
     /// The most apps in one message.
     static let appsMax: Int = 65_535
 
     /// The name of the app.
     public var app: String
-    /// Millionths of the ceiling.
+    /// The share, in millionths of the app's `cluster_per_second`.
     public var parts: UInt32
 
     /// Makes a share.
     public init(app: String, parts: UInt32) { (self.app, self.parts) = (app, parts) }
 }
 
-/// What a lease request says about the apps that have a `cluster_per_second` limit.
+/// The part of a lease request that reports which shares of the apps' `cluster_per_second` limits the node holds and
+/// wants.
 public struct BudgetDemand: Hashable, Sendable {
-    /// The lease request whose shares the node uses. It will never use those of an earlier one again.
+    /// The number of the lease request whose granted shares the node now uses. It never returns to those of an earlier
+    /// one.
     public var appliedRequest: UInt64
-    /// Those shares; empty if their lease has expired.
+    /// The shares that the node now uses; empty if the lease that granted them has expired.
     public var held: [BudgetShare]
     /// The shares that the node could use.
     public var wanted: [BudgetShare]
@@ -39,7 +42,7 @@ extension BudgetShare: MeshCoded {
     }
 }
 
-/// Both fields exist from mesh protocol 2.2.
+/// Codes the budget fields of lease requests and grants. They exist from mesh protocol 2.2, and are empty before it.
 extension Coder {
     mutating func coded(shares: [BudgetShare]) -> [BudgetShare] {
         meshMinor >= 2 ? coded(shares, limit: BudgetShare.appsMax, smallest: 5) : []

@@ -3,21 +3,21 @@ public struct LogEntry: Hashable, Sendable {
     /// Longest payload in bytes.
     public static let bytesMax = 1 << 20
 
-    /// What an entry is.
+    /// The type of a log entry, which determines what its payload holds.
     public enum Kind: UInt8, Hashable, Sendable, CaseIterable {
         /// A no-op, with which a new leader begins its term.
         case nothing = 0
-        /// A command of the cluster state.
+        /// A command that changes the replicated cluster state.
         case command = 1
         /// A new set of voters and learners. `payload` is the output of `VoterSet.encoded`.
         case voters = 2
     }
 
-    /// Term of the leader that made it.
+    /// The Raft term of the leader that created the entry.
     public var term: UInt64
     /// The entry's position in the log, from 1.
     public var index: UInt64
-    /// What it is.
+    /// The entry's type, which determines what `payload` holds.
     public var kind: Kind
     /// The entry's contents.
     public var payload: [UInt8]
@@ -35,10 +35,10 @@ public struct LogEntry: Hashable, Sendable {
 public struct VoterSet: Hashable, Sendable {
     /// The voting members, sorted.
     public var voters: [NodeID]
-    /// Sorted; members that get the log and have no vote.
+    /// The members that receive the log but do not vote, sorted.
     public var learners: [NodeID]
 
-    /// Sorts both.
+    /// Creates the set, sorting `voters` and `learners`.
     public init(voters: [NodeID], learners: [NodeID] = []) {
         self.voters = voters.sorted()
         self.learners = learners.sorted()
@@ -62,7 +62,7 @@ public enum ConsensusMessage: Hashable, Sendable {
     /// A piece of a snapshot of the state at (`index`, `lastTerm`); `offset` counts from 0.
     case snapshot(
         term: UInt64, index: UInt64, lastTerm: UInt64, voters: VoterSet, offset: UInt32, bytes: [UInt8], isLast: Bool)
-    /// How much of the snapshot has arrived.
+    /// The response to `snapshot`: the sender has received the snapshot at `index` up to the byte `offset`.
     case snapshotTaken(term: UInt64, index: UInt64, offset: UInt32)
     /// The leader is stepping down and asks the receiver to start an election at once.
     case transfer(term: UInt64)

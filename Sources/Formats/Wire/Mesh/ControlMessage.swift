@@ -2,8 +2,8 @@
 public enum ControlMessage: Hashable, Sendable {
     /// A message about which nodes are alive.
     case membership(MembershipMessage)
-    /// The coordinator's log.
+    /// A Raft message, which elects the coordinator or replicates its log.
     case consensus(ConsensusMessage)
-    /// Leases and what members report.
+    /// A message between a member and the coordinator, such as a lease or a progress report.
     case coordination(CoordinationMessage)
 }

@@ -14,8 +14,8 @@ public enum CoordinationMessage: Hashable, Sendable {
     case leaseRefused(request: UInt64, term: UInt64, LeaseRefusal)
     /// The sender is not the coordinator, and names the node that it believes is.
     case notCoordinator(request: UInt64, coordinator: NodeID)
-    /// How far the sender has carried out the placement: owned shards that are active at their epoch, learners that are
-    /// synced, and shards that it has released for a handoff.
+    /// To the coordinator: which shards the sender serves, which of their replicas are in sync, and which shards it has
+    /// released for a handoff.
     case progress(Progress)
     /// The coordinator tells an owner to release these shards for another replica to own. It is repeated until the
     /// owner reports `released`. Entries with a past epoch are ignored.
@@ -31,21 +31,25 @@ public enum CoordinationMessage: Hashable, Sendable {
     case served([Progress.ShardEpoch])
     /// A node that starts with an existing data directory asks what the receiver's log records about that directory.
     case directoryAsked
-    /// The response to `directoryAsked`. It has the newest generation and `Member.mark` that the sender's log records
-    /// for the requester's data directory (zero if none), and the standing of the sender's own directory.
+    /// The response to `directoryAsked`. The `Incarnation` holds the newest generation and `Member.mark` that the
+    /// sender's log records for the requester's data directory, or zeros. The `DirectoryStanding` is that of the
+    /// sender's own directory.
     case directoryKnown(Incarnation, DirectoryStanding)
     /// To the coordinator: APNs says that the channel of this name (`Key.nameBytes`) does not exist.
     case channelLost(name: [UInt8])
-    /// To the coordinator: this channel ended so long ago that its app wants it deleted. Repeated until it is.
+    /// To the coordinator: this channel ended at least `delete_channels_after_ms` ago, and can be deleted at APNs. The
+    /// message is repeated until the channel is gone.
     case channelOver(name: [UInt8])
-    /// To the coordinator: create this channel unless it exists, and count it against the producer's limit. Since 2.2.
+    /// To the coordinator: create this channel unless it exists, and count it against the `channelsMax` channels that
+    /// `producer` may have. Since mesh protocol 2.2.
     case channelWanted(name: [UInt8], storesMessage: Bool, producer: [UInt8], channelsMax: UInt32)
-    /// To the coordinator: delete this channel if it exists. Since 2.2.
+    /// To the coordinator: delete this channel if it exists. Since mesh protocol 2.2.
     case channelUnwanted(name: [UInt8])
-    /// To the owner of the registry: APNs refused a device token of this kind and app. A `fault` of 0 means that the
-    /// token is dead.
+    /// To the owner of the device registry: APNs refused the device token `address`. `kind` is a raw
+    /// `Destination.Kind`. `fault` is a raw `TokenFault`, or 0 if the token is dead.
     case tokenRefused(kind: UInt8, app: String, address: [UInt8], fault: UInt8)
-    /// To the owner of the registry: APNs has accepted a push for a device token that was registered long ago.
+    /// To the owner of the device registry: APNs accepted a push to the device token `address`, so the token is still
+    /// in use although it was registered long ago.
     case tokenUsed(kind: UInt8, app: String, address: [UInt8])
 
     /// Longest token in bytes.
@@ -60,7 +64,8 @@ public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
     case unconfirmed = 2
     /// The directory was restored from a backup, and those of all other nodes may have been too.
     case restored = 3
-    /// The directory is older than the asker's log records, and the node has kept using it, so their histories differ.
+    /// The node has kept using a directory that is older than the one in the requester's log, so the two nodes'
+    /// histories differ.
     case diverged = 4
 }
 
@@ -68,7 +73,7 @@ public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
 public enum LeaseRefusal: UInt8, Hashable, Sendable, CaseIterable {
     /// The node is not a member yet; it will be enrolled.
     case notEnrolled = 1
-    /// The node's clock is more than 2 s off the median.
+    /// The node's clock is more than 2 s from the median of the cluster's clocks.
     case clockOff = 2
     /// The node was removed.
     case removed = 3
@@ -80,7 +85,7 @@ public enum LeaseRefusal: UInt8, Hashable, Sendable, CaseIterable {
 public struct Progress: Hashable, Sendable {
     /// Shards that the sender owns and serves, with the epoch.
     public var active: [ShardEpoch]
-    /// Learners and replicas that hold everything the sender (the owner) holds.
+    /// For shards that the sender owns, the replicas and learners that have caught up with it.
     public var synced: [ShardMember]
     /// Shards that the sender has released, and for which it has nothing in flight any more.
     public var released: [ShardEpoch]
@@ -94,9 +99,9 @@ public struct Progress: Hashable, Sendable {
 
     /// A shard at an epoch.
     public struct ShardEpoch: Hashable, Sendable {
-        /// 0…4096; 4096 is the registry.
+        /// 0…4095 for keys, or `Shard.registry` (4096), the extra shard that holds the device registry.
         public var shard: UInt16
-        /// The shard's epoch.
+        /// The shard's ownership epoch, which increases whenever the shard gets a new owner.
         public var epoch: UInt64
 
         /// Makes a pair.

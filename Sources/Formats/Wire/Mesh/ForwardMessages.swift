@@ -3,24 +3,24 @@
 public struct Forward: Hashable, Sendable {
     /// The sender's ID for the request, which the response and the receipts echo.
     public var request: UInt64
-    /// How many nodes have forwarded the request; the gateway limits this. The value 128 means that the sender cannot
-    /// reach the responsible node and asks the receiver to relay the request.
+    /// How many nodes have forwarded the request so far, which the gateway limits. The special value 128 asks the
+    /// receiver to relay the request, because the sender cannot reach the responsible node.
     public var hops: UInt8
-    /// The caller's name.
+    /// The name of the authenticated producer or admin that made the request. It is not an app's user ID.
     public var user: [UInt8]
     /// The caller's session, so that receipts can be routed back.
     public var session: UInt64
-    /// What is asked.
+    /// The forwarded request itself: an inspected event, or the frames of any other message.
     public var content: Content
-    /// The part of a split activity that the sender has chosen: the shard of a partition, or `Shard.registry` for the
-    /// activity itself. Events have none.
+    /// Which part of a split activity the request is for: the shard of one partition, or `Shard.registry` as a marker
+    /// for the activity itself. Nil if the sender has chosen none, and always for events.
     package var part: UInt16?
 
     /// The request, in a form that saves the receiver from repeating the sender's inspection.
     public enum Content: Hashable, Sendable {
         /// An event, and what the sender has found in its payload.
         indirect case event(Publish, Inspection)
-        /// Everything else: the frames of the caller's message.
+        /// Any request other than an event, as the frames of the caller's producer-protocol message.
         case frames([[UInt8]])
     }
 
@@ -40,7 +40,7 @@ public struct Forwarded: Hashable, Sendable {
     public var request: UInt64
     /// The caller's session.
     public var session: UInt64
-    /// True for the response, false for a receipt. Only receipts follow the response.
+    /// True if this is the response to the request, and false if it is a receipt for the request's event.
     public var isResponse: Bool
     /// The frames for the producer.
     public var frames: [[UInt8]]

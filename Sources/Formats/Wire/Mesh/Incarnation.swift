@@ -1,10 +1,11 @@
 /// Orders the gossip about a node: which run of the node it concerns, and how many suspicions that run has refuted.
 public struct Incarnation: Hashable, Comparable, Sendable {
-    /// The highest generation accepted from a peer. Generations are milliseconds since 1970, and this is beyond the
-    /// year 9999.
+    /// The highest generation accepted from a peer. Generations are based on the time in milliseconds since 1970, and
+    /// this is beyond the year 9999.
     public static let generationMax: UInt64 = 1 << 48
 
-    /// Increases with every start of the node, and is durable before the node sends its first message.
+    /// Identifies one run of the node's process. It increases with every start, and is on disk before the node sends
+    /// its first message.
     public var generation: UInt64
     /// Grows each time the node refutes a suspicion.
     public var counter: UInt32
@@ -15,7 +16,7 @@ public struct Incarnation: Hashable, Comparable, Sendable {
         self.counter = counter
     }
 
-    /// Generation first.
+    /// Orders by `generation`, and then by `counter`.
     public static func < (left: Incarnation, right: Incarnation) -> Bool {
         (left.generation, left.counter) < (right.generation, right.counter)
     }

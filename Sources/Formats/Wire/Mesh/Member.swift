@@ -1,4 +1,5 @@
-/// A node as it describes itself: everything but the ID may change with a start.
+/// A cluster node's description of itself: its identity, addresses and status. All but the ID may change when it
+/// restarts.
 public struct Member: Hashable, Sendable {
     /// Longest name and zone in bytes.
     public static let nameBytesMax = 64
@@ -9,7 +10,8 @@ public struct Member: Hashable, Sendable {
         var name, zone, control, data, producers: String
     }
 
-    /// A member is copied several times for each message to it, so its strings share one reference-counted box.
+    /// A reference-counted box for a member's strings. Members are copied for every message, and copying one reference
+    /// is cheaper than copying five strings.
     private final class SharedTexts: Hashable, Sendable, CustomStringConvertible {
         let texts: Texts
 
@@ -35,19 +37,19 @@ public struct Member: Hashable, Sendable {
         get { shared.texts.name }
         set { texts.name = newValue }
     }
-    /// Failure domain; empty when there is only one.
+    /// The node's failure domain, such as an availability zone; empty if none is configured.
     public var zone: String {
         get { shared.texts.zone }
         set { texts.zone = newValue }
     }
     /// The node's share of the shards relative to other nodes. The default is 100, and a node with 0 takes none.
     public var weight: UInt16
-    /// Where its control plane listens, `tcp://HOST:PORT`.
+    /// The node's ZeroMQ endpoint for control messages, as `tcp://HOST:PORT`.
     public var control: String {
         get { shared.texts.control }
         set { texts.control = newValue }
     }
-    /// Where its data plane listens.
+    /// The node's ZeroMQ endpoint for replication and forwarded requests, as `tcp://HOST:PORT`.
     public var data: String {
         get { shared.texts.data }
         set { texts.data = newValue }
@@ -57,7 +59,7 @@ public struct Member: Hashable, Sendable {
         get { shared.texts.producers }
         set { texts.producers = newValue }
     }
-    /// Highest minor version of the mesh protocol that it speaks.
+    /// The highest minor version of the mesh protocol that the node speaks.
     public var minor: UInt8
     /// Whether the node wants to hand off its shards and leave, permanently or until its next start.
     public var isDraining: Bool
@@ -70,19 +72,19 @@ public struct Member: Hashable, Sendable {
     public var isStranded = false
     /// The node was told that another process has its name, and has not been enrolled since. Only `join` carries this.
     public var isDuplicate = false
-    /// A counter that this run advances and stores in its data directory. A directory with a lower mark than the
-    /// cluster's log records is outdated.
+    /// A counter that the node increases while it runs, and stores in its data directory. If the node later starts from
+    /// a directory with a lower value than the cluster's log records, that directory is an outdated copy.
     public var mark: UInt32 = 0
 
-    /// The node is alive but cannot serve its shards.
+    /// Whether the node cannot serve its shards, because it cannot reach APNs, replicate or write to its disk.
     public var isHindered: Bool { isCutOff || isStranded || disk != .well }
 
     /// The node is leaving permanently: its replicas move to other nodes, and then it is removed. This is encoded as
     /// draining with weight 0, which `drain` produces in no other case.
     public var isLeaving: Bool { isDraining && weight == 0 }
 
-    /// Marks the member as draining, for good or until its next start. A member of weight 0 is not marked for a
-    /// temporary drain: it has no shards anyway, and the mark would mean `isLeaving`.
+    /// Marks the member as draining: permanently (which sets `weight` to 0), or until its next start. A temporary drain
+    /// does nothing if `weight` is already 0, because the member has no shards and would then appear to be `isLeaving`.
     public mutating func drain(forGood: Bool) {
         if forGood { weight = 0 }
         isDraining = forGood || weight > 0
@@ -106,8 +108,8 @@ public struct Member: Hashable, Sendable {
     /// Whether a byte is a valid value of `marks`.
     public static func areMarks(_ byte: UInt8) -> Bool { byte < 128 && DiskState(rawValue: byte >> 2 & 7) != nil }
 
-    /// `isDraining` (1), `isCutOff` (2), `disk` (times 4), `isStranded` (32) and `isDuplicate` (64) in one byte, as
-    /// frames and the coordinator's log have them.
+    /// The member's status packed into one byte, for mesh frames and the coordinator's log: `isDraining` in bit 0,
+    /// `isCutOff` in bit 1, `disk` in bits 2 to 4, `isStranded` in bit 5 and `isDuplicate` in bit 6.
     public var marks: UInt8 {
         get {
             let low: UInt8 = (isDraining ? 1 : 0) | (isCutOff ? 2 : 0)
@@ -150,7 +152,8 @@ public enum MemberState: UInt8, Hashable, Sendable, CaseIterable {
 public enum MemberUpdate: Hashable, Sendable {
     /// The member is alive in this incarnation, and this is how it describes itself.
     case alive(Member)
-    /// `by` says that the incarnation of the node is suspect, dead or has left; never `alive`.
+    /// The node `by` reports that this incarnation of `node` is suspect, is dead or has left. The state is never
+    /// `alive`.
     case verdict(MemberState, node: NodeID, incarnation: Incarnation, by: NodeID)
 
     /// The node that this is about.
@@ -161,7 +164,7 @@ public enum MemberUpdate: Hashable, Sendable {
         }
     }
 
-    /// Which incarnation it is about.
+    /// The incarnation of the node that this update is about.
     public var incarnation: Incarnation {
         switch self {
         case .alive(let member): member.incarnation

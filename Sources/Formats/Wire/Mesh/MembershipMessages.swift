@@ -21,11 +21,11 @@ public struct Gossip: Hashable, Sendable {
     }
 }
 
-/// A row of the full exchange: what the sender knows of one member.
+/// What the sender knows of one member, as an entry in the member list of an `exchange` message.
 public struct MemberRow: Hashable, Sendable {
-    /// How it described itself last.
+    /// The member's latest description of itself.
     public var member: Member
-    /// What the sender thinks of it.
+    /// Whether the sender considers the member alive, suspect, dead or gone.
     public var state: MemberState
 
     /// Makes a row.
@@ -55,15 +55,16 @@ public enum MembershipMessage: Hashable, Sendable {
     case refused(code: RefusalReason, detail: String)
     /// The sender is leaving.
     case leave(Incarnation)
-    /// A frame was addressed to a past generation of the sender. This carries the sender's current description.
+    /// Tells the receiver that it addressed a frame to an earlier run (generation) of the sender, and carries the
+    /// sender's current description.
     case wrongGeneration(Member)
 }
 
 /// Why a node may not join. Raw values are on the wire: never renumber.
 public enum RefusalReason: UInt8, Hashable, Sendable, CaseIterable {
-    /// `[cluster] name` differs.
+    /// The joining node has a different `[cluster] name` in its configuration.
     case otherName = 1
-    /// Both belong to clusters, and to different ones.
+    /// The joining node already belongs to a different cluster.
     case otherCluster = 2
     /// A live member has the same name but another ID: a second node was started under that name, or its disk was
     /// replaced.

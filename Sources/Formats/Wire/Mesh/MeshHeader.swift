@@ -20,10 +20,11 @@ public struct MeshHeader: Hashable, Sendable {
     public var target: NodeID
     /// The generation of the target that the sender expects; 0 matches any.
     public var targetGeneration: UInt64
-    /// The program that the sender runs. Since minor version 1: nil when sender or receiver speaks a lower one.
+    /// The Carillon release that the sender runs. Nil if the sender or the receiver speaks mesh protocol 2.0, which
+    /// lacks this field.
     public var release: ProgramVersion?
-    /// How much more data the sender has memory for, in MiB. The highest value means at least that much, or unknown.
-    /// Since minor version 3.
+    /// How much more data the sender has memory for, in MiB. `UInt16.max` means at least that much, or unknown. Since
+    /// mesh protocol 2.3.
     public var roomMebibytes: UInt16 = .max
 
     /// Makes a header.

@@ -9,7 +9,7 @@ public struct MeshOutbox: Sendable {
         /// The frame's header. A message with a different header starts a new frame.
         var header: MeshHeader
         var writer: DataFrameWriter
-        /// Numbers of the requests in the frame.
+        /// The `Forward.request` numbers of the forwarded requests in the frame, to report if it cannot be sent.
         var requests: [UInt64] = []
     }
 
@@ -18,7 +18,8 @@ public struct MeshOutbox: Sendable {
     private var dirty: [Int] = []
     /// How many messages were dropped because no frame can hold them.
     public private(set) var tooLarge: UInt64 = 0
-    /// Requests that could not be sent, to be taken by the owner of the outbox.
+    /// The `Forward.request` numbers of forwarded requests whose frames could not be sent. `takeUnsent` clears the
+    /// list.
     public private(set) var unsent: [UInt64] = []
 
     /// Makes an empty outbox.
@@ -62,13 +63,13 @@ public struct MeshOutbox: Sendable {
         outgoing[position].writer.reset(outgoing[position].header)
     }
 
-    /// The requests that could not be sent since the last time.
+    /// Returns and clears `unsent`, the numbers of the forwarded requests that could not be sent.
     public mutating func takeUnsent() -> [UInt64] {
         defer { unsent.removeAll() }
         return unsent
     }
 
-    /// Sends what was added since the last time.
+    /// Calls `send` with every frame that has messages, and empties those frames. `send` returns whether it succeeded.
     public mutating func flush(send: (Member, [UInt8]) -> Bool) {
         for position in dirty where !outgoing[position].writer.isEmpty { leave(position, send) }
         dirty.removeAll(keepingCapacity: true)

@@ -1,6 +1,6 @@
-/// A version of the program.
+/// A Carillon release number, such as 0.4.0.
 public struct ProgramVersion: Hashable, Sendable, CustomStringConvertible {
-    /// This program.
+    /// The release of this build.
     public static let current = ProgramVersion(0, 4, 0)
 
     var major: UInt8

@@ -1,8 +1,8 @@
 /// Identifies a change to a shard by the epoch of the owner that made it and that owner's count within the epoch.
 public struct ShardVersion: Hashable, Comparable, Sendable {
-    /// Ownership epoch, from 1; 0 is "nothing yet".
+    /// The shard's ownership epoch in which the change was made, from 1. It is 0 only in `zero`.
     public var epoch: UInt64
-    /// Counts the owner's changes from 1; (e, 1) opens the epoch and holds no row.
+    /// The change's number within its epoch, from 1. Change 1 only opens the epoch, and writes no rows.
     public var count: UInt64
 
     /// The version before all changes.
@@ -14,15 +14,15 @@ public struct ShardVersion: Hashable, Comparable, Sendable {
         self.count = count
     }
 
-    /// Epoch first.
+    /// Orders by `epoch`, and then by `count`.
     public static func < (left: ShardVersion, right: ShardVersion) -> Bool {
         (left.epoch, left.count) < (right.epoch, right.count)
     }
 }
 
-/// One row of a shard as it travels.
+/// One row of a shard with its version, as replication sends it.
 public struct ShardRow: Hashable, Sendable {
-    /// The change that wrote it. In `copies` the section's version.
+    /// The version of the change that wrote the row. In a `copies` message, it equals the version of the row's section.
     public var version: ShardVersion
     /// Its kind, key and value.
     public var content: RowContent
@@ -40,12 +40,12 @@ public struct ShardRow: Hashable, Sendable {
 }
 
 /// The messages between the replicas of shards, on the data plane. One sender's messages arrive in order but may be
-/// lost; watermarks reveal the gaps.
+/// lost. A replica notices a gap by its *watermark*, the version of the last change that it has.
 public enum ReplicationMessage: Hashable, Sendable {
     /// The changes in one of the owner's batches that concern the receiver. `stream` numbers these messages
     /// consecutively, per sender run and receiver.
     case copies(stream: UInt64, sections: [ReplicationSection])
-    /// Everything up to `stream` is durable, except the refused sections.
+    /// The response to `copies`: the messages numbered up to `stream` are on disk, except for the `refused` sections.
     case copied(stream: UInt64, refused: [SectionRefusal])
     /// A new owner asks a replica to refuse changes from earlier epochs.
     case promise([PromiseRequest])
@@ -54,11 +54,11 @@ public enum ReplicationMessage: Hashable, Sendable {
     /// Rows of a shard, for a replica that is behind or a new owner that has asked for them. If `isWhole` is set, the
     /// receiver drops every row that is in none of the pieces.
     case rows(RowsPiece)
-    /// Acknowledges a piece. After the last one, the rows up to `to` are durable.
+    /// Acknowledges a `RowsPiece`. After the last piece, it confirms that the rows up to version `to` are on disk.
     case rowsTaken(shard: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion)
     /// Requests missing rows: a replica or learner asks the owner, or a new owner asks a replica that is ahead.
     case rowsWanted([RowsRequest])
-    /// Count and hash of whole shards at a watermark.
+    /// The row counts and hashes of whole shards, which replicas compare to detect that their data differs.
     case digests([ShardDigest])
     /// Probes whether the data link works in both directions. The padding tests large messages.
     case linkAsked(number: UInt64, padding: [UInt8])
@@ -69,17 +69,17 @@ public enum ReplicationMessage: Hashable, Sendable {
     case partition(shard: UInt16, wantsRelay: Bool, body: [UInt8])
 }
 
-/// The changes of one shard.
+/// One change to one shard, as its owner replicates it: the rows written, with the change's version.
 public struct ReplicationSection: Hashable, Sendable {
-    /// Which shard.
+    /// The shard that was changed.
     public var shard: UInt16
     /// The version of this change.
     public var version: ShardVersion
-    /// The preceding version, which the receiver's watermark must match.
+    /// The version of the shard's preceding change, which must be the last one that the receiver has.
     public var previous: ShardVersion
-    /// Tombstones up to this change may be forgotten.
+    /// Replicas may drop the tombstones (records of deleted rows) with versions up to this one.
     public var purge: ShardVersion
-    /// The rows; their own `version` field is `version`.
+    /// The rows that the change wrote or deleted. Each has the section's `version`.
     public var rows: [ShardRow]
 
     /// Makes a section.
@@ -94,13 +94,13 @@ public struct ReplicationSection: Hashable, Sendable {
     }
 }
 
-/// A replica's refusal of a section.
+/// A replica's refusal to apply a `ReplicationSection`, with the state that it has instead.
 public struct SectionRefusal: Hashable, Sendable {
-    /// Which shard.
+    /// The shard whose change was refused.
     public var shard: UInt16
     /// The latest version that the refusing replica has.
     public var watermark: ShardVersion
-    /// The highest epoch it has promised.
+    /// The highest epoch that the replica has promised to an owner. It refuses changes from earlier epochs.
     public var promised: UInt64
 
     /// Makes a refusal.
@@ -113,9 +113,9 @@ public struct SectionRefusal: Hashable, Sendable {
 
 /// A new owner asks a replica to promise that it will refuse changes from earlier epochs.
 public struct PromiseRequest: Hashable, Sendable {
-    /// Which shard.
+    /// The shard that the sender now owns.
     public var shard: UInt16
-    /// The epoch that the placement gave to the asker.
+    /// The epoch that the coordinator assigned to the new owner.
     public var epoch: UInt64
 
     /// Makes a request.
@@ -127,7 +127,7 @@ public struct PromiseRequest: Hashable, Sendable {
 
 /// A replica's response to a `PromiseRequest`.
 public struct PromiseResponse: Hashable, Sendable {
-    /// Which shard.
+    /// The shard for which the promise was requested.
     public var shard: UInt16
     /// The promised epoch. If it is higher than the requested epoch, the request is refused.
     public var epoch: UInt64
@@ -147,11 +147,11 @@ public struct PromiseResponse: Hashable, Sendable {
 
 /// A request for rows from a node that is behind.
 public struct RowsRequest: Hashable, Sendable {
-    /// Which shard.
+    /// The shard whose rows are wanted.
     public var shard: UInt16
-    /// The epoch in which the asker is replica, learner or new owner.
+    /// The shard's epoch as the requester knows it, whether it is a replica, a learner or the new owner.
     public var epoch: UInt64
-    /// The latest version that the asker has.
+    /// The version of the last change that the requester has. It needs the rows after that.
     public var watermark: ShardVersion
 
     /// Makes a request.
@@ -167,24 +167,25 @@ public struct RowsPiece: Hashable, Sendable {
     /// The target size of a piece, in bytes.
     public static let bytesWanted = 65_536
 
-    /// Which shard.
+    /// The shard that the rows belong to.
     public var shard: UInt16
     /// The sender's epoch.
     public var epoch: UInt64
-    /// The receiver's watermark before the transfer.
+    /// The version of the last change that the receiver had before the transfer (its watermark).
     public var from: ShardVersion
-    /// The receiver's watermark after the last piece.
+    /// The version up to which the receiver has all changes once it has stored the last piece.
     public var to: ShardVersion
-    /// The version on which the owner's epoch began. A replica whose watermark is above it but in an earlier epoch has
-    /// changes that are not part of the shard's history.
+    /// The last version from earlier epochs that the current owner took over. A replica with a higher version from an
+    /// earlier epoch has changes that are not part of the shard's history.
     public var base: ShardVersion
-    /// All rows of the shard, not only those above `from`.
+    /// Whether the transfer has all rows of the shard, rather than only those changed after `from`.
     public var isWhole: Bool
     /// The number of this piece, from 0.
     public var piece: UInt32
-    /// Whether it is the last.
+    /// Whether this is the last piece of the transfer.
     public var isLast: Bool
-    /// Tombstones up to this change are forgotten.
+    /// The sender has dropped the tombstones (records of deleted rows) up to this version, and the receiver does so
+    /// too.
     public var purge: ShardVersion
     /// The rows with their versions.
     public var rows: [ShardRow]
@@ -209,9 +210,9 @@ public struct RowsPiece: Hashable, Sendable {
 
 /// Count and hash of a shard's rows.
 public struct ShardDigest: Hashable, Sendable {
-    /// Which shard.
+    /// The shard that this digest summarizes.
     public var shard: UInt16
-    /// The sender's watermark.
+    /// The version of the sender's last change to the shard. Digests are comparable only at equal versions.
     public var watermark: ShardVersion
     /// The number of rows, including tombstones.
     public var count: UInt32

@@ -6,17 +6,19 @@ public struct RowContent: Hashable, Sendable {
     /// The key, followed by the value.
     public let storage: SplicedBytes
     private let shortKeyCount: UInt16
-    /// What the row holds: `StoredKind`'s number.
+    /// The type of data in the row, as the raw value of a `StoredKind`.
     public let kind: UInt8
-    /// False for a tombstone.
+    /// Whether the row has a value. False for a tombstone, which records that the row was deleted.
     public let hasValue: Bool
 
-    /// Takes bytes that are joined already. A key has at most `ShardRow.keyBytesMax`.
+    /// Creates a row from `bytes`, which holds the key followed by the value. `keyCount` is the key's length, at most
+    /// `ShardRow.keyBytesMax`.
     public init(kind: UInt8, bytes: [UInt8], keyCount: Int, hasValue: Bool = true) {
         self.init(kind: kind, storage: SplicedBytes(bytes), keyCount: keyCount, hasValue: hasValue)
     }
 
-    /// The same for bytes that may be spliced.
+    /// Creates a row from `storage`, which holds `keyCount` bytes of key followed by the value, and may borrow some of
+    /// them from another array.
     public init(kind: UInt8, storage: SplicedBytes, keyCount: Int, hasValue: Bool = true) {
         self.kind = kind
         self.storage = storage
@@ -27,13 +29,13 @@ public struct RowContent: Hashable, Sendable {
     /// Copies a key and a value; nil makes a tombstone.
     public init(kind: UInt8, key: [UInt8], value: [UInt8]?) { self.init(kind: kind, joining: key[...], value?[...]) }
 
-    /// The same for parts of arrays.
+    /// Creates a row by copying a key and a value from slices. A nil value makes a tombstone.
     public init(kind: UInt8, joining key: ArraySlice<UInt8>, _ value: ArraySlice<UInt8>?) {
         let bytes = key.withUnsafeBytes { key in (value ?? []).withUnsafeBytes { [UInt8](joining: key, $0) } }
         self.init(kind: kind, bytes: bytes, keyCount: key.count, hasValue: value != nil)
     }
 
-    /// The key, followed by the value. It is a copy only if the row is spliced.
+    /// The key, followed by the value. This allocates a copy only if `storage` borrows bytes from another array.
     @inlinable public var bytes: [UInt8] { storage.array }
 
     /// The length of the key, and so where the value begins.

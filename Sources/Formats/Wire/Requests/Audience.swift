@@ -4,7 +4,7 @@ public import LiveActivity
 public struct Audience: Hashable, Sendable {
     /// One device, under the names with which it was registered.
     public struct Device: Hashable, Sendable {
-        /// Empty for a device that was registered without a user.
+        /// Your ID for the device's user; empty for a device that was registered without one.
         public var user: String
         /// Your ID for the device.
         public var device: String
@@ -53,12 +53,12 @@ public struct Audience: Hashable, Sendable {
     /// How many topics, users and devices are named.
     package var count: Int { topics.count + users.count + devices.count }
 
-    /// The header field to name in a refusal.
+    /// The name of the first audience list that is not empty (`topics`, `users` or `devices`), for use in an error.
     package var firstField: String { !topics.isEmpty ? "topics" : !users.isEmpty ? "users" : "devices" }
 }
 
 extension Audience {
-    /// Returns nil if the header has no list, or only empty ones.
+    /// Reads the audience from a publish header. Nil if `topics`, `users` and `devices` are all absent or empty.
     static func read(_ header: inout HeaderReader) throws(WireFault) -> Audience? {
         var audience = Audience()
         audience.topics = try names("topics", atMost: topicsMax, &header)

@@ -9,7 +9,7 @@ public struct Batch: Hashable, Sendable {
     /// One request of a batch, or why it cannot be read.
     public typealias Item = Result<ProducerMessage, WireFault>
 
-    /// The number of the batch, for the refusal of one that cannot be read.
+    /// The batch's own sequence number, which is used only in the `nack` for a batch that cannot be read.
     public var sequence: Int64
     /// The requests in their order: `publish`, `register` and `unregister`.
     public var items: [Item]
@@ -23,7 +23,7 @@ public struct Batch: Hashable, Sendable {
     init(_ header: inout HeaderReader, _ frames: [[UInt8]]) throws(WireFault) {
         sequence = try header.requireSequence()
         let count = Int(try header.require("items", in: 1...Int64(ProducerProtocol.batchItemsMax)))
-        // The listener cuts off the frames of a longer message.
+        // Refuse an overlong batch here, because the listener has already dropped its frames beyond `requestFramesMax`.
         guard frames.count <= ProducerProtocol.batchFramesMax else {
             throw WireFault(
                 .malformed, "a batch may have \(ProducerProtocol.batchFramesMax) frames", sequence: sequence)
@@ -42,7 +42,7 @@ public struct Batch: Hashable, Sendable {
     }
 
     private static func item(_ frames: [[UInt8]], _ next: inout Int, _ sequence: Int64) throws(WireFault) -> Item {
-        // Without its command, the end of an item is unknown, so the whole batch is refused.
+        // An item's command determines how many frames it has. If that cannot be read, the whole batch is refused.
         var header = try HeaderReader.open(
             [ProducerProtocol.tag, frames[next]], headerBytesMax: ProducerProtocol.publishHeaderBytesMax)
         guard let command = try header.name("command", limit: 32) else {

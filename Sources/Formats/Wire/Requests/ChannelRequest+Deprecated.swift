@@ -12,7 +12,8 @@ extension StoragePolicy {
     public static var newest: StoragePolicy { .mostRecent }
 }
 
-/// The `String` raw values of 0.1. In a protocol extension, they rank below the enum's own `UInt8` raw values.
+/// Keeps the `String` raw values that `StoragePolicy` had in 0.1 compiling. They are in a protocol extension so that
+/// the compiler prefers the enum's own `UInt8` raw values.
 extension RawRepresentable where Self == StoragePolicy {
     /// The spelling in the producer protocol.
     @available(*, deprecated, renamed: "word")

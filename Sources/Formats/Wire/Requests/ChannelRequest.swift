@@ -1,11 +1,11 @@
 internal import Codes
 public import LiveActivity
 
-/// `channel`: asks for a channel by name, or about channels. The response is `channel`.
+/// `channel`: creates, deletes, shows or lists an app's broadcast channels. The response is a `ChannelsAnswer`.
 public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "channel"
 
-    /// What is to be done.
+    /// The operation that a `ChannelRequest` asks for.
     public enum Action: String, Sendable, CaseIterable {
         /// Creates the channel, or returns the existing one.
         case create
@@ -15,14 +15,14 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         case list
         /// Shows one channel.
         case show
-        /// Lists where APNs and the catalogue differ; changes nothing. Admin.
+        /// Lists the channels that only APNs or only the cluster's catalog has, and changes nothing. For admins only.
         case reconcile
         /// Deletes, by ID, a channel that exists at APNs but has no name in the catalogue. Admin.
         case discard
         /// Gives a channel back an APNs ID that it had before. Admin.
         case restore
 
-        /// Whether it is about the channel of one name.
+        /// Whether the action is about one channel, so that the request must give its name.
         var isNamed: Bool {
             switch self {
             case .create, .delete, .show, .restore: true
@@ -31,29 +31,32 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         }
     }
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
-    /// What is to be done.
+    /// The operation to perform.
     public var action: Action
-    /// The app.
+    /// The name of the app whose channels the request is about.
     public var app: String
     /// The channel's name; empty for `list`, `reconcile` and `discard`.
     public var channel: String
-    /// For `discard` and `restore`: Apple's ID, base64. For `create`: an existing channel to adopt, as an admin.
+    /// A base64 APNs channel ID: the one to `discard` or `restore` or, for `create`, an existing channel that an admin
+    /// wants to adopt. Otherwise empty.
     public var channelID: String
-    /// For `create`; nil: the app's default.
+    /// For `create`: what APNs keeps for offline devices. Nil uses the app's default.
     public var storage: StoragePolicy?
-    /// For `list`: names after this one, in the order of their bytes; for `reconcile`: IDs; empty: from the first.
+    /// The page begins after this channel name (for `list`) or channel ID (for `reconcile`), in byte order. Empty for
+    /// the first page.
     public var after: String
-    /// For `list` and `reconcile`: at most so many, 1…500; nil: 500.
+    /// For `list` and `reconcile`: the page size, from 1 to 500. Nil means 500.
     public var limit: Int?
-    /// The environment of the device that is to subscribe. The request is refused if the app's channels are not there.
+    /// The APNs environment of the device that will subscribe, or nil. The request is refused if the app's channels are
+    /// in the other one.
     public var environment: TokenEnvironment?
 
     /// Whether it adopts an existing APNs channel instead of creating one.
     package var isAdoption: Bool { action == .create && !channelID.isEmpty }
 
-    /// Makes the message; `CarillonProducer` sets the number itself.
+    /// Creates the request. `CarillonProducer` assigns `sequence` when it sends it.
     public init(
         sequence: Int64 = 0, action: Action, app: String, channel: String = "", channelID: String = "",
         storage: StoragePolicy? = nil, after: String = "", limit: Int? = nil

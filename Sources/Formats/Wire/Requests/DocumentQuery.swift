@@ -15,8 +15,8 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         /// The channels and activities whose devices have lacked the newest state longest, and what each is waiting
         /// for.
         case waiting
-        /// The channels and activities whose names contain a text. The node scans in pages; `after` is where the
-        /// previous page ended.
+        /// One page of the channels and activities whose names contain the text `holding`. `after` is where the
+        /// previous page ended, or 0.
         case names(holding: String, after: Int64)
         /// The details of a channel or activity, and what its devices showed `at` a time in milliseconds since 1970.
         /// Its owner responds, whichever node is asked. The document lists one page of the subscribers whose user or
@@ -26,9 +26,10 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         case phone(String)
     }
 
-    /// What a query for names lists instead of all names. The document repeats it, since older nodes ignore it.
+    /// Narrows a `.names` query to one status, or makes it list topics or scheduled starts instead. The response
+    /// repeats the choice, so that a client can tell when an older node has ignored it.
     package enum List: String, CaseIterable, Sendable {
-        /// The names that have this status.
+        /// Only the channels and activities that have this status.
         case live, scheduled, ended, failing
         case topics
         /// The scheduled starts.
@@ -39,9 +40,9 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         case status, shards, trace, keys, waiting, names, name, phone
     }
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
-    /// What is asked for.
+    /// Which document is requested.
     public var subject: Subject
     /// The name of the node that should respond; nil for the node that receives the request.
     public var node: String?

@@ -2,7 +2,7 @@
 public struct Hello: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "hello"
 
-    /// Echoed by `ready`.
+    /// The request's sequence number, which the `ready` response echoes.
     public var sequence: Int64
     /// What the client calls itself, for logs: name and version.
     public var client: String

@@ -1,13 +1,15 @@
 /// An event's overrides of its app's lifecycle settings, in seconds. A nil field uses the app's setting.
 public struct LifecycleOptions: Hashable, Sendable {
-    /// Up to 30 days.
+    /// The allowed range, in seconds, of `stale_after_s`, `end_after_idle_s` and `start_expiration_s`: up to 30 days.
     package static let durations: ClosedRange<Int64> = 0...2_592_000
-    /// iOS removes an ended activity after four hours at the latest.
+    /// The allowed range of `dismiss_after_s`, in seconds. -1 leaves it to iOS, which removes an ended card after four
+    /// hours at the latest.
     package static let dismissals: ClosedRange<Int64> = -1...14_400
 
-    /// Sets `stale-date` on a start or update that has none. 0 sets none.
+    /// Sets `stale-date` this many seconds ahead on a start or update that has none. 0 sets no date.
     public var staleAfterSeconds: Int32?
-    /// Sets `dismissal-date` on an end that has none. 0 dismisses immediately, and -1 leaves it to iOS.
+    /// Sets `dismissal-date` this many seconds ahead on an end that has none. 0 dismisses at once, and -1 leaves it to
+    /// iOS.
     public var dismissAfterSeconds: Int32?
     /// Ends the instance if no further event arrives within this time. 0 never ends it.
     public var endAfterIdleSeconds: Int32?

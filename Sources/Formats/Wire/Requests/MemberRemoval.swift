@@ -3,14 +3,14 @@
 public struct MemberRemoval: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "member-remove"
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
     /// Name of the member.
     public var node: String
     /// Whether to remove the member even if it may hold the only replicas of some data.
     public var acceptsLoss: Bool
 
-    /// Makes the message; `CarillonProducer` sets the number itself.
+    /// Creates the request. `CarillonProducer` assigns `sequence` when it sends it.
     public init(sequence: Int64 = 0, node: String, acceptsLoss: Bool = false) {
         self.sequence = sequence
         self.node = node

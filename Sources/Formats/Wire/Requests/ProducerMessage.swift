@@ -4,15 +4,15 @@ import Codes
 public enum ProducerMessage: Hashable, Sendable {
     /// Opens a session.
     case hello(Hello)
-    /// An event.
+    /// Publishes a start, update or end.
     case publish(Publish)
     /// Many publishes and registrations, each with its own response.
     case batch(Batch)
-    /// Asks for the most recent message.
+    /// Asks for the latest event of a channel or activity, with its payload.
     case get(Get)
     /// Asks what became of an event.
     case status(StatusQuery)
-    /// Adds a token to an activity.
+    /// Registers an update token for an activity, or a push-to-start or ordinary token for a device.
     case register(Registration)
     /// Removes a registered token.
     case unregister(Registration)
@@ -22,7 +22,7 @@ public enum ProducerMessage: Hashable, Sendable {
     case forget(Forget)
     /// Creates, deletes, lists or shows channels.
     case channel(ChannelRequest)
-    /// Asks whether the node is there; the number is echoed.
+    /// Checks that the node responds. The `pong` response echoes the sequence number.
     case ping(sequence: Int64)
     /// Closes the session; answered by `bye` once everything before it is answered.
     case bye(sequence: Int64)
@@ -141,7 +141,7 @@ extension ProducerMessage {
         return message
     }
 
-    /// The message's frames, as they follow the routing identity.
+    /// Encodes the message as ZeroMQ frames, without the routing identity.
     public func frames() -> [[UInt8]] {
         let tag = ProducerProtocol.tag
         switch self {

@@ -4,11 +4,11 @@ public import LiveActivity
 public struct Publish: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "publish"
 
-    /// Echoed by the `ack` or `nack`.
+    /// The request's sequence number, which the `ack` or `nack` echoes.
     public var sequence: Int64
-    /// What the event is for; the channel when it is for an activity as well.
+    /// The channel or activity that gets the event. If the event goes to both, this is the channel.
     public var target: Target
-    /// The activity that gets the event too, when `target` is a channel; nil: none. It names no instance.
+    /// An activity that also gets the event when `target` is a channel, or nil. Its `instance` is always nil.
     public var activity: Target?
     /// The caller's ID for the event. A repeated one is acknowledged, but not sent again.
     public var id: EventID
@@ -16,7 +16,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var event: EventKind?
     /// Keeps later updates from replacing the event until it is sent or expires, and lets it use the reserved budget.
     public var important: Bool
-    /// `apns-priority`, 5 or 10; nil: the node's choice.
+    /// The `apns-priority`, 5 or 10. Nil lets the node choose by the kind of event.
     public var priority: UInt8?
     /// The producer's own version of the state. An event with a lower revision than the stored one is refused as
     /// superseded.
@@ -35,7 +35,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var fallback: Bool
     /// Whether receipts are wanted for this event.
     public var receipts: Bool
-    /// When the newest instance has ended, this event begins the next one.
+    /// Whether this event begins a new instance if the newest one has ended, instead of being refused.
     public var begin: Bool
     /// Treats an update with an alert as a plain one: its default priority is 5, and a later update may replace it.
     public var conflate: Bool
@@ -47,10 +47,11 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var lifecycle: LifecycleOptions = LifecycleOptions()
     /// The APNs payload.
     public var payload: [UInt8]
-    /// Replaces the key's future events. An empty list clears them, and nil leaves them.
+    /// The future updates and end that replace the key's timeline. An empty list clears it, and nil leaves it
+    /// unchanged.
     public var timeline: [TimelineEntry]?
 
-    /// Makes the message; `CarillonProducer` sets the number itself.
+    /// Creates the request. `CarillonProducer` assigns `sequence` when it sends it.
     public init(
         sequence: Int64 = 0, target: Target, id: EventID, payload: [UInt8], event: EventKind? = nil,
         important: Bool = false, priority: UInt8? = nil, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
@@ -98,10 +99,10 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         device = ""
         fallback = false
         payload = []
-        // Most events have no further members, and skip the look-ups.
+        // Most events have none of the fields below, so skip looking for them when every field has been read.
         guard header.hasUnreadMembers else { return }
         let limit = ProducerProtocol.subjectBytesMax
-        // Some producers write every field, and leave those that do not apply empty.
+        // Allow an empty `user` or `device` except on a start, because some producers always write every field.
         user = event == .start ? try header.subject("user") : try header.text("user", limit: limit)
         device = event == .start ? try header.subject("device") : try header.text("device", limit: limit)
         fallback = try header.flag("fallback")
@@ -147,7 +148,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         audience?.write(&header)
         header.flag("replace", replace)
         if let timeline { header.objects("timeline", timeline) { $1.write(&$0) } }
-        // Without this, a node of release 0.4 would ignore both fields.
+        // With `strict`, a node of release 0.4 refuses `replace` and `timeline` instead of silently ignoring them.
         header.flag("strict", replace || timeline != nil)
     }
 }

@@ -23,7 +23,7 @@ public struct PushToken: Hashable, Sendable, CustomStringConvertible, CustomDebu
     /// Parses hexadecimal text; nil if it is not a valid token.
     public init?(_ text: String) { self.init(text.utf8) }
 
-    /// `a1b2…9f`: enough to tell two apart, too little to use.
+    /// The token abbreviated for logs, such as `a1b2…9f`, which cannot be used to push to the device.
     public var description: String {
         guard digits.count > 16 else { return "…" }
         return String(decoding: digits.prefix(4), as: UTF8.self) + "…"

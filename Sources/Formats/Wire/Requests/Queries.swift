@@ -1,10 +1,10 @@
-/// `get`: asks for the most recent message of a key. The response is `state`.
+/// `get`: asks for the latest event of a channel or activity, with its payload. The response is a `RecordState`.
 public struct Get: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "get"
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
-    /// What is asked for.
+    /// The channel or activity whose latest event is requested.
     public var target: Target
 
     /// Makes the message.
@@ -28,11 +28,11 @@ public struct Get: Hashable, Sendable, HeaderCoded {
 public struct StatusQuery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "status"
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
-    /// What the event was for.
+    /// The channel or activity to which the event was published.
     public var target: Target
-    /// The event; one of the last 16 of its key.
+    /// The event's ID. A key remembers the outcomes of only its last 16 events.
     public var id: EventID
 
     /// Makes the message.
@@ -60,7 +60,7 @@ public struct StatusQuery: Hashable, Sendable, HeaderCoded {
 public struct ActivityQuery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "activity"
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
     /// The activity.
     public var target: Target
@@ -87,9 +87,9 @@ public struct ActivityQuery: Hashable, Sendable, HeaderCoded {
 public struct Forget: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "forget"
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
-    /// The channel or activity; its instance is not looked at.
+    /// The channel or activity to forget. Its `instance` is ignored.
     public var target: Target
 
     /// Makes the message.

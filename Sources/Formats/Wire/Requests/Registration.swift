@@ -18,9 +18,9 @@ public struct Registration: Hashable, Sendable {
         case ended
     }
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
-    /// The app.
+    /// The name of the app that the token belongs to.
     public var app: String
     /// The activity that an update token follows; nil for the other kinds, which belong to a device.
     public var target: Target?
@@ -30,7 +30,7 @@ public struct Registration: Hashable, Sendable {
     public var token: PushToken
     /// The token's APNs environment. With nil, a known token keeps its own and a new one uses the app's.
     public var environment: TokenEnvironment?
-    /// Which kind it is.
+    /// Whether this is an update token, a push-to-start token or a token for ordinary notifications.
     public var kind: TokenKind
     /// The attributes type that a push-to-start token starts; empty for the other kinds.
     public var attributesType: String
@@ -42,7 +42,7 @@ public struct Registration: Hashable, Sendable {
     /// For `unregister` of an update token: the reason, if one was given.
     public var reason: Reason?
 
-    /// Makes the registration of an update token; `CarillonProducer` sets the number itself.
+    /// Creates the registration of an update token. `CarillonProducer` assigns `sequence` when it sends it.
     public init(
         sequence: Int64 = 0, target: Target, token: PushToken, user: String = "", device: String = "",
         reason: Reason? = nil

@@ -3,14 +3,14 @@
 public struct Reload: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "reload"
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
     /// Report what the reload would do, without applying it.
     public var isTrial: Bool
     /// The node to reload; nil means the one that receives the request.
     package var node: String?
 
-    /// Makes the message; `CarillonProducer` sets the number itself.
+    /// Creates the request. `CarillonProducer` assigns `sequence` when it sends it.
     public init(sequence: Int64 = 0, isTrial: Bool = false) {
         self.sequence = sequence
         self.isTrial = isTrial

@@ -3,12 +3,12 @@
 public struct ShardRecovery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "shard-recover"
 
-    /// Echoed by the response.
+    /// The request's sequence number, which the response echoes.
     public var sequence: Int64
-    /// 0…4096; nil: every shard that is stuck.
+    /// The shard to recover: 0…4095, or `Shard.registry` (4096) for the device registry. Nil recovers all stuck shards.
     public var shard: UInt16?
 
-    /// Makes the message; `CarillonProducer` sets the number itself.
+    /// Creates the request. `CarillonProducer` assigns `sequence` when it sends it.
     public init(sequence: Int64 = 0, shard: UInt16?) {
         self.sequence = sequence
         self.shard = shard

@@ -18,10 +18,11 @@ public struct Target: Hashable, Sendable {
         instance = key.instance
     }
 
-    /// The key, when `newest` is the newest instance.
+    /// Returns the key of the requested instance or, if none was requested, of the instance `newest`.
     public func key(newest: UInt32) -> Key { name.with(instance: instance ?? newest) }
 
-    /// The same instance in one partition of the activity. The partition is not written to headers.
+    /// Returns this target for the activity's partition in `shard` or, for nil, for the activity itself. The partition
+    /// is not encoded in protocol headers.
     package func with(partitionShard shard: UInt16?) -> Target {
         Target(name: name.with(partitionShard: shard), instance: instance)
     }
@@ -43,7 +44,8 @@ public struct Target: Hashable, Sendable {
         instance = try header.integer("instance", in: 1...Int64(UInt32.max)).map { UInt32($0) }
     }
 
-    /// Reads `app`, `channel`, `activity` or both, and `instance`: a publish may be for a channel and an activity.
+    /// Reads the targets of a publish, which may name a channel, an activity or both. With both, it returns the channel
+    /// first, and otherwise `activity` is nil.
     static func oneOrBoth(_ header: inout HeaderReader) throws(WireFault) -> (Target, activity: Target?) {
         let app = try header.requireName("app", limit: Key.appBytesMax)
         let channel = try header.name("channel", limit: Key.nameBytesMax)

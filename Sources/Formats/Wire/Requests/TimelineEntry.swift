@@ -6,7 +6,7 @@ public struct TimelineEntry: Hashable, Sendable {
     /// Most entries of a timeline.
     public static let countMax: Int = 16
 
-    /// When it is due, in milliseconds since 1970. An entry in the past is due at once.
+    /// When the entry is due, in milliseconds since 1970. An entry in the past is due at once.
     public var atMilliseconds: Int64
     /// An APNs payload whose `aps.event` is `update` or, in the last entry, `end`. Without `content-state`, it takes
     /// the state that is the newest when it is due.
@@ -30,7 +30,7 @@ public struct TimelineEntry: Hashable, Sendable {
         self.lifecycle = lifecycle
     }
 
-    /// Scans the payload.
+    /// The entry's event kind, and whether it has an alert and a state. Each access parses the payload.
     package var summary: TimelinePayload.Summary { TimelinePayload.Summary(payload) }
 
     /// How messages name an entry or one of its fields, such as `timeline[2].at_ms`.
@@ -64,9 +64,10 @@ extension TimelineEntry {
     }
 }
 
-/// The header has the entries' fields, and each payload has a frame of its own.
+/// The encoding of a timeline in a `publish`: the entries' options are in the header, and each payload is a frame.
 extension TimelineEntry {
-    /// Returns nil if the header has no `timeline`. The payloads are left empty.
+    /// Reads the `timeline` entries of a publish header, with empty payloads for `fill` to set. Nil if there is no such
+    /// field.
     static func read(_ header: inout HeaderReader) throws(WireFault) -> [TimelineEntry]? {
         guard header.has("timeline") else { return nil }
         let isStrict: Bool = try header.flag("strict")
@@ -101,7 +102,7 @@ extension TimelineEntry {
         }
     }
 
-    /// Reads a timeline without an event.
+    /// Decodes a timeline on its own, from a JSON header with only a `timeline` field and one payload for each entry.
     package static func read(header: [UInt8], payloads: ArraySlice<[UInt8]>) -> Result<[TimelineEntry], WireFault> {
         Result { () throws(WireFault) in
             var reader = HeaderReader(bytes: header, members: try HeaderScanner.members(ofHeader: header))

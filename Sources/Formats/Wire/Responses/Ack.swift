@@ -2,13 +2,14 @@
 public struct Ack: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "ack"
 
-    /// The `publish`'s number.
+    /// The sequence number of the `publish` that this acknowledges.
     public var sequence: Int64
-    /// The instance that took the event.
+    /// The instance of the activity or channel in which the event was stored.
     public var instance: UInt32
-    /// First half of the record's version: grows when the key's owner changes.
+    /// The ownership epoch of the key's shard. The pair (`epoch`, `version`) increases with each event of the key.
     public var epoch: Int64
-    /// Second half of the record's version: grows with every event of the key.
+    /// The event's number, to be compared together with `epoch`. In a `repeated` ack, the pair can be higher than it
+    /// was originally, so do not order events by it then.
     public var version: Int64
     /// The number of replicas that have written the event.
     public var copies: Int
@@ -22,16 +23,16 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
     /// The activity's instance and version for a publish that named both a channel and an activity. The ack's own
     /// fields are then the channel's.
     public struct Half: Hashable, Sendable {
-        /// The instance that took the event.
+        /// The instance of the activity in which the event was stored.
         public var instance: UInt32
-        /// First half of the record's version.
+        /// Like `Ack.epoch`, for the activity: the ownership epoch of its shard.
         public var epoch: Int64
-        /// Second half of the record's version.
+        /// Like `Ack.version`, for the activity: the event's number, to be compared together with `epoch`.
         public var version: Int64
-        /// The activity had the event before.
+        /// Whether the activity already knew this event ID, so that nothing was stored or sent again for it.
         public var repeated: Bool
 
-        /// Makes the half.
+        /// Creates the activity's part of an ack.
         public init(instance: UInt32, epoch: Int64, version: Int64, repeated: Bool = false) {
             self.instance = instance
             self.epoch = epoch

@@ -4,29 +4,29 @@ import LiveActivity
 public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "activity"
 
-    /// The request's number.
+    /// The sequence number of the request that this responds to.
     public var sequence: Int64
-    /// App and name, with the newest instance.
+    /// The activity's key, with its newest instance.
     public var key: Key
     /// `none` before the first event, else `live` or `ended`.
     public var state: String
-    /// The newest event; empty before the first.
+    /// The kind of the newest event (`start`, `update` or `end`); empty before the first.
     public var event: String
     /// How many tokens follow the instance, quarantined ones not counted.
     public var tokenCount: UInt32
-    /// Tokens that follow it and those in quarantine, at most 100.
+    /// The activity's update tokens, including quarantined ones: at most 100.
     public var tokens: [TokenView]
-    /// Devices on which it was to be started, at most 100.
+    /// The state of the activity's start on each targeted device: at most 100.
     public var starts: [StartView]
     /// The counts of all starts; nil if the latest instance has had none, or if the node runs release 0.2.
     public var funnel: FunnelView?
     /// How many starts are not due yet.
     public var scheduledCount: Int = 0
-    /// The earliest 20 of them.
+    /// The starts that are not due yet: the earliest 20 at most.
     public var scheduled: [ScheduledStartView] = []
-    /// Nil if the instance has no timeline.
+    /// The instance's timeline with the result of each entry; nil if it has none.
     public var timeline: TimelineView?
-    /// When its scheduled end is due, in milliseconds since 1970; nil if it has none.
+    /// When the activity's scheduled end is due, in milliseconds since 1970; nil if it has none.
     public var endsAtMilliseconds: Int64?
 
     /// Makes the message.
@@ -77,7 +77,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
 
 /// A token as reports show it, in abbreviated form.
 public struct TokenView: Hashable, Sendable {
-    /// Which of APNs' tokens it is.
+    /// Whether this is an update token, a push-to-start token or a token for ordinary notifications.
     public var kind: Registration.TokenKind
     /// The token's first and last digits; see `PushToken.description`.
     public var token: String
@@ -146,13 +146,13 @@ public struct StartView: Hashable, Sendable {
     public var user: String
     /// The caller's name for the device.
     public var device: String
-    /// Which instance of the activity.
+    /// The instance of the activity that the start belongs to.
     public var instance: UInt32
     /// A start state from section 5 of Docs/Protocol/Producer.md, such as `sending`, `pending`, `unknown` or `joined`.
     public var state: String
-    /// Since when, in milliseconds since 1970.
+    /// When the start entered its current `state`, in milliseconds since 1970.
     public var sinceMilliseconds: Int64
-    /// Why it failed; empty otherwise.
+    /// Why the start failed; empty if it has not.
     public var reason: String
     /// Why the device has, gets or lacks the card now, such as `shown` or `dismissed`; empty if that is not known.
     public var card: String = ""

@@ -1,14 +1,14 @@
 public import LiveActivity
 
 extension ChannelDescription {
-    /// Always 1 in a node's response, as in 0.1.
+    /// Deprecated and meaningless: nodes always send 1, as release 0.1 did.
     @available(*, deprecated, message: "Use the instance that CarillonProducer.get returns.")
     public var instance: UInt32 {
         get { legacyInstance }
         set { legacyInstance = newValue }
     }
 
-    /// Always 0 in a node's response, as in 0.1.
+    /// Deprecated and meaningless: nodes always send 0, as release 0.1 did.
     @available(*, deprecated, message: "Nodes do not report when a channel was created.")
     public var createdAtMilliseconds: Int64 {
         get { legacyCreatedAt }

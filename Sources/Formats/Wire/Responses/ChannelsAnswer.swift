@@ -1,18 +1,18 @@
 public import LiveActivity
 
-/// A channel as the catalogue knows it.
+/// A broadcast channel as the cluster's channel catalog describes it.
 public struct ChannelDescription: Hashable, Sendable {
-    /// Where a channel is in its life.
+    /// The lifecycle state of a channel.
     public enum State: String, Sendable, CaseIterable {
-        /// APNs is being asked.
+        /// APNs has been asked to create the channel, and has not confirmed it yet.
         case creating
         /// The channel can be published to.
         case active
         /// APNs is being asked to delete it.
         case deleting
-        /// Deleted.
+        /// The channel has been deleted.
         case deleted
-        /// APNs refused; the reason says why.
+        /// APNs refused the request for the channel. `reason` says why.
         case failed
         /// The catalogue has the channel, but APNs does not.
         case missing
@@ -22,9 +22,9 @@ public struct ChannelDescription: Hashable, Sendable {
 
     /// Our name for the channel. For an `unknown` channel, its former name if it had one, or else empty.
     public var channel: String
-    /// Where it is in its life.
+    /// The channel's lifecycle state, such as `creating` or `active`.
     public var state: State
-    /// Apple's name, base64: what an app subscribes to. Empty until there is one.
+    /// The base64 APNs channel ID, to which an app subscribes. Empty until APNs has created the channel.
     public var channelID: String
     /// What APNs keeps for offline devices; meaningless for an `unknown` channel.
     public var storage: StoragePolicy
@@ -74,15 +74,15 @@ public struct ChannelDescription: Hashable, Sendable {
 public struct ChannelsAnswer: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "channel"
 
-    /// The request's number.
+    /// The sequence number of the request that this responds to.
     public var sequence: Int64
-    /// What was asked.
+    /// The action of the request that this responds to.
     public var action: ChannelRequest.Action
     /// The app.
     public var app: String
     /// One channel, or up to 500 sorted bytewise: by name for `list`, by ID for `reconcile`.
     public var channels: [ChannelDescription]
-    /// Whether there are more after the last one.
+    /// Whether more channels follow this page.
     public var more: Bool
     /// For `reconcile`: how many create requests APNs has left unanswered since the coordinator started. Up to that
     /// many of the unknown channels may be ours.

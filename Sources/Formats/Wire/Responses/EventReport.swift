@@ -1,20 +1,20 @@
-/// An event's outcome with its numbers: what `receipt` and `outcome` carry.
+/// An event's outcome, with counts of its destinations by result. The `receipt` and `outcome` messages carry it.
 public struct EventReport: Hashable, Sendable {
     /// The results for the event's channel or tokens.
     public struct Counts: Hashable, Sendable {
-        /// How many channels or tokens it was for.
+        /// How many channels or tokens the event was addressed to.
         public var destinations: UInt32 = 0
-        /// For how many of them APNs responded with 200.
+        /// How many destinations APNs accepted the push for.
         public var reached: UInt32 = 0
-        /// For how many a newer event took its place.
+        /// How many destinations did not get the event because a newer one replaced it.
         public var superseded: UInt32 = 0
-        /// For how many it expired before it was sent.
+        /// How many destinations did not get the event because it expired first.
         public var expired: UInt32 = 0
-        /// For how many APNs refused it.
+        /// How many destinations APNs refused the push for.
         public var failed: UInt32 = 0
-        /// How many turned out to be dead.
+        /// How many destinations turned out to be dead tokens or channels.
         public var gone: UInt32 = 0
-        /// For how many the response was lost.
+        /// How many destinations may or may not have got the push, because the response was lost.
         public var unknown: UInt32 = 0
         /// How many fallback notifications APNs accepted.
         public var fallbacks: UInt32 = 0
@@ -23,21 +23,22 @@ public struct EventReport: Hashable, Sendable {
         public init() {}
     }
 
-    /// What the event was for; the instance is set.
+    /// The channel or activity, with the instance, to which the event was published.
     public var key: Key
-    /// The event.
+    /// The event's ID.
     public var id: EventID
-    /// What became of it.
+    /// What became of the event.
     public var outcome: Outcome
     /// The reason for the outcome, which is Apple's own if it comes from APNs. It may be empty.
     public var reason: String
-    /// When that was known, in milliseconds since 1970; 0 when that is not known.
+    /// When the outcome was reached, in milliseconds since 1970; 0 if that is unknown.
     public var atMilliseconds: Int64
     /// The results for its channel or tokens.
     public var counts: Counts
-    /// With `isMoved`: whether the former owner has made a request to APNs that may have arrived.
+    /// Whether the key's former owner had already sent a push for the event that may have reached APNs. It is
+    /// meaningful only if `isMoved`.
     public var mayHaveArrived = false
-    /// Whether its priority was lowered from 10 to 5, because its key had used `priority_10_per_hour`.
+    /// Whether the event's priority was lowered from 10 to 5, because its key had used up `priority_10_per_hour`.
     public var isDemoted: Bool = false
 
     /// The reason in the receipt of an event whose key has moved away from the node that acknowledged it.
@@ -82,7 +83,7 @@ public struct EventReport: Hashable, Sendable {
         Target(key: key).write(&header)
         header.string("id", id.bytes)
         header.string("outcome", outcome.rawValue)
-        // `GatewayMessage.movedReport` needs the reason to come after this.
+        // Write the flags before `reason`, because `GatewayMessage.movedReport` expects a moved receipt to end with it.
         header.flag("may_have_arrived", mayHaveArrived)
         header.flag("demoted", isDemoted)
         header.text("reason", reason)

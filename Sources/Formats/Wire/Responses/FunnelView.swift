@@ -1,7 +1,7 @@
 package import LiveActivity
 
-/// How far the starts of an activity's latest instance have come, in devices. The steps are cumulative: a device that
-/// dismissed the activity still counts as sent and accepted.
+/// Counts how many devices have reached each step of starting an activity's latest instance. The steps are cumulative:
+/// a device that dismissed the activity still counts as sent and accepted.
 public struct FunnelView: Hashable, Sendable {
     /// Devices of the audience that have been processed so far.
     public var targeted: Int = 0
@@ -11,7 +11,7 @@ public struct FunnelView: Hashable, Sendable {
     public var accepted: Int = 0
     /// Accepted starts that subscribe to a channel. These devices report no token.
     public var onChannel: Int = 0
-    /// Accepted starts of Android devices. These report no token either.
+    /// Accepted starts of Android devices. These devices report no update token.
     public var onAndroid: Int = 0
     /// Devices whose update token was registered.
     public var tokenReported: Int = 0
@@ -19,7 +19,8 @@ public struct FunnelView: Hashable, Sendable {
     public var dismissed: Int = 0
     /// Starts whose response was lost. They are not repeated.
     public var unknown: Int = 0
-    /// By reason: that of APNs, or `no-start-token`, `limited`, `expired` or `unregistered`.
+    /// The number of failed starts by reason: one from APNs, or `no-start-token`, `limited`, `expired` or
+    /// `unregistered`.
     public var failed: [String: Int] = [:]
     /// Whether a start is scheduled or still being sent.
     public var isInProgress: Bool = false
@@ -47,7 +48,7 @@ public struct FunnelView: Hashable, Sendable {
         channelID = json["channel_id"]?.string ?? ""
     }
 
-    /// The same object in the producer protocol, the HTTP API and the command line.
+    /// The funnel as the JSON object that the producer protocol, the HTTP API and the command line all use.
     package var json: JSONValue {
         let reasons: [JSONValue.Member] = failures.prefix(ProducerProtocol.headerMembersMax).map {
             JSONValue.Member($0.key, .count($0.value))
@@ -72,6 +73,6 @@ public struct FunnelView: Hashable, Sendable {
             + failures.map { (label: "failed: \($0.key)", count: $0.value) }
     }
 
-    /// The most frequent reason first.
+    /// The entries of `failed`, sorted with the most frequent reason first.
     private var failures: [(key: String, value: Int)] { failed.sorted { ($1.value, $0.key) < ($0.value, $1.key) } }
 }

@@ -3,8 +3,8 @@ extension GatewayMessage {
     /// Whether the frames are a receipt, which may arrive unsolicited.
     public static func isReceipt(_ frames: [[UInt8]]) -> Bool { purpose(frames)?.command == "receipt" }
 
-    /// Returns the report if the frames are a receipt with `isMoved`. Such a receipt has neither a time nor counts, so
-    /// its reason comes last, and other receipts can be ruled out without decoding them.
+    /// Returns the receipt's report if it says that its key has moved to another node (`EventReport.isMoved`), and
+    /// otherwise nil. Such a receipt's header ends with the reason `moved`, so others are ruled out without decoding.
     public static func movedReport(_ frames: [[UInt8]]) -> EventReport? {
         guard frames.last?.suffix(movedEnding.count) == movedEnding,
             case .success(.receipt(let report)) = decode(frames), report.isMoved

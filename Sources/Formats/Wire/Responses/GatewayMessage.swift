@@ -8,13 +8,13 @@ public enum GatewayMessage: Hashable, Sendable {
     case ack(Ack)
     /// A request is refused.
     case nack(Nack)
-    /// What became of an event; best effort, without being asked.
+    /// The outcome of an event that asked for receipts. Delivery of this message is not guaranteed.
     case receipt(EventReport)
     /// How many publishes may be unanswered from now on.
     case credit(Int)
-    /// The most recent message of a key.
+    /// The response to `get`: the latest event of a channel or activity.
     case state(RecordState)
-    /// What became of an event, as asked.
+    /// The response to `status`: the outcome of an event.
     case outcome(sequence: Int64, EventReport)
     /// A token was added or removed.
     case registered(Registered)
@@ -24,9 +24,9 @@ public enum GatewayMessage: Hashable, Sendable {
     case channel(ChannelsAnswer)
     /// The response to `ping`, with the node's clock in milliseconds since 1970.
     case pong(sequence: Int64, nowMilliseconds: Int64)
-    /// The node stops.
+    /// The node is shutting down, and new requests should go to another node.
     case goAway(GoAway)
-    /// The session is closed and everything before is answered.
+    /// The response to `bye`: the session is closed, and all earlier requests have been answered.
     case bye(sequence: Int64)
     /// The document that was asked for, a JSON object in frame 2.
     case nodeStatus(sequence: Int64, document: [UInt8])
@@ -52,7 +52,7 @@ public enum GatewayMessage: Hashable, Sendable {
 }
 
 extension GatewayMessage {
-    /// The message's frames, as they follow the routing identity.
+    /// Encodes the message as ZeroMQ frames, without the routing identity.
     public func frames() -> [[UInt8]] {
         let tag = ProducerProtocol.tag
         switch self {
@@ -62,7 +62,7 @@ extension GatewayMessage {
         }
     }
 
-    /// Frame 1 alone; the other frames are `ProducerProtocol.tag` and a payload.
+    /// Encodes only the message's JSON header, which is its second frame.
     public func header() -> [UInt8] {
         switch self {
         case .ready(let message): return message.header()

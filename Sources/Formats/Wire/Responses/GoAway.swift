@@ -2,7 +2,7 @@
 public struct GoAway: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "goaway"
 
-    /// Why, for logs.
+    /// Why the node is stopping, for logs.
     public var reason: String
     /// Other nodes, as ZeroMQ endpoints; empty when there are none.
     public var endpoints: [String]

@@ -4,24 +4,25 @@ public import Codes
 public struct Nack: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "nack"
 
-    /// The request's number; nil when it could not be read.
+    /// The sequence number of the refused request; nil if it could not be read.
     public var sequence: Int64?
-    /// `CRL-P104`.
+    /// The error code's ID, such as `CRL-P104`.
     public var code: String
-    /// `unknown-channel`.
+    /// The error code's readable name, such as `unknown-channel`.
     public var slug: String
     /// What was wrong this time and what to do, for a person.
     public var text: String
-    /// The header member at fault; empty when there is none.
+    /// The request field that was invalid, or the limit that was reached; empty if there is none.
     public var field: String
     /// When the same request may be sent again, in milliseconds from now; nil: it will not succeed unchanged.
     public var retryMilliseconds: Int64?
-    /// For `lint-failed`: at most 32.
+    /// For `lint-failed`: the linter's findings about the payload, at most 32. Otherwise empty.
     public var findings: [WireFinding]
-    /// For `unsupported-version`: what the node speaks.
+    /// For `unsupported-version`: the protocol versions that the node supports. Otherwise empty.
     public var versions: [String]
 
-    /// Makes a refusal with the table's text for `code`, and `detail` before it.
+    /// Creates a refusal. Its text is `detail` (or the code's `meaning` if that is empty), followed by the code's
+    /// `action`.
     public init(
         _ code: Code, sequence: Int64?, detail: String = "", field: String = "", retryMilliseconds: Int64? = nil,
         findings: [WireFinding] = []
@@ -49,10 +50,11 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
             retryMilliseconds: fault.code == .memoryLimit ? ProducerProtocol.capacityRetryMilliseconds : nil)
     }
 
-    /// The code in this program's table; nil if it comes from a newer node and is unknown here.
+    /// The `Code` that `code` names; nil if this release does not know it, as when it comes from a newer node.
     public var known: Code? { Code.named(code) }
 
-    /// The known code, or else a substitute that asks the same of the caller: to retry later, or to change the request.
+    /// The refusal's `Code`. If this release does not know it, `overloaded` stands in when the refusal has a retry
+    /// time, and otherwise `malformed`.
     public var nearest: Code { known ?? (retryMilliseconds == nil ? .malformed : .overloaded) }
 
     /// Whether the code is usually temporary, but this refusal lasts until a limit or an APNs setting changes.
@@ -61,7 +63,7 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
             && [Code.overloaded, .producerLimit, .channelFailed, .upgradeIncomplete].contains { $0.id == code }
     }
 
-    /// The same as an error value.
+    /// This refusal as a `Fault`, which can be thrown.
     public var fault: Fault {
         let code = nearest
         // The text ends with the code's advice, which a fault prints by itself.

@@ -9,7 +9,7 @@ package struct PlacementReport: Hashable, Sendable {
         package var isDrained: Bool = false
         package var weight: UInt16 = 0
         package var owned: Int = 0
-        /// Includes replicas that were replaced but may still have to be read.
+        /// How many shard replicas the node holds, including replaced ones that a new owner may still have to read.
         package var replicas: Int = 0
         package var targetOwned: Int = 0
         package var targetReplicas: Int = 0

@@ -2,7 +2,7 @@
 public struct Ready: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "ready"
 
-    /// The `hello`'s number.
+    /// The sequence number of the `hello` that this responds to.
     public var sequence: Int64
     /// The node's name.
     public var node: String

@@ -1,22 +1,23 @@
 public import LiveActivity
 
-/// `state`: the most recent message of a key. Frame 2 is its payload as the producer wrote it.
+/// `state`: the latest event of a channel or activity. The message's third frame is the payload as the producer wrote
+/// it.
 public struct RecordState: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "state"
 
-    /// The `get`'s number.
+    /// The sequence number of the `get` that this responds to.
     public var sequence: Int64
-    /// The key; the instance is set.
+    /// The channel or activity, with the instance that holds the event.
     public var key: Key
-    /// The event that made the record.
+    /// The ID of the event.
     public var id: EventID
-    /// First half of the version.
+    /// The ownership epoch of the key's shard. The pair (`epoch`, `version`) increases with each event of the key.
     public var epoch: Int64
-    /// Second half of the version.
+    /// The event's number, which increases with each event of the key. Compare it together with `epoch`.
     public var version: Int64
     /// `aps.timestamp`, in seconds since 1970.
     public var stampSeconds: Int64
-    /// What the event does; after `end` the instance takes no more.
+    /// Whether the event is a start, an update or an end. After an end, the instance accepts no more events.
     public var event: EventKind
     /// Whether it was marked important.
     public var important: Bool
@@ -24,9 +25,9 @@ public struct RecordState: Hashable, Sendable, HeaderCoded {
     public var revision: Int64?
     /// When it was stored, in milliseconds since 1970.
     public var storedAtMilliseconds: Int64
-    /// What has become of it so far.
+    /// The event's outcome so far.
     public var outcome: Outcome
-    /// The payload.
+    /// The event's APNs payload.
     public var payload: [UInt8]
 
     /// Makes the message.

@@ -2,13 +2,13 @@
 public struct Registered: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "registered"
 
-    /// The request's number.
+    /// The sequence number of the request that this responds to.
     public var sequence: Int64
     /// The activity's instance.
     public var instance: UInt32
     /// How many tokens follow the activity now.
     public var tokens: UInt32
-    /// Whether the request changed anything: false when the token was (or was not) there already.
+    /// Whether the request changed anything. False for registering a known token, or removing an unknown one.
     public var changed: Bool
 
     /// Makes the message.

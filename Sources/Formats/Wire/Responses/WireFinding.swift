@@ -2,11 +2,11 @@
 public struct WireFinding: Hashable, Sendable {
     /// How bad it is.
     public enum Severity: String, Sendable, CaseIterable {
-        /// APNs or the device would refuse it.
+        /// APNs would refuse the payload, or the device would drop it.
         case error
         /// The payload will probably not do what is meant.
         case warning
-        /// Worth knowing.
+        /// The payload is valid, and the finding is only a note.
         case info
     }
 
@@ -14,13 +14,13 @@ public struct WireFinding: Hashable, Sendable {
     public var rule: String
     /// How bad it is.
     public var severity: Severity
-    /// Where in the payload, for example `aps.timestamp`.
+    /// The JSON path of the field concerned, such as `aps.timestamp`.
     public var path: String
-    /// What was found.
+    /// A description of the problem, for people.
     public var text: String
-    /// Line of the payload, from 1; 0: not known.
+    /// The line in the payload, counted from 1; 0 if unknown.
     public var line: UInt32
-    /// Byte of the line, from 1; 0: not known.
+    /// The column in that line, in bytes and counted from 1; 0 if unknown.
     public var column: UInt32
 
     /// Makes a finding.

@@ -10,14 +10,17 @@ package struct ExportCursor: Hashable, Sendable {
 
     /// The position within the channel catalog, a shard or the device registry.
     package struct Position: Hashable, Sendable {
-        /// Items that sort before this one are done.
+        /// The sort key of the item, such as a channel or activity, at which the export continues. Earlier items are
+        /// done.
         package var item: [UInt8] = []
-        /// The ownership epoch in which the numbers below are valid.
+        /// The shard's ownership epoch when this position was recorded. In another epoch, `item` is exported again from
+        /// its beginning. A cursor that is addressed to a particular replica holds routing flags here instead.
         package var epoch: UInt64 = 0
-        /// The instance that the item had when it was begun.
+        /// The instance that `item` had when its export began.
         package var instance: UInt32 = 0
         package var section: UInt64 = 0
-        /// The section's size when it was begun, and how many of those entries are done.
+        /// How many entries the current `section` of `item` had when its export began. `done` counts those already
+        /// exported.
         package var size: UInt32 = 0
         package var done: UInt32 = 0
 
@@ -30,12 +33,13 @@ package struct ExportCursor: Hashable, Sendable {
     /// The shard whose owner serves the next page.
     package private(set) var shard: UInt16 = Shard.registry
     package var position: Position = Position()
-    /// One bit for each shard.
+    /// A bitmap with one bit for each shard, which is set once that shard has been exported.
     private var finished: [UInt8] = [UInt8](repeating: 0, count: Int(Shard.count) / 8)
 
     package init() {}
 
-    /// Moves on from a finished phase or shard. It prefers shards for which `isLocal` holds, which saves requests.
+    /// Moves the cursor to the next unexported shard, or to the next phase. It prefers shards for which `isLocal` is
+    /// true, because the same node can then continue without another request.
     package mutating func advance(isLocal: (UInt16) -> Bool) {
         position = Position()
         guard phase == .channels || phase == .shards else { return phase = .finished }
@@ -93,7 +97,8 @@ package struct ExportPage: Hashable, Sendable {
 
     package var document: [UInt8] { Array(next.text.utf8) + [0x0A] + lines }
 
-    /// Bounds the work of a core turn, and leaves room for the longest line in a response.
+    /// Whether the page must end, at 2,000 records or half of `documentBytesMax`. That bounds the work of a core turn,
+    /// and leaves room for one more line of any length.
     package var isFull: Bool { count >= 2_000 || lines.count >= ProducerProtocol.documentBytesMax / 2 }
 
     package mutating func append(_ record: TransferRecord) {

@@ -9,7 +9,7 @@ package struct RecordReader {
     private var batch: RecordSplitter.Batch = RecordSplitter.Batch()
     private var index: Int = 0
 
-    /// `read` returns the next piece, which is empty at the end.
+    /// Creates a reader. `read` returns the next chunk of input, or an empty one at the end.
     package init(_ read: @escaping () throws(Fault) -> [UInt8]) { self.read = read }
 
     package mutating func next() throws(Fault) -> (line: [UInt8], number: Int)? {
@@ -46,7 +46,8 @@ package struct ExportReader {
         (self.header, lastNumber) = (header, number)
     }
 
-    /// Nil after a valid trailer.
+    /// Returns the next record's JSON and line number, or nil after the trailer. Throws if the export is truncated, has
+    /// a wrong record count or continues after the trailer.
     package mutating func next() throws(Fault) -> (line: [UInt8], number: Int)? {
         guard let (line, number) = try records.next() else { throw Self.truncation(at: lastNumber) }
         lastNumber = number

@@ -7,16 +7,17 @@ protocol LineCoded {
     mutating func code(_ coder: inout LineCoder)
 }
 
-/// Reads or writes the fields of an export record. Empty and false values are left out. A reader keeps its first error.
+/// Reads or writes the JSON fields of an export record. Writing omits empty and false values. Reading remembers only
+/// the first error.
 struct LineCoder {
     static let blankKey: Key = Key(app: "app", kind: .activity, name: "name")!
-    /// Up to the year 9999.
+    /// The range of valid times, in milliseconds since 1970: up to the end of the year 9999.
     static let times: ClosedRange<Int64> = 0...253_402_300_799_999
     private static let entriesMax: Int = 10_000
 
     private let isReading: Bool
     private var line: [UInt8] = []
-    /// The fields that have not been read yet, the first one last.
+    /// The line's fields that have not been read yet, in reverse order, so that the next one is cheap to remove.
     private var unread: [HeaderMember] = []
     private var fault: WireFault?
     private var writer: HeaderWriter?
@@ -47,7 +48,8 @@ struct LineCoder {
         return coder.writer?.bytes ?? []
     }
 
-    /// Unknown fields are refused, so that neither a typo nor a newer release's data is dropped silently.
+    /// Decodes the line as `Fields`. Throws for an invalid field, and also for an unknown one, so that neither a typo
+    /// nor a newer release's data is dropped silently.
     mutating func read<Fields: LineCoded>() throws(WireFault) -> Fields {
         var fields = Fields()
         fields.code(&self)
@@ -63,7 +65,7 @@ struct LineCoder {
 
     // MARK: Values
 
-    /// The field is required unless `sizes` allows an empty text.
+    /// Reads or writes a text field whose length in bytes must be in `sizes`. It is required unless `sizes` includes 0.
     mutating func text(_ name: StaticString, _ value: inout [UInt8], _ sizes: ClosedRange<Int> = 0...128) {
         if let member = take(name, isRequired: sizes.lowerBound > 0) { value = string(member, name, sizes) }
         if !value.isEmpty { writer?.string(name, value) }
@@ -98,7 +100,7 @@ struct LineCoder {
         require(isValid, name, "must be true or false")
     }
 
-    /// Unlike `flag`, it writes false.
+    /// Reads or writes an optional Boolean. Unlike `flag`, it writes `false` too, and omits only nil.
     mutating func optionalFlag(_ name: StaticString, _ value: inout Bool?) {
         if let value { writer?.json(name, String(value)) }
         guard position(of: name) != nil else { return }
@@ -107,7 +109,8 @@ struct LineCoder {
         value = present
     }
 
-    /// An Android address is written as `fcm_token`. That of a card also has `fcm_card`, the part after the slash.
+    /// Reads or writes a token's stored address: an APNs token as `token`, or an FCM token as `fcm_token`. With
+    /// `isOfCard`, an FCM address ends in a slash and a card ID, which is the field `fcm_card`.
     mutating func token(_ address: inout [UInt8], isOfCard: Bool) {
         var token: [UInt8] = FCMToken(address: address)?.bytes ?? []
         text("fcm_token", &token, 0...FCMToken.sizes.upperBound)
@@ -124,7 +127,7 @@ struct LineCoder {
     private mutating func hexToken(_ digits: inout [UInt8]) {
         text("token", &digits, 2...ProducerProtocol.tokenDigitsMax)
         guard isReading else { return }
-        // Without branches, because the digits are random.
+        // Validate without branching, because branches on random hex digits would be mispredicted.
         var invalid: UInt8 = UInt8(digits.count & 1)
         for byte in digits {
             let isNoDigit: UInt8 = byte &- 0x30 > 9 ? 1 : 0
@@ -142,7 +145,8 @@ struct LineCoder {
         value = StoragePolicy(word: word) ?? value
     }
 
-    /// The fields `app`, and `activity` or `channel`. With a nil `kind`, either is allowed.
+    /// Reads or writes a key as the fields `app`, `activity` or `channel`, and optionally `partition`. A nil `kind`
+    /// allows both an activity and a channel.
     mutating func key(_ key: inout Key, _ kind: Key.Kind?) {
         let kind: Key.Kind = kind ?? (position(of: "channel") == nil ? key.kind : .channel)
         let field: StaticString = kind == .channel ? "channel" : "activity"

@@ -1,14 +1,16 @@
-/// What a stored event keeps of its lifecycle settings, apart from the date in its payload.
+/// The lifecycle settings that are stored with an event, other than the stale or dismissal date, which is in its
+/// payload.
 package struct StoredLifecycle: LineCoded, Hashable, Sendable {
     private static let times: ClosedRange<Int64> = 0...1 << 40
 
     /// When the instance ends unless another event arrives, in seconds since 1970; 0 for never.
     package var idleEndSeconds: Int64 = 0
-    /// `dismiss_after_s` for that end.
+    /// The `dismiss_after_s` to use for the automatic end at `idleEndSeconds`; -1 leaves the dismissal to iOS.
     package var dismissAfterSeconds: Int32 = -1
     /// `start_expiration_s` of a start; 0 for none.
     package var startExpirationSeconds: Int32 = 0
-    /// The hash of the payload before its date was added, which identifies a retry.
+    /// The hash of the producer's payload before a default stale or dismissal date was added, by which a retry is
+    /// recognized.
     package var payloadHash: UInt16 = 0
 
     package init() {}

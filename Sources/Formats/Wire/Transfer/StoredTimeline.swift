@@ -3,17 +3,17 @@ package struct StoredTimeline: LineCoded, Hashable, Sendable {
     /// What became of an entry when it was due. Raw values are on disk.
     package enum Result: UInt8, CaseIterable, Sendable {
         case published
-        /// Published without its alert, which was minutes late.
+        /// The entry was published without its alert, because it was minutes overdue.
         case alertLate
-        /// Published without its alert, which did not fit beside the newest state.
+        /// The entry was published without its alert, because the push would have been too large with it.
         case alertTooLarge
-        /// A later entry was due too, or a newer update had come.
+        /// The entry was not published, because a later entry was also due or a newer update had arrived.
         case skipped
-        /// It fell due before a restore, a recovery or an import.
+        /// The entry was not published, because it fell due before a restore, a recovery or an import.
         case missed
         /// Neither the entry nor its key had a state that may be sent.
         case noState
-        /// Its producer had lost the right to publish to the key.
+        /// The entry was not published, because its producer had lost the right to publish to the key.
         case notAllowed
 
         package var name: String {
@@ -77,12 +77,12 @@ package struct StoredTimeline: LineCoded, Hashable, Sendable {
         }
     }
 
-    /// The ID of the event that carried it.
+    /// The ID of the event that carried the timeline.
     package var eventID: [UInt8] = []
     package var producer: [UInt8] = []
-    /// When that event was accepted, in milliseconds since 1970.
+    /// When the event that carried the timeline was accepted, in milliseconds since 1970.
     package var acceptedAt: Int64 = 0
-    /// Both lists are in the order of their times.
+    /// The entries that have been published or dropped, earliest first. `pending` has the others, in the same order.
     package var past: [Past] = []
     package var pending: [TimelineEntry] = []
 

@@ -1,7 +1,7 @@
 extension TransferRecord {
-    /// What the renewal of a device's card needs.
+    /// The exported state of one device's card that is needed to renew it, such as its generation and expiry.
     package struct Card: LineCoded, Hashable, Sendable {
-        /// The event ID of the start that holds the attributes.
+        /// The event ID of the start that created the card, whose attributes a renewal reuses.
         package var startID: [UInt8] = []
         package var sentAt: Int64 = 0
         package var expiresAt: Int64 = 0
@@ -27,7 +27,7 @@ extension TransferRecord {
 }
 
 extension TransferRecord.Card {
-    /// What has been decided about a card since its start.
+    /// Whether a card has been withdrawn (and may return), restarted, or ended by a producer since it was started.
     package enum Fate: String, CaseIterable, Sendable {
         case unchanged = ""
         case withdrawn, restarted

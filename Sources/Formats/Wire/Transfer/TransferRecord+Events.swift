@@ -1,16 +1,17 @@
 package import LiveActivity
 
-/// The records of states and starts.
+/// The export records of a key's events, and of its starts.
 extension TransferRecord {
     private static let versions: ClosedRange<UInt64> = 1...1 << 53
 
-    /// The events that a channel or activity keeps.
+    /// The export record of the events that a channel or activity stores, with its timeline.
     package struct State: LineCoded, Hashable, Sendable {
         package var key: Key = LineCoder.blankKey
         package var newest: Event = Event()
         /// The current state while `newest` is scheduled, or an earlier event that is still being sent.
         package var previous: Event?
-        /// Oldest first. It need not list the two events above.
+        /// Hashes of recent events, oldest first, by which repeated IDs are recognized. It may omit `newest` and
+        /// `previous`.
         package var recent: [RecentEvent] = []
         package var timeline: StoredTimeline?
 
@@ -40,12 +41,13 @@ extension TransferRecord {
         package var important: Bool = false
         package var keepsAlert: Bool = false
         package var isUnstored: Bool = false
-        /// As in receipts. `accepted` marks an event that was acknowledged and is still to be sent.
+        /// The event's outcome, as receipts name it. `accepted` means that it was acknowledged and is still to be sent.
         package var outcome: String = "accepted"
         package var reason: String = ""
         /// Whether sending had begun, so that the alert must not be repeated.
         package var mayBeSent: Bool = false
-        /// `user` and `device` are set on a start for a single recipient.
+        /// For a start with a single recipient, that recipient's user ID, with the device ID in `device`. Otherwise
+        /// empty.
         package var user: [UInt8] = []
         package var device: [UInt8] = []
         package var fallback: Bool = false
@@ -82,14 +84,14 @@ extension TransferRecord {
 
     /// What is kept of an earlier event in order to recognize a repeat.
     package struct RecentEvent: LineCoded, Hashable, Sendable {
-        /// `EventID.mark`.
+        /// The hash of the event's ID, from `EventID.mark(of:)`.
         package var idHash: UInt64 = 0
         package var payloadHash: UInt16 = 0
         package var instance: UInt32 = 1
         package var version: UInt64 = 1
         package var outcome: String = "unknown"
         package var reason: String = ""
-        /// Whether it was an entry of a timeline.
+        /// Whether the event was published from a timeline entry.
         package var isEntry: Bool = false
 
         package init() {}
@@ -113,7 +115,8 @@ extension TransferRecord {
     package struct Audience: LineCoded, Hashable, Sendable {
         package var key: Key = LineCoder.blankKey
         package var topics: [[UInt8]] = []
-        /// May be left empty if the event names its single recipient.
+        /// The users and devices that the start names. It may be empty if `event` has the only recipient in `user` and
+        /// `device`.
         package var recipients: [Recipient] = []
         package var alerts: [Alert] = []
         package var channelStorage: StoragePolicy = .mostRecent
@@ -169,7 +172,7 @@ extension TransferRecord {
         package var instance: UInt32 = 1
         package var user: [UInt8] = []
         package var device: [UInt8] = []
-        /// As in `activity show`.
+        /// The state of the start on this device, such as `sending` or `joined`, as `carillon activity show` prints it.
         package var state: String = "unknown"
         package var reason: String = ""
         package var since: Int64 = 0

@@ -1,5 +1,6 @@
 extension TransferRecord {
-    /// How the devices of a large activity are divided. The activity and each of its partitions begin with this line.
+    /// The export record of how a large activity is split into partitions. It comes first among the records of the
+    /// activity, and of each partition.
     package struct Split: LineCoded, Hashable, Sendable {
         package static let partitionsMax: Int = 30
         /// The most entries of `residents` that fit into a line.

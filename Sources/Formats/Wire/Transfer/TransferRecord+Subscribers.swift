@@ -1,13 +1,13 @@
 import Codes
 package import LiveActivity
 
-/// The records of channels, tokens and devices. An optional field is one property and one line in `code`.
+/// The export records of channels, tokens and devices. To add an optional field, add a property and a line in `code`.
 extension TransferRecord {
     package struct Channel: LineCoded, Hashable, Sendable {
         package var key: Key = LineCoder.blankKey
         package var channelID: [UInt8] = []
         package var storage: StoragePolicy = .mostRecent
-        /// Earlier APNs channels of the name that still get its events.
+        /// The IDs of APNs channels that this channel name had earlier, and that still get its events.
         package var formerIDs: [[UInt8]] = []
 
         package init() {}
@@ -24,7 +24,8 @@ extension TransferRecord {
     /// Links an instance of an activity to the channel that was created for it.
     package struct ActivityChannel: LineCoded, Hashable, Sendable {
         package var key: Key = LineCoder.blankKey
-        /// 0 if the activity is forgotten, and the channel only awaits its deletion.
+        /// The instance of the activity that uses the channel; 0 if the activity is forgotten and the channel awaits
+        /// deletion.
         package var instance: UInt32 = 1
         package var channel: String = ""
         package var createdAt: Int64 = 0
@@ -82,7 +83,8 @@ extension TransferRecord {
         package var mutedTopics: [[UInt8]] = []
         package var endedTopics: [EndedTopic] = []
         package var formerNames: [Recipient] = []
-        /// Nil if the device has only tokens.
+        /// When the device's profile (its traits and topics) was last updated, in milliseconds since 1970. Nil if the
+        /// device has only tokens.
         package var updatedAt: Int64?
         package var tokens: [DeviceToken] = []
 
@@ -102,9 +104,10 @@ extension TransferRecord {
         }
     }
 
-    /// A topic that a device has left together with its cards.
+    /// A topic that a device has left with `end_topics`, which also ends the cards that it had through that topic.
     package struct EndedTopic: LineCoded, Hashable, Sendable {
-        /// Only this many of the latest are exported, so that a device fits into a line.
+        /// The maximum number of ended topics exported for one device. Older ones are dropped, so that it fits in one
+        /// line.
         package static let countMax: Int = 64
 
         package var topic: [UInt8] = []

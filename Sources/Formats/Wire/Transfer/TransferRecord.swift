@@ -22,7 +22,8 @@ package enum TransferRecord: Hashable, Sendable {
             ($0, Array(#"{"type":"\#($0.rawValue)""#.utf8))
         }
 
-        /// Finds a line's type. A line that begins as `export` writes it is not parsed further.
+        /// Reads the `type` of an export line. If the line begins with `type`, as `carillon export` writes it, the rest
+        /// is not parsed or validated.
         package init(of line: [UInt8]) throws(WireFault) {
             if let known = Self.prefixes.first(where: { line.starts(with: $0.1) }) {
                 self = known.0

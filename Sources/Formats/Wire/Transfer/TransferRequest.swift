@@ -3,7 +3,8 @@ import LiveActivity
 /// One page of an export or one batch of an import. Admins only.
 package enum TransferRequest: Hashable, Sendable {
     case export(ExportCursor)
-    /// Goes to the owner of the first line, which applies all lines of its own shards.
+    /// A batch of records to import. It goes to the owner of the first record's shard, which applies all the records
+    /// that belong to its own shards.
     case restore(JSONLines, ImportOptions)
 
     init(_ header: inout HeaderReader, _ frames: [[UInt8]], sequence: Int64) throws(WireFault) {
@@ -33,7 +34,8 @@ package enum TransferRequest: Hashable, Sendable {
 
     package var lines: JSONLines? { if case .restore(let lines, _) = self { lines } else { nil } }
 
-    /// The shard whose owner responds.
+    /// Returns the shard whose owner must handle the request: the cursor's for an export, and the first record's for an
+    /// import. A record without a key, such as a device, gives `Shard.registry`.
     package func shard(by shardOfKey: (Key) -> UInt16?) -> UInt16 {
         switch self {
         case .export(let cursor): cursor.shard
@@ -45,11 +47,13 @@ package enum TransferRequest: Hashable, Sendable {
 /// How records are imported.
 package struct ImportOptions: Hashable, Sendable {
     package var isDryRun: Bool = false
-    /// The source has sent nothing since the export, so unsent events go out and audiences stay open.
+    /// Whether the exporting cluster has sent nothing since the export (`--resume`). Unsent events are then delivered,
+    /// and starts stay open to new devices.
     package var resumes: Bool = false
-    /// Audiences are imported closed. They are sent again with this flag once all other records are stored.
+    /// Marks the final pass of an import, which resends the audience records to open their starts to new devices. Until
+    /// then they are closed, because other records may still be missing.
     package var opensAudiences: Bool = false
-    /// What the cluster has learned after this time takes precedence over the records.
+    /// When the export was made, in milliseconds since 1970. Data that this cluster got later takes precedence over it.
     package var exportedAt: Int64 = LineCoder.times.upperBound
 
     package init() {}
@@ -64,13 +68,15 @@ package struct ImportOptions: Hashable, Sendable {
 
 /// The response to a batch of an import. Lines are counted from 1.
 package struct ImportResult: Hashable, Sendable {
-    /// Accepted lines count as created unless the cluster has kept its own data.
+    /// The counts and errors of the batch's lines. `created` leaves out accepted lines for which the cluster kept its
+    /// own data.
     package var lines: BulkResult = BulkResult()
-    /// The lines that this node has not applied. They are to be sent again, in their order.
+    /// The numbers of the lines that this node has not applied. The client must send them again, in order.
     package var remaining: [Int] = []
     package var plans: [ImportedPlan] = []
 
-    /// After this many `plans`, the further lines go into `remaining`, so that the response fits a document.
+    /// The number of `plans` at which a node stops applying lines and lists the rest in `remaining`, so that the
+    /// response stays within its size limit.
     package static let plansMax: Int = 2_000
 
     package init() {}

@@ -1,8 +1,8 @@
 /// The mesh encoding of the bootstrap configuration.
 extension BootstrapConfiguration {
-    /// Most voters.
+    /// The maximum number of voters in a cluster.
     public static let votersMax = 15
-    /// Words of the shard seed.
+    /// The number of 64-bit words in `shardSeed`.
     public static let shardSeedWords = 2
     /// The version of the format that `encoded` writes.
     private static let form: UInt8 = 1

@@ -1,13 +1,13 @@
 /// The mesh encoding of Raft messages.
 extension ConsensusMessage {
-    /// Most entries of one message.
+    /// The maximum number of log entries in one `append` message.
     public static let entriesMax = 4096
     /// Longest piece of a snapshot in bytes.
     public static let snapshotBytesMax = 1 << 20
 }
 
 extension LogEntry: MeshCoded {
-    /// Fewest bytes of an entry.
+    /// The size of the smallest encoded entry, in bytes.
     static let smallest = 8 + 8 + 1 + 4
 
     static var blank: Self { Self(term: 0, index: 0, kind: .nothing) }

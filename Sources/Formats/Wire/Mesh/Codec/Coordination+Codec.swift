@@ -1,6 +1,6 @@
 /// The mesh encoding of messages between members and the coordinator.
 extension Progress: MeshCoded {
-    /// Most entries of each list: all shards, the registry among them.
+    /// The maximum length of `active` and of `released`: one entry for every shard, including `Shard.registry`.
     public static let shardsMax = Int(Shard.count) + 1
     /// Most entries of `synced`.
     public static let syncedMax = 4 * shardsMax
@@ -15,8 +15,8 @@ extension Progress: MeshCoded {
 }
 
 extension Progress {
-    /// The report, reduced to the limits of a frame. A list that is too long keeps only the last of its repeated
-    /// entries.
+    /// This report, cut to the list lengths that a mesh message allows. An overlong list loses its duplicates first,
+    /// and then its earliest entries.
     public var fitted: Progress {
         Progress(
             active: Self.last(Self.shardsMax, of: active, by: \.shard),

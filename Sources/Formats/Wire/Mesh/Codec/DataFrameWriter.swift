@@ -5,8 +5,8 @@
 /// `bytes` is always a complete frame: a header followed by `messageCount` whole messages. It never exceeds
 /// `MeshFrame.bytesMax` or `MeshFrame.messagesMax`, and exceeds `bytesWanted` only if it has a single message.
 public struct DataFrameWriter: Sendable {
-    /// The size at which a frame is full, kept small because encrypting it delays other traffic. It equals two of
-    /// `MeshPort`'s ZeroMQ frames. A single message may be larger.
+    /// The size in bytes at which a frame counts as full. It is small because encrypting a frame delays other traffic,
+    /// and equals two of `MeshPort`'s ZeroMQ frames. A frame with a single message may be larger.
     public static let bytesWanted = 2 * 65_280
 
     /// The result of `append`.
@@ -19,9 +19,9 @@ public struct DataFrameWriter: Sendable {
         case tooLarge
     }
 
-    /// The frame as it is now.
+    /// The encoded frame: its header and the messages appended so far.
     public private(set) var bytes: [UInt8] = []
-    /// Messages in it.
+    /// The number of messages in the frame.
     public private(set) var messageCount = 0
     private var headerBytes = 0
     private var minor: UInt8 = MeshHeader.minor

@@ -30,7 +30,7 @@ extension RowsRequest: MeshCoded {
 }
 
 extension RowsPiece: MeshCoded {
-    /// Most rows of a piece.
+    /// The maximum number of rows in one `RowsPiece`.
     public static let rowsMax = 65_536
 
     static var blank: Self {

@@ -7,8 +7,8 @@ extension Forward {
     /// Longest frame in bytes.
     public static let frameBytesMax = ProducerProtocol.documentBytesMax
 
-    /// A blank request for the decoder to fill in. The case of its content is not encoded, but follows from the
-    /// message's kind.
+    /// Returns a blank request for the decoder to fill in. The caller chooses the case of `content` from the
+    /// `MeshKind`, because the message's body does not encode it.
     static func blank(_ content: Content, part: UInt16? = nil) -> Self {
         var blank: Self = Self(request: 0, hops: 0, user: [], session: 0, content: content)
         blank.part = part
@@ -35,7 +35,7 @@ extension Forward {
 }
 
 extension Forward.Content {
-    /// It is created only once, because this case is allocated on the heap.
+    /// A blank `.event` for the decoder to fill in. It is shared, because creating this case allocates on the heap.
     static let blankEvent = event(.blank, .blank)
 }
 

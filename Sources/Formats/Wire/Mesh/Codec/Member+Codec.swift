@@ -19,7 +19,7 @@ extension Incarnation: MeshCoded {
     }
 }
 
-/// A member is length-prefixed, because it is the structure most likely to gain fields in later versions.
+/// The mesh encoding of a member. It is length-prefixed, so that later versions can append fields.
 extension Member: MeshCoded {
     /// A member for a `Coder` to fill in.
     public static let blank = Self(id: .none, incarnation: .blank, name: "", control: "", data: "")
@@ -42,7 +42,7 @@ extension Member: MeshCoded {
         }
     }
 
-    /// Reads or writes the byte of `marks`.
+    /// Reads or writes `marks`, the byte that packs the member's status flags and disk state.
     public mutating func codeMarks(_ coder: inout Coder) {
         var byte = marks
         coder.field(&byte)
@@ -52,7 +52,7 @@ extension Member: MeshCoded {
 }
 
 extension MemberUpdate: MeshCoded {
-    /// The size of the smallest update, which is a verdict.
+    /// The size in bytes of the smallest encoded `MemberUpdate`, which is a `.verdict`.
     static let smallest = 1 + 16 + 12 + 16
 
     static var blank: Self { .alive(.blank) }

@@ -1,6 +1,6 @@
 /// The mesh encoding of SWIM messages.
 extension MembershipMessage {
-    /// Most rows of an exchange.
+    /// The maximum number of members in one `exchange` message.
     public static let rowsMax = 4096
     /// Longest detail of a refusal in bytes.
     public static let detailBytesMax = 255

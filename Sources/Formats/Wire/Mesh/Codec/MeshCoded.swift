@@ -2,14 +2,14 @@ import Codes
 
 /// A value that can be encoded in mesh messages.
 protocol MeshCoded {
-    /// The value that reading fills in. Making it must not allocate.
+    /// A placeholder value whose fields the decoder overwrites. Creating it must not allocate.
     static var blank: Self { get }
     /// Reads or writes the fields in their order.
     mutating func code(_ coder: inout Coder)
 }
 
 extension MeshCoded {
-    /// The format number `form`, followed by the fields.
+    /// Encodes the value for storage: the format version `form` as one byte, followed by its fields.
     func encoded(form: UInt8) -> [UInt8] {
         Coder.encode { coder in
             coder.version(form)
@@ -36,7 +36,7 @@ extension Coder {
         list(&values, limit: limit, smallest: smallest, blank: .blank) { $0.code(&$1) }
     }
 
-    /// The value that was read, or `value` once it is written.
+    /// Writes `value` and returns it or, when reading, returns the value that was read.
     @discardableResult mutating func coded<Value: MeshCoded>(_ value: consuming Value) -> Value {
         value.code(&self)
         return value

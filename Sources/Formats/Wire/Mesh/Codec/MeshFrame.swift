@@ -23,7 +23,8 @@ public enum MeshFrame {
         }
     }
 
-    /// Reads a frame of the control plane, as a node of the minor version `spoken`.
+    /// Decodes a control-plane frame into its header and its one message. `spoken` is the minor version of the mesh
+    /// protocol that this node speaks.
     public static func decodeControl(
         _ bytes: [UInt8], as spoken: UInt8 = MeshHeader.minor
     ) -> Result<(MeshHeader, ControlMessage), WireFault> {
@@ -45,7 +46,8 @@ public enum MeshFrame {
 
     // MARK: Data plane
 
-    /// Reads a frame of the data plane, as a node of the minor version `spoken`; see `DataFrameWriter`.
+    /// Decodes a data-plane frame, as `DataFrameWriter` builds it, into its header and messages. `spoken` is the minor
+    /// version of the mesh protocol that this node speaks.
     public static func decodeData(
         _ bytes: [UInt8], as spoken: UInt8 = MeshHeader.minor
     ) -> Result<(MeshHeader, [DataMessage]), WireFault> {

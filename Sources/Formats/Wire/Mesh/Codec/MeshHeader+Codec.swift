@@ -5,11 +5,11 @@ extension MeshHeader {
     /// The first bytes of every mesh frame.
     static let magic: [UInt8] = Array("CRM".utf8)
 
-    /// Bytes of the header with magic, versions and length.
+    /// The size of the encoded header in bytes, including the magic, the version numbers and the length prefix.
     var encodedByteCount: Int { Coder.size { write(to: &$0) } }
 
-    /// Reads a frame's header as a node of the minor version `spoken`. The returned coder skips fields that a higher
-    /// version has appended.
+    /// Decodes a frame's header, and returns it with a coder positioned at the first message. If the sender's minor
+    /// version is higher than `spoken`, this node's own, that coder skips fields that it does not know.
     static func read(_ bytes: UnsafeRawBufferPointer, as spoken: UInt8) throws(WireFault) -> (MeshHeader, Coder) {
         guard bytes.count >= 5, bytes.prefix(magic.count).elementsEqual(magic) else {
             throw WireFault(.malformed, "no mesh frame", field: "header")

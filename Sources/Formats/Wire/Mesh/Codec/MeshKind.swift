@@ -1,4 +1,5 @@
-/// The number of a message's kind on the wire: never renumber. Below 128 control plane, above it data plane.
+/// The byte that identifies a mesh message's type on the wire. Never renumber. Values below 128 belong to the control
+/// plane, and the others to the data plane.
 enum MeshKind: UInt8, CaseIterable {
     case ping = 1
     case ack = 2

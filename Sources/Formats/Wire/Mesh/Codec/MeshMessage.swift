@@ -2,7 +2,7 @@
 protocol MeshMessage {
     /// Which message it is.
     var kind: MeshKind { get }
-    /// The message of this kind that reading fills in; nil when the kind is not of this family.
+    /// Returns a placeholder message of `kind` for the decoder to fill in; nil if this type has no such message.
     static func blank(_ kind: MeshKind) -> Self?
     /// Reads or writes the fields in their order.
     mutating func code(_ coder: inout Coder)

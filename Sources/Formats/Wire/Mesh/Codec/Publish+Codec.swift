@@ -31,7 +31,7 @@ extension Publish {
         coder.field(&inspection.followsChannel)
         inspection.layout.code(&coder)
         coder.bytes(&payload, limit: ProducerProtocol.payloadBytesMax, prefix: .fourBytes)
-        // The code that inserts the timestamp trusts these offsets.
+        // Check the offsets here, because the code that inserts the timestamp relies on them.
         coder.require(inspection.layout.fits(payloadBytes: payload.count))
         guard coder.meshMinor >= 2 else { return }
         coder.field(&conflate)
@@ -75,7 +75,7 @@ extension PayloadLayout: MeshCoded {
     }
 }
 
-/// A name and the instance asked for; 0 means the newest.
+/// The mesh encoding of a target: its key, followed by the requested instance, where 0 means the newest.
 extension Target: MeshCoded {
     static var blank: Self { Self(name: Key(checked: []), instance: nil) }
 
@@ -83,7 +83,8 @@ extension Target: MeshCoded {
         let bytes = coder.coded(name.bytes, limit: Key.bytesMax)
         let instance = coder.coded(instance ?? 0)
         guard coder.isReading else { return }
-        // A name is always encoded as its first instance, so that it has only one encoding.
+        // Require instance 1 in the key. The real instance is a separate field, and a target must have only one
+        // encoding.
         guard let name = Key(bytes: bytes), name.instance == 1 else { return coder.refuse() }
         self = Target(name: name, instance: instance == 0 ? nil : instance)
     }

@@ -1,8 +1,8 @@
 /// The mesh encoding of replicated changes and their refusals.
 extension ReplicationSection: MeshCoded {
-    /// Most rows of a section.
+    /// The maximum number of rows in one `ReplicationSection`.
     public static let rowsMax = 65_536
-    /// Fewest bytes of a section.
+    /// The size of the smallest encoded section, in bytes.
     static let smallest = 2 + 3 * 16 + 4
 
     /// How many bytes the section takes in a frame.

@@ -17,13 +17,14 @@ extension ShardVersion: MeshCoded {
 }
 
 extension Coder {
-    /// The number of a shard or of the registry.
+    /// Reads or writes a shard number: 0…4095, or `Shard.registry` (4096) for the device registry.
     public mutating func shard(_ shard: inout UInt16) {
         field(&shard)
         require(shard <= Shard.registry)
     }
 
-    /// Rows that all have `version`. If that is nil, each row carries its own.
+    /// Reads or writes a list of rows. If `version` is given, all rows have it and it is not encoded. If it is nil,
+    /// each row is encoded with its own.
     mutating func rows(_ rows: inout [ShardRow], limit: Int, version: ShardVersion?) {
         let blank = ShardRow(RowContent(kind: 0, bytes: [], keyCount: 0), version: version ?? .zero)
         list(&rows, limit: limit, smallest: version == nil ? 20 : 4, prefix: .fourBytes, blank: blank) { row, coder in

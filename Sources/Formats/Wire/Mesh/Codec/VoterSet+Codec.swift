@@ -1,8 +1,8 @@
 /// The mesh encoding of the voter set.
 extension VoterSet {
-    /// Most voters.
+    /// The maximum number of Raft voters.
     public static let votersMax = BootstrapConfiguration.votersMax
-    /// Most learners.
+    /// The maximum number of Raft learners, the members that get the log but do not vote.
     public static let learnersMax = 4096
     /// The version of the format that `encoded` writes.
     private static let form: UInt8 = 1
@@ -22,7 +22,7 @@ extension VoterSet: MeshCoded {
     mutating func code(_ coder: inout Coder) {
         coder.list(&voters, limit: Self.votersMax, smallest: NodeID.byteCount)
         coder.list(&learners, limit: Self.learnersMax, smallest: NodeID.byteCount)
-        // The initialiser sorts both lists.
+        // Rebuild the set through `init`, which sorts the decoded voters and learners.
         if coder.isReading { self = Self(voters: voters, learners: learners) }
     }
 }
