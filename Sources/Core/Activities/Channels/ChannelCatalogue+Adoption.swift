@@ -3,7 +3,8 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Gives a new name to a channel that already exists at APNs. The channel is read there, and none is created.
+/// Adopts a channel that already exists at APNs under a new name. APNs is only asked to confirm the channel, and none
+/// is created.
 extension ChannelCatalogue {
     struct AdoptionRequest: Hashable {
         var origin: UInt64
@@ -21,7 +22,7 @@ extension ChannelCatalogue {
         lines[app, default: Line()].adoptions.append(request)
     }
 
-    /// Handles what APNs said about the channel.
+    /// Completes or refuses an adoption, given APNs' response to the request to read the channel.
     func adopted(_ request: AdoptionRequest, app: UInt16, _ response: ChannelAnswer) {
         // Another request may have taken the name or the ID meanwhile.
         guard !respondsWithoutAPNs(request, app: app) else { return }
@@ -45,7 +46,8 @@ extension ChannelCatalogue {
         }
     }
 
-    /// Responds to a repeated or conflicting request. Returns false if the name and the ID are both free.
+    /// Responds at once if the name or the channel ID is already in use, and returns true. Returns false if both are
+    /// free, so that APNs must be asked.
     private func respondsWithoutAPNs(_ request: AdoptionRequest, app: UInt16) -> Bool {
         let (origin, key, id) = (request.origin, request.key, request.channelID)
         if let entry = entries[key], entry.state != .failed {

@@ -9,8 +9,9 @@ extension ChannelCatalogue {
     /// How long after a channel's last check its `suspicions` and `vainReplacements` are reset, in milliseconds.
     private static let trustMilliseconds: Int64 = 600_000
 
-    /// How long both APNs hosts must report a channel missing before it is replaced, in milliseconds. Devices subscribe
-    /// to a new channel only when their apps tell them to, so it pays to wait out a brief fault at APNs.
+    /// How long APNs must keep reporting a channel missing, first for a push and then to the management API, before it
+    /// is replaced, in milliseconds. Devices subscribe to a new channel only when their apps tell them to, so it pays
+    /// to wait out a brief fault at APNs.
     static let missedMilliseconds: Int64 = 10_000
 
     /// The back-off before replacing a channel whose last replacement went missing too, in milliseconds.
@@ -28,7 +29,8 @@ extension ChannelCatalogue {
         lines[entry.app, default: Line()].suspected[key] = due
     }
 
-    /// The name's entry as `list` and `show` return it, including the checks that only this coordinator knows of.
+    /// The name's channel as `list` and `show` return it; nil if the name is unknown. Unlike `ChannelEntry.summary`, it
+    /// reflects pending checks of the channel, which are not stored.
     func summary(of key: Key) -> ChannelSummary? {
         guard var entry = entries[key] else { return nil }
         if entry.state == .live, withholdsIDs(app: entry.app) { entry.state = .replacing }
@@ -37,7 +39,7 @@ extension ChannelCatalogue {
         return summary
     }
 
-    /// The next suspected channel whose check is due.
+    /// The next name whose channel APNs reported unknown during a send, and whose check is due.
     func nextSuspected(_ line: Line, now: Int64) -> Key? {
         line.suspected.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
@@ -116,7 +118,7 @@ extension ChannelCatalogue {
     }
 
     private func difference(app: UInt16, to ids: Set<[UInt8]>) -> ChannelComparison {
-        // Two apps of the configuration may have the same bundle ID.
+        // Take the channels of all apps, because two configured apps may have the same bundle ID.
         let known = Set(entries.values.compactMap(\.channelID)).union(unloaded.keys)
         let owners = Dictionary(
             formers.flatMap { key, former in former.channels.map { ($0.id, key.name) } }, uniquingKeysWith: min)
@@ -141,8 +143,9 @@ extension ChannelCatalogue {
         lines[app, default: Line()].discards.append(Discard(origin: origin, channelID: channelID))
     }
 
-    /// The next channel to delete by ID. Whether it belongs to a name is checked only now, because an earlier operation
-    /// may have assigned it to one.
+    /// The first queued request to delete a channel by ID that may proceed. Requests for a channel that belongs to a
+    /// name are refused and dropped. That is checked only now, because an earlier operation may have assigned the
+    /// channel.
     func nextDiscard(app: UInt16) -> Discard? {
         while let discard = lines[app]?.discards.first {
             if let owner = unloaded[discard.channelID] {

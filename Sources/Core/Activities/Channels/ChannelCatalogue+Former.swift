@@ -21,7 +21,7 @@ extension ChannelCatalogue {
         var channelID: [UInt8]
     }
 
-    /// The back-off between two searches, in milliseconds.
+    /// The shortest and longest pause between two checks for a name's former channels, in milliseconds.
     private static let searchMilliseconds: ClosedRange<Int64> = 30_000...6 * 3_600_000
 
     // MARK: Looking
@@ -31,7 +31,8 @@ extension ChannelCatalogue {
         line.searches.filter { $0.value.dueAt <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
-    /// Asks APNs for the former channels of a name, one after the other. Returns whether there are any.
+    /// Starts asking APNs, one by one, whether a name's former channels exist. Returns false if there is none to ask
+    /// about.
     @discardableResult
     func search(_ key: Key) -> Bool {
         guard let entry = entries[key] else { return false }
@@ -60,7 +61,8 @@ extension ChannelCatalogue {
         ask(.searching(key, candidates: rest), .read(channelID: next), entry.app)
     }
 
-    /// Resets the backoff after a change, which may be based on a wrong response.
+    /// Schedules the next search for the name's former channels after the shortest pause. It follows every change,
+    /// because the change may rest on a wrong response from APNs.
     private func searchSoon(_ key: Key, app: UInt16, now: Int64) {
         lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
     }
@@ -73,7 +75,8 @@ extension ChannelCatalogue {
         lines[app]?.searches[key] = Search(dueAt: now + pause, failures: failures + 1)
     }
 
-    /// Searches at once for all names that wait for a replacement: when one lost channel is back, theirs may be too.
+    /// Makes the search for former channels due now for all of the app's names whose replacement is postponed. When one
+    /// lost channel is back, theirs may be too.
     private func searchAllWithout(_ app: UInt16) {
         guard let waiting = lines[app]?.refused.keys else { return }
         for key in waiting { lines[app]?.searches[key]?.dueAt = .min }
@@ -133,14 +136,15 @@ extension ChannelCatalogue {
         searchSoon(key, app: app, now: now)
     }
 
-    /// Writes the name's row together with that of its former channels.
+    /// Writes the name's entry and its `FormerChannels` atomically, and tells the owners of the change.
     func writeBoth(_ key: Key) {
         entries[key]?.alsoServed = formers[key]?.served ?? []
         effects.append(.writeBoth(key, entries[key]?.row, formers: formers[key]?.row))
         effects.append(.changed(key))
     }
 
-    /// The next former channel to delete with its name. One that is some name's current channel is left alone.
+    /// The ID of the next former channel to delete along with the name `key`; nil if none is left. A channel that some
+    /// name now uses is skipped.
     func nextFormerToDelete(of key: Key) -> [UInt8]? {
         formers[key]?.channels.map(\.id).first { id in
             unloaded[id] == nil && !entries.values.contains { $0.channelID == id }

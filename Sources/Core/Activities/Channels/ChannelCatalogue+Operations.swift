@@ -8,14 +8,14 @@ import Wire
 extension ChannelCatalogue {
     /// The longest pause before an operation is tried again, unless creates keep getting lost, in milliseconds.
     private static let busyMillisecondsMax: Int64 = 5_000
-    /// How many pauses after lost creates stay within `busyMillisecondsMax`. A late channel does more harm than a few
-    /// leaked ones.
+    /// How many creates in a row may lose their response before the pause grows beyond `busyMillisecondsMax`. A late
+    /// channel does more harm than a few leaked ones.
     private static let shortPausesMax = 5
     /// The pause before retrying a replacement that APNs refused, in milliseconds. An operator may have deleted
     /// channels or enabled broadcasting by then.
     private static let refusedMilliseconds: Int64 = 60_000
 
-    /// Starts what is due in every app. `now` is in milliseconds since boot.
+    /// Starts the channel operations that are due, for every app. `now` is in milliseconds since boot.
     package func advance(now: Int64) {
         for app in lines.keys.sorted() { advance(app: app, now: now) }
     }
@@ -53,7 +53,7 @@ extension ChannelCatalogue {
             return ask(.looking(suspected), .read(channelID: id), app)
         }
         startNext(app, now)
-        // Searches come last because no caller waits for them.
+        // Searches for former channels come last, because no caller waits for them.
         while let line = lines[app], line.step == nil, line.underWay.isEmpty, let key = nextSearch(line, now: now) {
             if search(key) { return }
             lines[app]?.searches[key] = nil
@@ -69,9 +69,9 @@ extension ChannelCatalogue {
         }
     }
 
-    /// Starts queued creates and deletes up to the concurrency limit; one producer gets at most half of the slots. The
-    /// limit is 1 after a failure, since each lost response may leak a channel, and for exclusive apps, where the
-    /// leaked channel has to be identified.
+    /// Starts queued creates and deletes, up to `channelsUnderWayMax` at a time, of which one producer gets at most
+    /// half. Only one runs at a time after a failure, since each lost response may leak a channel, and for
+    /// `exclusiveApps`, where the leaked channel has to be identified.
     private func startNext(_ app: UInt16, _ now: Int64) {
         while let line = lines[app], line.step == nil, now >= line.notBefore {
             let capacity = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
@@ -122,7 +122,8 @@ extension ChannelCatalogue {
         }
     }
 
-    /// A stored ID that APNs calls malformed comes from another environment, so the channel does not exist in this one.
+    /// Turns APNs' "malformed ID" refusal into `missing`. A stored ID that APNs calls malformed comes from another
+    /// environment, so the channel does not exist in this one.
     private static func forStoredID(_ response: ChannelAnswer) -> ChannelAnswer {
         if case .refused(let reason) = response, blamesID(reason) { .missing } else { response }
     }
@@ -157,13 +158,13 @@ extension ChannelCatalogue {
         goOn(with: key, entry)
     }
 
-    /// Puts the name back at the front of the queue.
+    /// Puts the name back at the front of its app's queue of creates and deletes.
     private func goOn(with key: Key, _ entry: ChannelEntry) {
         lines[entry.app]?.queue.add(key, of: entry.producer, isNext: true)
     }
 
-    /// Reports APNs' refusal to the waiting callers. A new name is forgotten. A replacement is retried later, because
-    /// no caller would ask for it again and published events are waiting for it.
+    /// Handles a create that APNs refused, and tells the waiting callers. A new name is forgotten. The replacement of a
+    /// lost channel is retried later, because no caller would ask for it again and published events are waiting for it.
     private func giveUp(_ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64) {
         finish(app: entry.app)
         refuseAll(entry, reason, retry: false)
@@ -204,7 +205,7 @@ extension ChannelCatalogue {
         }
     }
 
-    // MARK: Adopting, where all channels of the app are ours
+    // MARK: Finding the channel of an unanswered create (exclusive apps only)
 
     private func listed(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
         if case .refused = response {
@@ -235,7 +236,7 @@ extension ChannelCatalogue {
         }
     }
 
-    /// Stops looking for the channel of an unanswered create.
+    /// Stops looking for the channel that an unanswered create may have made, and queues a new create.
     private func createAnother(_ key: Key, _ entry: ChannelEntry) {
         entries[key]?.mayExist = false
         goOn(with: key, entry)
@@ -300,7 +301,7 @@ extension ChannelCatalogue {
         line.queue.add(key, of: entry.producer)
         // When concurrent operations fail together, only the first failure lengthens the pause.
         guard now >= line.notBefore else { return }
-        // Work should resume soon after APNs recovers, so only a long run of lost creates raises the limit.
+        // Keep the pause short, so that work resumes soon after APNs recovers. Only many lost creates extend it.
         var longest = Self.busyMillisecondsMax
         if mayHaveLeaked {
             line.lostCreates += 1
@@ -310,7 +311,7 @@ extension ChannelCatalogue {
         line.failures += 1
     }
 
-    /// How long to wait after so many failures in a row, in milliseconds.
+    /// The backoff after `failures` failures in a row, in milliseconds. It doubles within `channelRetryMilliseconds`.
     func pause(after failures: Int) -> Int64 {
         let range = settings.channelRetryMilliseconds
         return min(range.lowerBound << Int64(min(failures, 20)), range.upperBound)

@@ -10,14 +10,15 @@ import Wire
 extension ChannelCatalogue {
     /// A pending comparison of an app's channels with those that APNs has in the configured scope.
     struct ScopeCheck {
-        /// False if no scope is stored, as in data from 0.2. Such IDs stay available while APNs is unreachable.
+        /// Whether the configured scope differs from a stored one, in which case the app's channel IDs are withheld.
+        /// False if no scope is stored, as in data from release 0.2.
         var hasChanged: Bool
-        /// In milliseconds since boot.
+        /// When to ask APNs for the app's channels, in milliseconds since boot.
         var dueAt: Int64 = .min
         var failures: Int = 0
-        /// Why the last attempt failed.
+        /// Why the last attempt to list the app's channels failed; nil if none has.
         var failure: String?
-        /// Requests that wait for the first attempt.
+        /// The requests that wait until the first attempt to list the app's channels has finished.
         var deferred: [ChannelInput] = []
     }
 
@@ -36,10 +37,12 @@ extension ChannelCatalogue {
         lines[app, default: Line()].comparison = nil
     }
 
-    /// Whether the app's stored IDs must not be shown.
+    /// Whether the app's channel IDs are withheld from callers, because its environment or bundle ID has changed and
+    /// APNs has not listed its channels since.
     func withholdsIDs(app: UInt16) -> Bool { scopeChecks[app]?.hasChanged == true }
 
-    /// Defers or refuses a request whose response could contain an unchecked ID. Returns false if it can proceed.
+    /// Defers or refuses a request whose response could contain a channel ID from the app's previous environment or
+    /// bundle ID. Returns true if it did, and false if the request can proceed.
     func holdsForScope(_ input: ChannelInput) -> Bool {
         guard !scopeChecks.isEmpty, let origin = input.origin else { return false }
         let app: UInt16?
@@ -65,14 +68,14 @@ extension ChannelCatalogue {
         return true
     }
 
-    /// Handles the list that was requested for `scope`.
+    /// Handles APNs' list of the app's channels in `scope`, or its failure, and then serves the deferred requests.
     func checkedScope(_ scope: ChannelScope, app: UInt16, _ response: ChannelAnswer, now: Int64) {
         // If the settings changed again meanwhile, the check is still due and runs again.
         guard scope == settings.channelScopes[app], var check = scopeChecks.removeValue(forKey: app) else { return }
         let deferred = check.deferred
         if case .listed(let ids) = response {
             moveNames(of: app, to: Set(ids), hasChanged: check.hasChanged, now: now)
-            // Stored last, so that the next coordinator repeats an interrupted move.
+            // Store the scope last, so that the next coordinator repeats `moveNames` if it was interrupted.
             storeScope(scope.row, app: app)
         } else {
             check.deferred = []
@@ -85,7 +88,9 @@ extension ChannelCatalogue {
         for input in deferred { handle(input, now: now) }
     }
 
-    /// Gives each name whose channel is not in `ids` the channel that it had in this scope before, or a new one.
+    /// Updates the names whose channel is not among `ids`, the channels that APNs has in the configured scope. If the
+    /// scope has changed, each gets back a former channel that is in `ids`, or else a new one. Otherwise its channel is
+    /// only scheduled for a check.
     private func moveNames(of app: UInt16, to ids: Set<[UInt8]>, hasChanged: Bool, now: Int64) {
         let keys = keys(of: app)
         let hasMoved = hasChanged || !keys.contains { ids.contains(entries[$0]?.channelID ?? []) }

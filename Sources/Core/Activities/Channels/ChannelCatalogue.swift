@@ -23,10 +23,10 @@ package final class ChannelCatalogue {
     /// durable.
     package enum Effect: Hashable, Sendable {
         case write(Key, [UInt8]?)
-        /// The name's row and that of its former channels. They share a log entry, because a channel that moves between
-        /// them would be in neither if only one were committed.
+        /// Write the name's row and that of its former channels in one log entry. If only one were committed, a channel
+        /// that moves between them could end up in neither.
         case writeBoth(Key, [UInt8]?, formers: [UInt8]?)
-        /// The row of an app's `ChannelScope`.
+        /// Write the row of an app's `ChannelScope`.
         case writeScope(app: String, [UInt8])
         case manage(intent: UInt64, app: UInt16, ChannelOperation)
         case response(origin: UInt64, Reply)
@@ -52,7 +52,7 @@ package final class ChannelCatalogue {
         case adopting(AdoptionRequest)
     }
 
-    /// The operations of one app.
+    /// The queued and running channel operations of one app.
     struct Line: Hashable {
         /// Names whose channels are to be made or deleted.
         var queue = ChannelQueue()
@@ -61,9 +61,9 @@ package final class ChannelCatalogue {
         /// Names whose channels APNs reported unknown during a send, and when to check them, in milliseconds since
         /// boot.
         var suspected: [Key: Int64] = [:]
-        /// Names whose lost channels could not be replaced, and when to retry.
+        /// Names whose lost channel is not being replaced for now, and when to try, in milliseconds since boot.
         var refused: [Key: Int64] = [:]
-        /// Names that had other channels, and when to look for these.
+        /// Names that have former channels, and when to ask APNs whether those exist.
         var searches: [Key: Search] = [:]
         var restorations: [Restoration] = []
         var adoptions: [AdoptionRequest] = []
@@ -74,13 +74,13 @@ package final class ChannelCatalogue {
         var step: Step?
         var intent: UInt64 = 0
         var failures = 0
-        /// How many of the pauses since the last definite response followed a create that may have leaked a channel.
+        /// How many backoffs were caused by creates with a lost response, since APNs last gave a definite one.
         var lostCreates = 0
-        /// In milliseconds since boot.
+        /// The end of the backoff: no create or delete starts before this time, in milliseconds since boot.
         var notBefore = Int64.min
     }
 
-    /// A channel to delete by ID.
+    /// An operator's request to delete a channel by Apple's ID.
     struct Discard: Hashable {
         var origin: UInt64
         var channelID: [UInt8]
@@ -90,10 +90,10 @@ package final class ChannelCatalogue {
     /// The cluster's time at the latest request, in milliseconds since 1970.
     package var wallMilliseconds: Int64 = 0
     var entries: [Key: ChannelEntry] = [:]
-    /// Channels that names had before.
+    /// The channels that each name had before its current one.
     var formers: [Key: FormerChannels] = [:]
-    /// The names that were not loaded, as when their app is not configured here, by the IDs of their current and former
-    /// channels. Another app may have the same bundle ID, and must neither delete nor adopt these channels.
+    /// Maps channel IDs, current and former, to the names that were not loaded, as when their app is not configured
+    /// here. Another app may have the same bundle ID, and must neither delete nor adopt these channels.
     package var unloaded: [[UInt8]: Key] = [:]
     var lines: [UInt16: Line] = [:]
     /// The stored row of each app's `ChannelScope`.
@@ -106,7 +106,7 @@ package final class ChannelCatalogue {
     /// How many names each producer has, over all apps.
     private var made: [[UInt8]: Int] = [:]
     package private(set) var lastIntent: UInt64
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not returned yet.
     var effects: [Effect] = []
 
     /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Continuing from it keeps
@@ -318,8 +318,9 @@ package final class ChannelCatalogue {
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
             lines[entry.app]?.refused[key] = nil
-            // APNs may have the lost channel after all. Storing it as a former one lets any coordinator free the name
-            // even if APNs refuses to delete it. Adding to a full list would evict a channel that is yet to be deleted.
+            // Delete the lost channel too, in case APNs has it after all. As a stored former channel, it cannot keep
+            // any coordinator from freeing the name, even if APNs refuses. A full list would evict a channel that is
+            // yet to be deleted, so then it is only noted in memory.
             if formers[key]?.isFull == true {
                 entry.formerToDelete = entry.channelID
             } else if let lost = entry.channelID {
@@ -361,15 +362,17 @@ package final class ChannelCatalogue {
         if entry.keptUntil <= wallMilliseconds { delete(origin: 0, key: key) }
     }
 
-    /// Defers the deletion of an ended channel whose ID is being returned to a caller. Devices may subscribe to it for
-    /// the name's next instance, which the owner does not know of yet. A margin of 1/16 saves most calls a write.
+    /// Extends `ChannelEntry.keptUntil`, because the channel's ID is being returned to a caller. Devices may subscribe
+    /// to it for the name's next instance, which the owner does not know of yet. An extra 1/16 of the retention time
+    /// saves most calls a write.
     private func keep(_ key: Key) {
         guard var entry = entries[key] else { return }
         if let time = settings.endedChannelMilliseconds[entry.app] {
             guard entry.keptUntil < wallMilliseconds + time else { return }
             entry.keptUntil = wallMilliseconds + time + time / 16
         } else {
-            // Clear a time from an earlier setting. If that setting came back, the time would ignore this call.
+            // The app no longer deletes ended channels. Clear the time, which would be outdated if the setting came
+            // back.
             guard entry.keptUntil != 0 else { return }
             entry.keptUntil = 0
         }

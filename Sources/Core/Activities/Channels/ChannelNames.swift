@@ -17,7 +17,7 @@ struct ChannelNames {
         if index > 0, sorted[index - 1].key == key { sorted.remove(at: index - 1) }
     }
 
-    /// The first keys whose names come after `name`.
+    /// The first `limit` keys whose names sort after `name`.
     func keys(after name: [UInt8], limit: Int) -> [Key] {
         sorted[index(after: name)...].prefix(max(limit, 0)).map(\.key)
     }

@@ -6,14 +6,15 @@ import Wire
 /// They are stored in a separate row, under a key that no name can have.
 package struct FormerChannels: Hashable, Sendable {
     package struct Channel: Hashable, Sendable {
-        /// Apple's ID.
+        /// Apple's ID of the channel.
         package var id: [UInt8]
-        /// The channel existed at the last check, so it gets the name's events too.
+        /// Whether the channel existed at APNs at the last check, and so gets the name's events too.
         var isServed: Bool
     }
 
     private static let layoutVersion: UInt8 = 1
-    /// First byte of the row's key, where a name's row has the version of its layout.
+    /// The first byte of this row's key. It replaces the layout version with which the key of the name's own row
+    /// begins.
     private static let mark: UInt8 = 255
     /// Most former channels per name. The oldest is never evicted, because most devices started with it.
     private static let countMax = 3
@@ -46,15 +47,15 @@ package struct FormerChannels: Hashable, Sendable {
 
     // MARK: Rows
 
-    /// The key of the row of former channels for a name's key.
+    /// The key of the row that stores a name's former channels, given the key of the name's own row.
     package static func key(beside name: [UInt8]) -> [UInt8] { [mark] + name.dropFirst() }
 
-    /// The name's key for a row of former channels; nil for any other row.
+    /// The key of the name's own row, given the key of its row of former channels; nil for any other key.
     package static func name(besideKey key: [UInt8]) -> [UInt8]? {
         key.first == mark ? [Key.layoutVersion] + key.dropFirst() : nil
     }
 
-    /// The stored form; nil when there is nothing to store.
+    /// The list encoded as the value of its row; nil if it is empty.
     var row: [UInt8]? {
         guard !channels.isEmpty else { return nil }
         var copy = self

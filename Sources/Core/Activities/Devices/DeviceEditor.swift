@@ -6,13 +6,13 @@ import CarillonRows
 import Codes
 import Wire
 
-/// Checks and applies changes to single devices, on the owner of the registry. A refused change has no effect.
+/// Checks and applies changes to single devices, on the owner of the device registry. A refused change has no effect.
 final class DeviceEditor {
     struct Caller {
         var producer: [UInt8]
         var tokensMax: Int
         var topicScope: [[UInt8]] = []
-        /// How old the time of a registration must be before an unchanged one rewrites it.
+        /// Registering a device again without changes refreshes its stored times only if they are at least this old.
         var renewsAfterMilliseconds: Int64
     }
 
@@ -31,7 +31,8 @@ final class DeviceEditor {
 
     private var table: DeviceTable { registry.table }
 
-    /// The tokens that were taken from their users since the last call, by removal or because the phone changed hands.
+    /// Returns the tokens that their users have lost since the last call, because they were removed or another user now
+    /// has the phone.
     func takeLostTokens() -> [Destination] {
         defer { lost = [] }
         return lost
@@ -78,7 +79,8 @@ final class DeviceEditor {
         return (own.isNew, changesTokens)
     }
 
-    /// Why an import must skip the update: its file may be older than what the cluster knows.
+    /// The reason for an import to skip the update, or nil to apply it. The import's file may be outdated, so it must
+    /// not take a token from another device or bring back a device that has signed out.
     func reasonToSkip(_ update: DeviceUpdate) -> Fault? {
         for token in update.tokens {
             guard let holder = table.owner(of: token.destination), holder != update.name else { continue }
@@ -123,7 +125,7 @@ final class DeviceEditor {
         return .removed(devices: counts.count { $0 > 0 }, tokens: counts.reduce(0, +))
     }
 
-    /// Returns the number of removed tokens.
+    /// Removes the device's tokens for which `holds` is true, and returns how many there were.
     @discardableResult func removeTokens(of name: DeviceName, where holds: (DeviceToken) -> Bool) -> Int {
         let removed = table.tokens(of: name).filter(holds)
         for token in removed {
@@ -144,7 +146,8 @@ final class DeviceEditor {
         return table.devices(matching: pattern).filter { table.slot(of: $0) != nil }
     }
 
-    /// Returns whether a token was added or removed. A quarantined token that is registered again counts as added.
+    /// Changes the device's tokens from `held` to `wanted`. Returns whether any was added or removed. A quarantined
+    /// token that is registered again counts as added.
     private func replace(
         _ held: [DeviceToken], with wanted: [DeviceUpdate.Token], for update: DeviceUpdate, by caller: Caller
     ) -> Bool {
@@ -169,7 +172,8 @@ final class DeviceEditor {
         return hasRemoved || !missing.isEmpty
     }
 
-    /// A known token keeps its environment unless the update gives one, also when it moves to another device.
+    /// Returns the token with the APNs environment that it has after the update. A known token keeps its environment
+    /// unless the update gives one, even if it moves to another device.
     private func withEnvironment(_ token: DeviceUpdate.Token, after update: DeviceUpdate) -> DeviceUpdate.Token {
         guard update.tokens.isEmpty || update.names(token.destination) else {
             return token
@@ -184,11 +188,12 @@ final class DeviceEditor {
 
     // MARK: Phones that change their names
 
-    /// Whether a device's whole record moves with its token to a new name. Older nodes can move only single tokens.
+    /// Whether a device's profile and other tokens move along when one token is registered under a new name. False
+    /// while the cluster has older nodes, which can move only single tokens.
     private var movesRecords: Bool { context.featureLevel.supports(.deviceProfiles) }
 
-    /// The other devices that have one of the update's tokens. Only a token identifies a phone: many users may give
-    /// theirs the same device name.
+    /// The other devices that currently have one of the update's tokens, and so are the same phone. Only a token shows
+    /// that, because many users may give their phones the same device name.
     private func otherHolders(of update: DeviceUpdate, by caller: Caller) throws(Fault) -> [DeviceRecord] {
         var found: [DeviceRecord] = []
         for token in update.tokens {
@@ -205,15 +210,17 @@ final class DeviceEditor {
         return found
     }
 
-    /// Whether the holder's session on the phone is over: the phone has changed hands, or it has signed out under a new
-    /// device ID before any token showed that it is the same phone.
+    /// Whether the session of `holder`, the phone's previous record, was over before the phone registered as `next`.
+    /// That is so if another user now has the phone, or if it signed out as `next` after all of `holder`'s tokens were
+    /// registered.
     private func hasLeft(_ holder: DeviceRecord, before next: DeviceName) -> Bool {
         if holder.name.isOtherPerson(than: next) { return true }
         guard holder.name.device != next.device, let signOut = registry.signOuts.all[next] else { return false }
         return holder.tokens.allSatisfy { $0.registeredAtMilliseconds < signOut.stopsUpTo }
     }
 
-    /// Removes the record that a phone had before the update, and signs out a holder that has left.
+    /// Removes `holder`, the phone's record under its previous name. If that session is over (`hasLeft`), also signs it
+    /// out, which ends its cards.
     private func release(_ holder: DeviceRecord, to update: DeviceUpdate) {
         let isSwitch: Bool = hasLeft(holder, before: update.name)
         if isSwitch, movesRecords {
@@ -227,8 +234,8 @@ final class DeviceEditor {
         }
     }
 
-    /// Drops the oldest former names beyond the limit. They are signed out now, because no later sign-out would find
-    /// their update tokens.
+    /// Drops the profile's oldest former names beyond `DeviceProfile.formerNamesMax`. They are signed out now, because
+    /// no later sign-out would find their update tokens.
     private func trimFormerNames(of profile: inout DeviceProfile, app: UInt16) {
         guard context.featureLevel.supports(.cardControl) else { return profile.formerNames = [] }
         let forgotten: [StartTargets.Recipient] = profile.formerNames.dropLast(DeviceProfile.formerNamesMax)
@@ -242,15 +249,15 @@ final class DeviceEditor {
         for name in formerNames where table.tokens(of: name).isEmpty { registry.noteSignOut(of: name, ends: ends) }
     }
 
-    /// The devices' former names that `pattern` does not cover.
+    /// The former names of `devices` that a sign-out of `pattern` would not cover by itself.
     private func formerNames(of devices: [DeviceName], beyond pattern: DeviceName) -> [DeviceName] {
         devices.flatMap(table.formerNames).filter { pattern.isNamed || $0.user != pattern.user }
     }
 
     // MARK: Limits
 
-    /// The device to remove if a user with a new device is at the limit. Reinstalls leave profiles without tokens
-    /// behind, and the oldest of those is chosen.
+    /// The device to remove to make room for the new device `name`; nil if its user is below `devicesPerUserMax`. It is
+    /// the oldest one without tokens, as reinstalls leave behind. Throws if all have tokens.
     private func deviceToEvict(for name: DeviceName, leaving: [DeviceRecord]) throws(Fault) -> DeviceName? {
         let (slots, most): ([Int], Int) = (table.slots(ofUser: name.user, app: name.app), DeviceTable.devicesPerUserMax)
         guard slots.count >= most, !movesRecords || !leaving.contains(where: { $0.name.user == name.user }) else {
@@ -327,7 +334,8 @@ final class DeviceEditor {
 }
 
 extension DeviceName {
-    /// Whether a phone that goes from this name to `next` changes hands. A guest who signs in is the same person.
+    /// Whether a phone that is renamed from this name to `next` now belongs to another user. False for a guest (a name
+    /// without a user) who signs in.
     func isOtherPerson(than next: DeviceName) -> Bool { !user.isEmpty && user != next.user }
 }
 

@@ -3,7 +3,8 @@ import CarillonDelivery
 import CarillonPrimitives
 import Wire
 
-/// All that the registry has under one name. Two records merge when a token shows that they are the same phone.
+/// The profile and tokens that the device registry has under one `DeviceName`. Two records merge when a token shows
+/// that they are the same phone.
 struct DeviceRecord {
     let name: DeviceName
     let isNew: Bool
@@ -16,10 +17,11 @@ struct DeviceRecord {
         (profile, tokens) = (slot.flatMap { table.profile(at: $0) }, slot.map { table.tokens(at: $0) } ?? [])
     }
 
-    /// Its part of `DeviceTable.load`.
+    /// How much the device adds to `DeviceTable.load`: its number of tokens, but at least 1. 0 for a new device.
     var load: Int { isNew ? 0 : max(1, tokens.count) }
 
-    /// Clears the Android version if the update makes the device an iPhone, where it would be read as an iOS version.
+    /// Clears the stored OS version if the update turns an Android device into an iPhone, because it would be read as
+    /// an iOS version.
     mutating func leaveAndroid(for update: DeviceUpdate) {
         guard tokens.first?.destination.provider == .fcm, update.tokens.first?.destination.provider == .apns else {
             return
@@ -27,7 +29,8 @@ struct DeviceRecord {
         profile?.traits.osVersion = nil
     }
 
-    /// Merges in the phone's record under a former name. Newer values win, and older ones are dropped at the limits.
+    /// Merges in `former`, the same phone's record under its previous name. Newer values win, and the older tokens and
+    /// topics are dropped if there are too many.
     mutating func merge(_ former: DeviceRecord) {
         let all: [DeviceToken] = (tokens + former.tokens).sorted {
             $0.registeredAtMilliseconds > $1.registeredAtMilliseconds
@@ -40,7 +43,8 @@ struct DeviceRecord {
         var merged: DeviceProfile =
             own.updatedAtMilliseconds >= old.updatedAtMilliseconds
             ? Self.merged(own, over: old) : Self.merged(old, over: own)
-        // A new device ID may be a new installation, which has no cards.
+        // Take the former list of cards only under the same device ID. A new ID may be a new installation, without
+        // cards.
         let lister: DeviceProfile =
             former.name.device == name.device && old.cardsReportedAt > own.cardsReportedAt ? old : own
         (merged.cards, merged.cardsReportedAt) = (lister.cards, lister.cardsReportedAt)

@@ -27,14 +27,15 @@ package final class DeviceRegistry {
     package private(set) var table = DeviceTable()
     package private(set) var signOuts: SignOuts = SignOuts()
     package private(set) var erasures: Erasures = Erasures()
-    /// The epoch in which this node last became the registry's owner.
+    /// The epoch in which this node last became the owner of the device registry.
     private(set) var adoptedEpoch: UInt64 = 0
-    /// The size of the rows that this turn has written.
+    /// The size of the registry rows written in this turn, in bytes.
     package private(set) var bytesInTurn: Int = 0
     private lazy var turnEffort: Effort = Effort(in: table)
     private var unconfirmed: UnconfirmedRows = UnconfirmedRows()
     private var isReplaced: Bool = false
-    /// Tables that are not used any more. Freeing a million tokens in one turn would take a second.
+    /// Replaced tables, which `endTurn` frees a piece at a time. Freeing a million tokens in one turn would take a
+    /// second.
     private var formerRegistries: [DeviceTable] = []
     private var unusedDeviceTokens: UnusedDeviceTokens
     /// Limits how many refused device tokens the next starts may try, by app.
@@ -51,7 +52,7 @@ package final class DeviceRegistry {
 
     private var now: Moment { context.now }
 
-    /// Push-to-start and ordinary tokens of devices.
+    /// How many push-to-start and ordinary tokens are registered.
     package var deviceTokenCount: Int { table.count }
 
     /// How old a token's stored time of last use may get before it is rewritten, so that most starts cause no write.
@@ -62,18 +63,20 @@ package final class DeviceRegistry {
 
     package var hasMoreToFree: Bool { !formerRegistries.isEmpty }
 
-    /// The token that this node would use for a device.
+    /// The device's token of this kind and attributes type, according to this node's table.
     package func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
         table.token(of: name, kind, attributesType)?.destination
     }
 
-    /// Grows when the table is replaced whole. `takeChangedDevices` lists nothing for that.
+    /// A counter that rises whenever the whole table is replaced. `takeChangedDevices` does not report the devices of
+    /// such a replacement.
     package var tableVersion: Int { table.tableVersion }
 
-    /// The devices that have got a usable start token or a topic, or may need a start again, since the last call.
+    /// Returns the devices that may need a start because of a change since the last call: a usable push-to-start token,
+    /// a new topic, or a profile change that affects their cards.
     package func takeChangedDevices() -> [DeviceName] { table.takeChanged().compactMap { table.name(at: $0) } }
 
-    /// The devices that have listed a card since the last call.
+    /// Returns the devices that have reported a non-empty list of their cards since the last call.
     package func takeReporters() -> [DeviceName] { table.takeReporters().compactMap { table.name(at: $0) } }
 
     /// The topics that devices have left since the last call.
@@ -87,7 +90,8 @@ package final class DeviceRegistry {
         store(row.tombstone)
     }
 
-    /// Writes a row that has changed in memory. On any node but the owner, the change stays local.
+    /// Writes a row that has changed in memory. A node that does not own the device registry writes nothing, and notes
+    /// the row in `unconfirmed`.
     private func store(_ row: RowContent) {
         guard context.shards.owns(Shard.registry) else { return unconfirmed.insert(row) }
         unconfirmed.noteWrite(row, batch: context.buffer.batchNumber)
@@ -115,7 +119,8 @@ package final class DeviceRegistry {
         store(row)
     }
 
-    /// Tells every node to stop the update tokens that a device or user has registered so far.
+    /// Records a sign-out, which makes every node stop sending to the update tokens that the device or user has
+    /// registered so far. With `ends`, those tokens first get an end.
     func noteSignOut(of name: DeviceName, ends: Bool) {
         var signOut = signOuts.all[name] ?? SignOut()
         signOut.stopsUpTo = timeAfterSignOut(of: name)
@@ -124,7 +129,8 @@ package final class DeviceRegistry {
         store(signOut.row(of: name, app: app(of: name)))
     }
 
-    /// The present time, raised above that of the device's known sign-outs in case another node's clock is ahead.
+    /// The current time in milliseconds since 1970, or just after the device's latest sign-out if that is later, as
+    /// when another node's clock is ahead.
     package func timeAfterSignOut(of name: DeviceName) -> Int64 {
         max(now.wallMilliseconds, (signOuts.covering(name)?.stopsUpTo ?? .min) + 1)
     }
@@ -135,7 +141,8 @@ package final class DeviceRegistry {
         store(SignOut().row(of: name, app: app(of: name)).tombstone)
     }
 
-    /// Tells every node to remove all data stored so far for a user, or for a guest's device.
+    /// Records an erasure, which makes every node remove all data stored so far for a user, or for a device without a
+    /// user.
     func noteErasure(of name: DeviceName) {
         let pseudonym = Erasures.pseudonym(of: name, seed: context.shards.shardSeed)
         let erasure = SignOut(stopsUpTo: timeAfterSignOut(of: name))
@@ -143,15 +150,16 @@ package final class DeviceRegistry {
         store(erasure.row(of: pseudonym, app: app(of: name), kind: .erasure))
     }
 
-    /// When the device's user or guest was erased, in milliseconds since 1970; nil if not recently.
+    /// When the data of the device's user, or of the device itself if it has no user, was erased, in milliseconds since
+    /// 1970. Nil if there was no recent erasure.
     package func erasureTime(of name: DeviceName) -> Int64? {
         erasures.time(of: Erasures.pseudonym(of: name, seed: context.shards.shardSeed))
     }
 
-    /// Whether a sign-out or erasure covers what was stored at `time`.
+    /// Whether something stored at `time` predates the sign-out or erasure at `signOut`; false if that is nil.
     ///
-    /// A time far ahead of both the sign-out and the clock is covered too, because it was stored before the clock was
-    /// set back.
+    /// A time far ahead of both the sign-out and the clock counts too, because it was stored before the clock was set
+    /// back.
     package func precedes(_ time: Int64, signOutAt signOut: Int64?) -> Bool {
         guard let signOut else { return false }
         return time <= signOut
@@ -173,8 +181,8 @@ package final class DeviceRegistry {
 
     package func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
 
-    /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the registry it is notified,
-    /// and the local table changes at once to avoid useless sends.
+    /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the device registry, that node
+    /// is told, and the local table still changes at once to avoid useless sends.
     private func mark(_ destination: Destination, _ fault: TokenFault?) {
         guard table.token(destination) != nil else { return }
         if !context.shards.owns(Shard.registry) { context.outbox.emit(.deviceTokenRefused(destination, fault)) }
@@ -219,7 +227,9 @@ package final class DeviceRegistry {
         }
     }
 
-    /// Forgets tokens and profiles of devices that are long gone, and sign-outs that have outlived their activities.
+    /// Removes device tokens and profiles that have been unused for `deviceTokenKeepMilliseconds`, and expired
+    /// sign-outs and erasures. Each call checks at most `count` of each. It does nothing unless this node owns the
+    /// registry.
     package func forgetUnusedDeviceTokens(atMost count: Int) {
         guard context.shards.owns(Shard.registry) else { return }
         for name in signOuts.findExpired(after: context.settings.activityKeepMilliseconds, atMost: count, now: now) {
@@ -237,9 +247,9 @@ package final class DeviceRegistry {
         }
     }
 
-    /// Whether to try a refused device token with the next real push, if `StartTrials` allows. It is tried once after
-    /// its row was loaded, since settings may have changed; at once if most other tokens were refused too; and
-    /// otherwise after growing pauses.
+    /// Whether a refused device token is due to be tried with the next real push, provided that `StartTrials` allows
+    /// it. It is due once after its row was loaded, since settings may have changed; at once if most other tokens were
+    /// refused too; and otherwise after growing pauses.
     package func isWorthATrial(_ token: DeviceToken) -> Bool {
         guard let refusal = token.refusal, !refusal.isMassRefused else { return true }
         if token.isOfOtherProject, let change = context.projectChangedAt[token.destination.app],
@@ -247,7 +257,7 @@ package final class DeviceRegistry {
         {
             return true
         }
-        // A trial that got no response has not confirmed that the token is dead.
+        // A dead token is not tried again, unless its trial got no response (`count` is 0).
         guard token.fault != .dead || refusal.count == 0 else { return false }
         let pause = Self.deviceTrialPauses[max(0, min(refusal.count, Self.deviceTrialPauses.count) - 1)]
         return now.bootMilliseconds - refusal.triedAt >= pause
@@ -263,7 +273,8 @@ package final class DeviceRegistry {
         !startTrials.isEmpty && startTrials[app]?.isUndecided(now: now.bootMilliseconds) == true
     }
 
-    /// Whether a token may be sent to. For a refused token this records a trial, so the caller must then send.
+    /// Whether a push may be sent to the token. A refused token qualifies only if `mayTry` is true and a trial is due.
+    /// That trial is then recorded, so the caller must send.
     package func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool) -> Bool {
         guard token.fault != nil else { return true }
         guard mayTry, isWorthATrial(token) else { return false }
@@ -272,8 +283,9 @@ package final class DeviceRegistry {
         return true
     }
 
-    /// Keeps a device token from a mass refusal for the next start, unless it has been refused for so long that APNs
-    /// must be right.
+    /// Notes that APNs refused a device token together with many others, so that it is kept and tried with its next
+    /// start. If it was first refused `TokenTrials.deadMilliseconds` ago or more, APNs is believed instead, and a dead
+    /// token is removed.
     package func markMassRefused(ofDevice destination: Destination) {
         guard let token = table.token(destination), token.fault != nil, let refusal = token.refusal else {
             return
@@ -286,8 +298,8 @@ package final class DeviceRegistry {
         startTrials[destination.app, default: StartTrials()].markMassRefused(destination)
     }
 
-    /// Removes a device token a minute after APNs reported it dead, unless that was part of a mass refusal. A token
-    /// whose row was loaded again meanwhile stays, because mass refusals are not stored.
+    /// Removes a device token that APNs reported dead at least a minute ago, unless many tokens were refused with it. A
+    /// token whose row was reloaded meanwhile stays, because the row does not say whether they were.
     package func removeIfStillDead(deviceToken destination: Destination) {
         guard let token = table.token(destination), token.fault == .dead, let refusal = token.refusal,
             !refusal.isMassRefused, now.bootMilliseconds - refusal.triedAt >= TokenTrials.lookMilliseconds
@@ -309,7 +321,7 @@ package final class DeviceRegistry {
         store(row)
     }
 
-    /// Dates a known token's registration to now, and clears any dispute.
+    /// Sets a known token's registration time to now, clears `isDisputed`, and writes its row.
     func renew(_ destination: Destination) {
         changeStored(destination) { token in
             token.registeredAtMilliseconds = max(token.registeredAtMilliseconds, now.wallMilliseconds)
@@ -326,7 +338,7 @@ package final class DeviceRegistry {
         mark(destination, fault)
     }
 
-    /// Empties this node's registry in memory. No row is deleted.
+    /// Empties this node's device registry in memory. No row is deleted.
     func removeAll() {
         if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
         table = DeviceTable(tableVersion: tableVersion + 1)
@@ -355,7 +367,8 @@ package final class DeviceRegistry {
         return table.token(of: name, kind, type).map { (name, type, $0.destination) }
     }
 
-    /// Whether a token is no longer its user's. One that was only replaced by the device's next one keeps its starts.
+    /// Whether the user of `former`, a registration whose row was deleted, has lost the token: it was removed, or
+    /// another user has it. False if the device merely got a newer token, so that starts to the old one still go out.
     private func hasLost(_ former: Registration, written keys: some Sequence<[UInt8]>) -> Bool {
         if let owner = table.owner(of: former.token) { return former.device.isOtherPerson(than: owner) }
         guard table.token(of: former.device, former.token.kind, former.type) == nil else { return false }
@@ -367,8 +380,9 @@ package final class DeviceRegistry {
         return !keys.contains(DeviceRows.tokenKey(former.device, app: app, .startToken, DeviceToken.anyType))
     }
 
-    /// Applies changes on a node that does not own the registry. With `isWhole` the rows replace the whole table.
-    /// Unusable rows are reported as notices. With `findsLost` it returns the tokens that their users have lost.
+    /// Applies changed rows on a node that does not own the device registry. With `isWhole` they replace the whole
+    /// table. Unusable rows are reported as notices. With `findsLost`, returns the tokens that were removed or now
+    /// belong to another user; otherwise returns none.
     package func observe(_ rows: [RowContent], isWhole: Bool, findsLost: Bool) -> [Destination] {
         guard !context.shards.owns(Shard.registry), context.mutant != .registryNotHeard else { return [] }
         if isWhole { removeAll() }
@@ -382,7 +396,7 @@ package final class DeviceRegistry {
         return deleted.filter { hasLost($0, written: written.lazy.map(\.key)) }.map(\.token)
     }
 
-    /// Applies one row or tombstone of the registry. Returns a fault if it is unusable.
+    /// Applies one written or deleted row of the device registry to the table. Returns a fault if the row is unusable.
     package func observe(_ row: RowContent) -> Fault? {
         unconfirmed.confirm(row)
         guard let kind = StoredKind(rawValue: row.kind), kind.isOfRegistry else {
@@ -397,7 +411,8 @@ package final class DeviceRegistry {
         return Fault.unreadable(kind, row.value ?? [])
     }
 
-    /// Returns false if the value is unreadable.
+    /// Applies a profile, sign-out, erasure or token row to the state in memory. Returns false if its value is
+    /// unreadable.
     private func apply(_ row: RowContent, _ kind: StoredKind, app: UInt16) -> Bool {
         switch kind {
         case .deviceProfile:
@@ -425,7 +440,7 @@ package final class DeviceRegistry {
         guard let token else { return }
         if token.fault == nil { startTrials[app]?.trust(token.destination) }
         guard former != token.destination else {
-            // A fault usually echoes a refusal that this node reported, so keep the local history.
+            // The row's fault usually echoes a refusal that this node reported, so keep the token's local `refusal`.
             return table.change(token.destination, row: row) { known in
                 (known.refusal, known.isDisputed) = (known.fault == nil ? nil : known.refusal, false)
             }
@@ -435,7 +450,8 @@ package final class DeviceRegistry {
         table.add(token: row, app: app)
     }
 
-    /// The tombstones of the rows that have to be observed again for the table to equal this node's replica.
+    /// The rows in which the table in memory may differ from this node's replica, without their values. The caller must
+    /// read them from the replica and pass them to `observe`.
     package func listUnconfirmedRows() -> [RowContent] { unconfirmed.list() }
 
     package func prepare(for adoption: Adoption) {
@@ -443,7 +459,8 @@ package final class DeviceRegistry {
         if !adoption.isIncremental || context.mutant == .registryForgotten { removeAll() }
     }
 
-    /// Discards the change lists if the whole table was replaced. Call it after loading rows.
+    /// Call this after loading rows. If they replaced the whole table, it discards the changes that
+    /// `takeChangedDevices`, `takeDepartures` and `takeReporters` would report.
     package func finishLoading() {
         if isReplaced { _ = (table.takeChanged(), table.takeDepartures(), table.takeReporters()) }
         isReplaced = false

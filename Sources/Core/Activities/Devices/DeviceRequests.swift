@@ -6,7 +6,7 @@ package import CarillonRows
 import Codes
 import Wire
 
-/// Serves the requests for the registry in order, a bounded amount in each turn. A turn's rows travel to the replicas
+/// Serves requests to the device registry in order, a bounded amount in each turn. A turn's rows travel to the replicas
 /// in one message, so their size is bounded too.
 package final class DeviceRequests {
     package enum Request {
@@ -30,14 +30,16 @@ package final class DeviceRequests {
     private static let devicesPerTurn: Int = 2_000
     private static let bytesPerTurn: Int = 786_432
     private static let waitingDevicesMax: Int = 262_144
-    /// Apps register at every launch. Within this time, an update that changes nothing writes nothing.
+    /// A device update that changes nothing writes no row if the device's rows are younger than this, since apps
+    /// register at every launch.
     private static let renewalMilliseconds: Int64 = 86_400_000
 
     private var waiting: FIFO<Request> = FIFO()
     private var waitingDevices: Int = 0
-    /// The progress of the first waiting batch.
+    /// How far the first waiting request has come with its batch: the index of the next update, and the results so far.
     private var progress: (next: Int, created: Int, refused: [DeviceRefusal]) = (0, 0, [])
-    /// The registry's epoch when `progress` was made. If the epoch has changed, those rows may have been lost.
+    /// The registry's `adoptedEpoch` when `progress` was made. If that has changed, the rows written for the batch so
+    /// far may have been lost.
     private var progressEpoch: UInt64 = 0
     private var servedInTurn: Int = 0
 
@@ -70,7 +72,8 @@ package final class DeviceRequests {
         return editor.takeLostTokens()
     }
 
-    /// Serves further waiting requests, and returns the lost tokens as `submit` does.
+    /// Serves as many waiting requests as still fit into this turn. Returns the tokens that their users have lost, to
+    /// which nothing more may be sent.
     package func endTurn() -> [Destination] {
         serveWaiting()
         servedInTurn = 0
@@ -100,7 +103,7 @@ package final class DeviceRequests {
         }
     }
 
-    /// Returns nil if the request needs another turn.
+    /// Serves a request and returns its reply; nil if the request is unfinished and needs another turn.
     private func serve(_ request: Request) throws(Fault) -> Reply? {
         switch request {
         case .register(let input): try register(input)

@@ -7,7 +7,7 @@ import Wire
 
 /// The rules for an update that do not depend on other devices.
 extension DeviceUpdate {
-    /// The total number of entries in its lists of topics and prefixes.
+    /// How many topics and topic prefixes the update lists in all.
     var listedTopicCount: Int {
         (topics?.count ?? 0) + addedTopics.count + removedTopics.count + (topicPrefixes?.count ?? 0)
             + endedTopics.count + mutedTopics.count + unmutedTopics.count
@@ -17,7 +17,8 @@ extension DeviceUpdate {
 
     var fcmToken: Destination? { tokens.first { $0.destination.provider == .fcm }?.destination }
 
-    /// The update for a cluster without `FeatureLevel.Feature.cardControl`, in which nothing is muted.
+    /// The update without its mute flag and card statuses, for a cluster that does not support
+    /// `FeatureLevel.Feature.cardControl` yet. Throws if the update mutes anything or ends topics.
     func withoutCardControl() throws(Fault) -> DeviceUpdate {
         guard traits.muted != true, mutedTopics.isEmpty, endedTopics.isEmpty else {
             throw Fault(.upgradeIncomplete, "muting and `end_topics` need every node to be upgraded")
@@ -59,10 +60,10 @@ extension DeviceUpdate {
         }
     }
 
-    /// The device's tokens after the update. A token replaces the one of its kind and type, and all of the other
-    /// platform.
+    /// The device's tokens after the update, given those that it has (`held`). A new token replaces the one with the
+    /// same kind and attributes type. An APNs token also replaces all FCM tokens, and vice versa.
     func tokens(replacing held: [DeviceToken]) -> [Token] {
-        // A type's own token would be preferred to a new one for all types.
+        // A new start token for all types replaces those for single types, which would otherwise be preferred to it.
         let replacesAll = tokens.contains { $0.destination.kind == .startToken && $0.attributesType.isEmpty }
         let provider: PushProvider? = tokens.first?.destination.provider
         let held: [DeviceToken] = held.filter { $0.destination.provider == provider ?? $0.destination.provider }
@@ -70,7 +71,8 @@ extension DeviceUpdate {
             Token($0.destination, attributesType: $0.attributesType)
         }
         for new in tokens {
-            // iOS may give all types of an app the same token, so one that is named for a second type serves all.
+            // iOS may use one token for all attributes types, so a token that is registered for a second type serves
+            // all.
             let isShared = result.contains { $0.destination == new.destination && $0 != new }
             let type = isShared ? DeviceToken.anyType : new.attributesType
             result.removeAll { old in

@@ -18,7 +18,7 @@ package struct Erasures {
         return DeviceName(app: name.app, user: Coder.encode(capacity: 8) { $0.field(&hash) }, device: [])
     }
 
-    /// In milliseconds since 1970.
+    /// When the user with this pseudonym was erased, in milliseconds since 1970; nil if not recently.
     func time(of pseudonym: DeviceName) -> Int64? { times.all[pseudonym]?.stopsUpTo }
 
     mutating func set(_ erasure: SignOut?, of pseudonym: DeviceName) {

@@ -10,7 +10,7 @@ package struct SignOut: Hashable, Sendable {
 
     /// Update tokens that were registered up to this time get no more updates.
     package var stopsUpTo: Int64 = 0
-    /// Those registered up to this time get an end first.
+    /// Update tokens that were registered up to this time are sent an end before they are stopped.
     package var endsUpTo: Int64 = 0
 
     func row(of name: DeviceName, app: String, kind: StoredKind = .signOut) -> RowContent {
@@ -34,7 +34,8 @@ package struct SignOut: Hashable, Sendable {
 package struct SignOuts {
     package private(set) var all: LargeMap<DeviceName, SignOut> = LargeMap()
     private var news: FIFO<DeviceName> = FIFO()
-    /// How many entries the search for expired ones has left to check, and when the next begins, since boot.
+    /// How many entries the current pass of `findExpired` has left to check. The next pass begins at `searchAt`, in
+    /// milliseconds since boot.
     private var unchecked: Int = 0
     private var searchAt: Int64 = 0
 
@@ -53,10 +54,11 @@ package struct SignOuts {
         if all.updateValue(signOut, forKey: name) != signOut { news.append(name) }
     }
 
-    /// The next sign-out that this node has yet to apply to its update tokens.
+    /// Removes and returns the next device or user whose sign-out this node has yet to apply to its update tokens.
     mutating func takeNew() -> DeviceName? { news.removeFirst() }
 
-    /// Checks the next `count` entries, and returns the expired ones. A pass over all entries begins every ten minutes.
+    /// Checks the next `count` sign-outs, and returns the names of those that are at least `milliseconds` old. A pass
+    /// over all of them begins every ten minutes.
     mutating func findExpired(after milliseconds: Int64, atMost count: Int, now: Moment) -> [DeviceName] {
         if unchecked == 0, searchAt <= now.bootMilliseconds {
             (unchecked, searchAt) = (all.count, now.bootMilliseconds + 600_000)

@@ -1,12 +1,13 @@
 import CarillonPrimitives
 import Wire
 
-/// Tracks the rows in which the registry in memory may differ from this node's replica. Only these are read again when
-/// the registry's owner changes.
+/// Tracks the rows in which the device registry in memory may differ from this node's replica. Only these are read
+/// again when the registry's owner changes.
 struct UnconfirmedRows {
-    /// The owner's writes, which are dropped if it loses the shard before they are committed.
+    /// The rows that this node wrote as the registry's owner and that are not committed yet. They may be lost if it
+    /// loses the shard.
     private var uncommitted: FIFO<(batch: UInt64, row: RowContent)> = FIFO()
-    /// The tombstones of the rows, which identify them without their values.
+    /// The set of rows that may differ, each as its `RowContent.tombstone`: its kind and key without a value.
     private var names: LargeMap<RowContent, Void> = LargeMap()
 
     mutating func noteWrite(_ row: RowContent, batch: UInt64) { uncommitted.append((batch, row)) }
@@ -20,7 +21,8 @@ struct UnconfirmedRows {
 
     mutating func confirm(_ row: RowContent) { if !names.isEmpty { names.removeValue(forKey: row.tombstone) } }
 
-    /// The rows' tombstones. Each stays listed until it is confirmed.
+    /// All rows that may differ from the replica, including uncommitted writes, without their values. Each stays listed
+    /// until `confirm` is called for it.
     mutating func list() -> [RowContent] {
         while let write = uncommitted.removeFirst() { insert(write.row) }
         return names.all.map(\.key)

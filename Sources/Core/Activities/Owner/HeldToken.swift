@@ -1,10 +1,10 @@
 package import CarillonActivityTypes
 package import Wire
 
-/// An update token as one part of a split activity has it.
+/// Describes a registered update token, and which part of a split activity has it.
 package struct HeldToken: Hashable, Sendable {
     package var digits: [UInt8] = []
-    /// Nil for the activity itself.
+    /// The shard of the partition that has the token; nil if the activity itself has it.
     package var part: UInt16?
     package var name: DeviceName = DeviceName(app: 0, user: [], device: [])
     package var instance: UInt32 = 1
@@ -12,7 +12,7 @@ package struct HeldToken: Hashable, Sendable {
 
     package init() {}
 
-    /// Leaves out the app, whose index differs between nodes.
+    /// Encodes or decodes the token. The app is left out, because its index differs between nodes.
     package mutating func code(_ coder: inout Coder) {
         coder.bytes(&digits, limit: ProducerProtocol.tokenDigitsMax)
         coder.optional(&part, blank: 0) { $1.field(&$0) }

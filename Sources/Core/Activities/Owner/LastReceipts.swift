@@ -12,11 +12,13 @@ struct LastReceipts {
 
     init(room: Int) { self.room = max(0, room) }
 
-    /// The receipts that fit. Events with subscribers come first, because the others may stay unsettled for long.
+    /// The receipts to send, at most `room`. Those of events with subscribers come first, because the other events may
+    /// stay unsettled for long.
     var kept: some Collection<Receipt> { (followed + unfollowed).prefix(room) }
     var lostCount: Int { max(0, count - room) }
 
-    /// Makes the receipt only if it may be kept.
+    /// Adds a receipt, which is built only if there may be room for it. `isFollowed` says whether its event has
+    /// subscribers.
     mutating func add(_ receipt: @autoclosure () -> Receipt, isFollowed: Bool) {
         count += 1
         if isFollowed {

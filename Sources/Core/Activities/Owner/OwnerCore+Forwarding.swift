@@ -107,6 +107,7 @@ extension OwnerCore {
     }
     package var shardsWithStarts: [UInt16] { cards.queries.busyShards }
 
-    /// Notes the apps whose requests wait for the send budget, so that their keys give that as the reason.
+    /// Notes the apps whose pushes are waiting for the `SendBudget`, so that their keys report that as the reason for
+    /// their delay.
     package func noteBudgetExhausted(apps: Set<UInt16>) { events.scheduler.exhaustedApps = apps }
 }

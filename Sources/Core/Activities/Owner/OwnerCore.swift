@@ -56,7 +56,7 @@ package final class OwnerCore {
     private let transfers: Transfers
     private var replicaExport: ReplicaExport
 
-    /// Makes a core that owns nothing. `shardSeed` is the cluster's.
+    /// Makes a core that owns no shards yet. `shardSeed` is the cluster's seed for hashing keys to shards.
     package init(
         settings: OwnerSettings, admission: AdmissionSettings = AdmissionSettings(),
         shardSeed: (UInt64, UInt64) = (0, 0)
@@ -107,7 +107,7 @@ package final class OwnerCore {
 
     private var now: Moment { context.now }
 
-    /// Grows whenever this node learns of an erasure.
+    /// A counter that rises whenever an erasure of a user is added, loaded or expired on this node.
     package var erasureRevision: Int { registry.erasures.revision }
 
     /// Applies one input. Its rows are written at the end of the turn.
@@ -160,25 +160,27 @@ package final class OwnerCore {
         }
     }
 
-    /// Applies phones' lists of cards that need not be stored (see `isRoutine`).
+    /// Applies phones' reports of the cards that they show. These are routine reports (`isRoutine`), which are not
+    /// stored in the device registry.
     package func hear(_ lists: [CardList], now: Moment) {
         context.now = now
         for list in lists { cards.hear(list) }
     }
 
-    /// Installs new rights, and retries the withheld events.
+    /// Applies the producers' reloaded permissions, and retries the events that the previous ones had withheld.
     package func use(_ rights: any CallerRights, now: Moment) {
         context.now = now
         context.setRights(rights)
         events.scheduler.retryWithheld()
     }
 
-    /// Applies registry changes on a node that does not own the registry. With `isWhole` they replace the whole table.
+    /// Applies changed rows of the device registry, on a node that does not own it. With `isWhole` they replace the
+    /// whole table.
     package func observe(registry rows: [RowContent], isWhole: Bool = false) {
         cards.recall(from: registry.observe(rows, isWhole: isWhole, findsLost: cards.isSending))
     }
 
-    /// Responds to an export request for a shard that nobody can serve.
+    /// Responds to an export request from this node's replicas, for a shard that no node can serve.
     package func export(at cursor: ExportCursor, of replicas: some UnservedReplicas, origin: UInt64, now: Moment) {
         context.now = now
         transfers.respond(to: origin, with: replicaExport.page(at: cursor, of: replicas), at: cursor)
@@ -235,14 +237,15 @@ package final class OwnerCore {
         return next == .max ? nil : next
     }
 
-    /// The caller of a request about a shard that has stopped committing; otherwise nil. Such a request is refused,
-    /// because its response would wait in the `Gate` long after the caller has timed out.
+    /// The request's origin if it is about a shard that has stopped committing; otherwise nil. Such a request is
+    /// refused, because its response would wait in the `Gate` long after the caller has timed out.
     private func callerOfStuckShard(_ input: OwnerInput) -> UInt64? {
         guard context.buffer.hasStuckShards, let (origin, first, second) = subject(of: input) else { return nil }
         return context.buffer.isStuck(first) || context.buffer.isStuck(second ?? first) ? origin : nil
     }
 
-    /// The caller of a request, and the one or two shards that it is about.
+    /// The origin of a request, and the one or two shards that it is about. Nil for an input without a caller or a
+    /// specific shard.
     package func subject(of input: OwnerInput) -> (origin: UInt64, first: UInt16, second: UInt16?)? {
         switch input {
         case .forPart(let request): subject(of: request)

@@ -29,10 +29,11 @@ final class PartRequests {
         (keys, tokens) = (events.keys, events.tokens)
     }
 
-    /// In milliseconds since boot.
+    /// When the oldest waiting request times out, in milliseconds since boot; `Int64.max` if none is waiting.
     var deadline: Int64 { waiting.first?.until ?? .max }
 
-    /// Refuses a request whose gateway did not know that the activity is split. Returns whether it did.
+    /// Refuses a request about the devices of a split activity that its gateway did not direct to a part, so that it is
+    /// retried. Returns whether the request was refused.
     func refusesUndirected(_ request: OwnerInput) -> Bool {
         guard !keys.splits.isEmpty, let (origin, key) = request.deviceSubject, keys.states[key]?.share != nil else {
             return false
@@ -41,7 +42,8 @@ final class PartRequests {
         return true
     }
 
-    /// Whether a request for one part can be served now. If not, it waits or is refused.
+    /// Whether a request that was directed to one part of a split activity can be served now. If not, it is queued
+    /// until its partition exists, or refused.
     func admits(_ request: OwnerInput) -> Bool {
         guard let (origin, key) = request.deviceSubject else { return false }
         if let keyState = keys.states[key], let share = keyState.share {
@@ -59,7 +61,8 @@ final class PartRequests {
         return false
     }
 
-    /// The waiting requests whose partitions exist now, in order.
+    /// Removes and returns the waiting requests whose partitions exist now, in order. Those that have timed out are
+    /// refused.
     func takeReady() -> [OwnerInput] {
         guard !waiting.isEmpty else { return [] }
         var ready: [OwnerInput] = []
@@ -75,7 +78,7 @@ final class PartRequests {
         return ready
     }
 
-    /// The token, if a part of the activity has it on this node.
+    /// Looks up an update token, active or quarantined, in this node's parts of the activity; nil if none has it.
     func token(_ token: Destination, of activity: Key) -> HeldToken? {
         guard let (keyState, row) = find(token), keyState.key.whole == activity.base else { return nil }
         var held: HeldToken = HeldToken()
@@ -88,10 +91,10 @@ final class PartRequests {
         tokens.active[token].map { ($0.keyState, $0.row) } ?? tokens.quarantine[token].map { ($0.keyState, $0.row) }
     }
 
-    /// Whether this part should serve the request.
+    /// Whether the part `keyState` of a split activity should serve the request.
     ///
-    /// A part serves the devices whose homes it includes (`AudienceSplit`), and the tokens that it already has.
-    /// Removals and requests about users go to several parts, so any part serves them.
+    /// A part serves the devices that `AudienceSplit` assigns to it, and the tokens that it already has. Removals and
+    /// requests about users go to several parts, so any part serves them.
     private func isFor(_ keyState: KeyState, _ share: AudienceShare, _ request: OwnerInput) -> Bool {
         func isHome(of name: DeviceName, token: [UInt8] = []) -> Bool {
             share.includes(registry.table.home(of: name, token: token))

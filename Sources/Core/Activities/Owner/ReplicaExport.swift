@@ -17,7 +17,8 @@ struct ReplicaExport {
     private static let loadsPerPage: Int = 64
     private static let keptMilliseconds: Int64 = 60_000
 
-    /// The shard in which the last page ended.
+    /// The temporarily loaded shard in which the last page ended. It is kept for the next page, at most `until`
+    /// (milliseconds since boot).
     private var loaded: (shard: UInt16, epoch: UInt64, exporter: Exporter, until: Int64)?
 
     private let context: OwnerContext
@@ -30,7 +31,8 @@ struct ReplicaExport {
         self.served = served
     }
 
-    /// Builds the next page. `served` supplies the loaded shards, and the channels and registry that every node has.
+    /// Builds the export page that begins at `cursor`. Shards that this node serves, the channels and the device
+    /// registry are read from memory, and other shards are loaded from `replicas`.
     mutating func page(at cursor: ExportCursor, of replicas: some UnservedReplicas) -> ExportPage {
         var (page, visits, loads) = (ExportPage(next: cursor), 0, 0)
         while page.next.phase != .finished, loads < Self.loadsPerPage {
@@ -48,12 +50,13 @@ struct ReplicaExport {
         return page
     }
 
-    /// Frees the shard of an export that was abandoned.
+    /// Frees the temporarily loaded shard if no page has used it for `keptMilliseconds`, as when an export is
+    /// abandoned.
     mutating func expire(now: Int64) {
         if loaded?.until ?? .max < now { loaded = nil }
     }
 
-    /// Returns nil for an empty shard.
+    /// An exporter for the shard, loaded from its replica or reused from the previous page. Nil if the shard is empty.
     private mutating func load(_ shard: UInt16, epoch: UInt64, from replicas: some UnservedReplicas) -> Exporter? {
         let kept: Exporter? = loaded.flatMap { $0.shard == shard && $0.epoch == epoch ? $0.exporter : nil }
         guard let exporter = kept ?? load(Adoption(shard: shard, epoch: epoch, rows: replicas.rows(of: shard))) else {

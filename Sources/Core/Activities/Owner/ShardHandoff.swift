@@ -11,7 +11,7 @@ import LiveActivity
 
 /// Pauses shards, saves their unsent records and alerts for the next owner, and drops them from memory.
 package final class ShardHandoff {
-    /// How many `LastReceipts` were given in this turn.
+    /// How many receipts were emitted in this turn for relinquished shards. `lastReceiptsPerTurn` limits it.
     private var lastReceiptsCount = 0
 
     private let context: OwnerContext
@@ -30,7 +30,7 @@ package final class ShardHandoff {
     }
 
     /// Stops serving these shards: their keys, tokens and starts are dropped from memory, waiting callers are told to
-    /// retry, and nothing more is sent for them. The registry's tokens remain readable.
+    /// retry, and nothing more is sent for them. The device registry stays readable even if its shard is among them.
     package func relinquish(_ numbers: [UInt16]) {
         var tickets: [UInt64] = []
         var gone: Set<UInt16> = []
@@ -68,7 +68,7 @@ package final class ShardHandoff {
             guard context.shards.isAcknowledged(event.origin, event.firstBatch, in: keyState.shard) else { continue }
             func receipt() -> Receipt {
                 var receipt: Receipt = keyState.receipt(for: event, .accepted)
-                // The next owner adds up the counts of all parts.
+                // Report no counts for a split activity: the next owner adds up those of all its parts.
                 if isSplit { (receipt.tally, receipt.mayHaveArrived) = (Tally(), true) }
                 return receipt
             }
@@ -80,8 +80,9 @@ package final class ShardHandoff {
         events.vacate(keyState)
     }
 
-    /// Emits this owner's last receipts, because the next owner does not know where to send them. Only an acceptance by
-    /// APNs is sure to stay true; any other outcome is left to the next owner.
+    /// Emits this owner's last receipts, because the next owner does not know where to send them. Each says
+    /// `apnsAccepted` if APNs took any push, and otherwise `accepted`, since the next owner could change any other
+    /// outcome.
     private func tell(_ receipts: LastReceipts) {
         for var receipt in receipts.kept {
             receipt.outcome = receipt.tally.accepted > 0 ? .apnsAccepted : .accepted
@@ -92,7 +93,8 @@ package final class ShardHandoff {
     }
 
     /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent, except
-    /// those that are put back for the next owner. Returns whether any is yet to come back from its lanes for that.
+    /// those that are recalled for the next owner to send. Returns whether the handoff must wait for lanes to give back
+    /// a record or a start.
     @discardableResult package func pause(_ shard: UInt16) -> Bool {
         guard context.shards.owns(shard) else { return false }
         context.shards.pause(shard)
@@ -101,8 +103,8 @@ package final class ShardHandoff {
         return events.handoff.recallRecords(of: shard) || awaitsStarts
     }
 
-    /// Whether nothing of the shard waits for replicas, for a response from APNs, or to be written or deleted, and no
-    /// start, recalled record or fallback alert is unfinished.
+    /// Whether the shard has no work in progress that a handoff would interrupt. Nothing waits for a commit, for APNs,
+    /// or to be written or deleted, and no start, recalled record or fallback alert is unfinished.
     package func isQuiet(_ shard: UInt16) -> Bool {
         guard context.shards.owns(shard) else { return true }
         guard context.buffer.heldCount(of: shard) == 0, !retention.deleter.isDeleting(in: shard), cards.isQuiet(shard)
@@ -118,12 +120,13 @@ package final class ShardHandoff {
     /// Whether an alert or important event of the shard is on its way, which a handoff now could cut short.
     package func isSendingFragile(in shard: UInt16) -> Bool { events.handoff.isSendingFragile(in: shard) }
 
-    /// Whether a lane has yet to give back a record or a start.
+    /// Whether the lanes still have a start of the shard, or a record that was recalled for the handoff.
     package func awaitsRecalled(in shard: UInt16) -> Bool {
         context.shards.owns(shard) && cards.isStarting(in: shard) || events.handoff.awaitsRecalled(in: shard)
     }
 
-    /// Recalls the alerts of a paused shard that is about to be given up. Returns whether anything is to be written.
+    /// Recalls the unfinished alerts of a paused shard from the lanes, so that the next owner can send them. Returns
+    /// whether that leaves rows to write before the handoff.
     package func passOnAlerts(of shard: UInt16) -> Bool { events.handoff.passOnAlerts(of: shard) }
 
     func endTurn() {

@@ -72,7 +72,8 @@ package final class ShardLoader {
         return summary
     }
 
-    /// Prepares a shard for `readAhead(tokens:of:)`. Its requests are refused until `adopt` has loaded its other rows.
+    /// Takes ownership of a shard without loading it, so that `readAhead(tokens:of:)` can load its tokens first. Its
+    /// requests are refused until `adopt` has loaded its other rows.
     package func beginAdopting(_ adoption: Adoption, now: Moment) {
         context.now = now
         handoff.relinquish([adoption.shard])
@@ -107,7 +108,7 @@ package final class ShardLoader {
         }
     }
 
-    /// Returns false if the row is unusable.
+    /// Loads a key's newest record from its row, and creates the key if needed. Returns false if the row is unusable.
     private func restoreRecord(_ shard: UInt16, _ row: RowContent) -> Bool {
         guard let (record, recent) = EventRecord.decode(row),
             let keyState = events.keys.keyState(for: row.key, in: shard)
@@ -119,8 +120,8 @@ package final class ShardLoader {
         return true
     }
 
-    /// Applies the staged rows to the loaded records, and decides what is sent again and how. Keys of apps before
-    /// `firstApp` are left alone, because they are served already.
+    /// Finishes loading: applies `rows`, which were set aside until all records were loaded, and decides what is sent
+    /// again. Keys of apps with an index below `firstApp` are left alone, because they are served already.
     private func resume(
         _ rows: Staged, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0
     ) {
@@ -165,7 +166,8 @@ package final class ShardLoader {
     // Apps are added and changed while the node runs. Nodes learn of an app one after the other, so this one may
     // already hold rows that others have written for it.
 
-    /// Applies the app settings of `new`. The apps known so far must come first in it, in the same order.
+    /// Applies the per-app settings of `new` after a reload. `new.apps` must begin with the apps known so far, in the
+    /// same order.
     package func useApps(of new: OwnerSettings, now: Moment) {
         precondition(new.apps.starts(with: context.settings.apps), "apps keep their numbers")
         context.now = now
@@ -179,12 +181,12 @@ package final class ShardLoader {
 
     /// The apps that have rows or channels here and are not configured, sorted by name.
     package func appsWithoutSettings(now: Moment) -> [UnknownApp] {
-        // Rows of a configured app are left out too when they are corrupt.
+        // Filter by app, because `unread` also holds the corrupt rows of configured apps.
         context.unread.apps(now: now).filter { context.appIndex[$0.name] == nil }.sorted { $0.name < $1.name }
     }
 
-    /// Loads the rows that earlier adoptions skipped, for the apps from `firstApp` on. The rows have not changed since,
-    /// because the owner has refused every request for these apps.
+    /// Loads the rows that were skipped because their app was not configured, now that the apps from index `firstApp`
+    /// on were added. The rows have not changed since, because the owner has refused every request for these apps.
     package func adoptUnread(firstApp: Int, now: Moment) {
         context.now = now
         for row in context.unread.takeDevices() { _ = registry.observe(row) }
@@ -216,7 +218,8 @@ package final class ShardLoader {
         return faults
     }
 
-    /// Whether a row of an unconfigured app was staged. `restore` does not check the app of rows that add to a record.
+    /// Whether the row belongs to a key of an unconfigured app, although `restore` accepted it. `restore` does not
+    /// check the app of rows that only add to a key's record, such as intents and outcomes.
     private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let name: [UInt8]?
         switch StoredKind(rawValue: kind) {

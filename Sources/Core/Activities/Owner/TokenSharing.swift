@@ -21,7 +21,8 @@ package final class TokenSharing {
 
     package var hasLenders: Bool { registry.table.hasAndroid }
 
-    /// Returns an equal row that shares the token's bytes if possible, and points the card's subscriber into it.
+    /// For a row of an Android card, returns an equal row that borrows the FCM token's bytes from the device registry,
+    /// and makes the card's `TokenEntry` use it. Any other row is returned unchanged.
     package func sharingBytes(of row: RowContent) -> RowContent {
         guard row.kind == StoredKind.token.rawValue || row.kind == StoredKind.behind.rawValue, hasLenders,
             row.withKey(CardAddress.mayEnd), let card = TokenRow.destination(key: row.key, apps: context.appIndex),

@@ -11,25 +11,26 @@ package final class OwnerContext {
     package let outbox: OwnerOutbox
     package let unread: UnreadRows = UnreadRows()
 
-    /// The settings at startup, with the apps as last reloaded.
+    /// The settings from startup, with the per-app settings of the latest reload.
     package private(set) var settings: OwnerSettings
     /// Whether keys may be released to lanes: false while the node has no lease. The lanes themselves hold back records
     /// that were released earlier.
     package var maySend = true
     /// Whether this node has received the device registry. Starts wait until it has.
     package var knowsDevices = true
-    /// The time before which all registrations of devices have reached this node, in milliseconds since 1970. A later
-    /// start that finds no token waits for it to advance.
+    /// All device registrations before this time (milliseconds since 1970) have reached this node. A start that is
+    /// later than this and finds no token waits until this time has advanced.
     package var devicesKnownUntil = Int64.max
-    /// Whether released records still wait for room in the lanes' mailboxes. Further events then wait here and
-    /// conflate.
+    /// Whether earlier offers still wait for room in the lanes' mailboxes. No key is released meanwhile, so further
+    /// events conflate in the owner.
     package var lanesAreFull = false
-    /// When this node last learned that an app has another Firebase project, by a reload or from FCM.
+    /// For each app, when this node last learned that its Firebase project has changed, from a reload or from FCM.
     package var projectChangedAt: [UInt16: Moment] = [:]
-    /// What every member understands. Rows and messages of a higher level are not written.
+    /// The highest feature level that every node of the cluster supports. Rows and messages of a higher level are not
+    /// written.
     package var featureLevel: FeatureLevel = .newest
     package var memoryRoom: MemoryRoom = .unlimited
-    /// Lists the shards of each owner in the cluster, without the registry.
+    /// Returns one list of shards for each node that owns any. The device registry's shard is left out.
     package var shardsByOwner: () -> [[UInt16]] = { [] }
     /// The time of the input that is being handled.
     package var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
@@ -54,7 +55,7 @@ package final class OwnerContext {
             uniquingKeysWith: { first, _ in first })
     }
 
-    /// Takes the settings of apps from `new`, and numbers the added apps.
+    /// Applies the per-app settings of `new` after a reload, and gives the added apps their indexes.
     package func setApps(of new: OwnerSettings) {
         for number in settings.apps.count..<new.apps.count {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
@@ -75,7 +76,8 @@ package final class OwnerContext {
 
     package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.bootMilliseconds) }
 
-    /// Refuses the request and returns nil if this node cannot change the activity now.
+    /// The key's shard, if this node can write to it now. If the disk is failing or the shard is not served here,
+    /// refuses the request `origin` and returns nil.
     package func writableShard(of key: Key, _ origin: UInt64) -> UInt16? {
         let shard = shards.shard(of: key)
         guard buffer.storeIsFailing || !shards.serves(shard) else { return shard }

@@ -4,9 +4,9 @@ import Wire
 
 /// Collects an owner's effects in order, keeps its counters, and builds its refusals.
 package final class OwnerOutbox {
-    /// Counts since the start.
+    /// The owner's counters for metrics, counted since the node started.
     package var counters = OwnerCounters()
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not handed over yet.
     package private(set) var effects: [OwnerEffect] = []
 
     private let moveRetryMilliseconds: Int64
@@ -27,13 +27,13 @@ package final class OwnerOutbox {
     }
 
     package func refuse(_ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = "") {
-        // The limits of a producer that are checked here count what is stored, so waiting does not help.
+        // `producerLimit` gets no retry time: here it limits stored data, so waiting does not help.
         let retry: Int64? = code.retryable && code != .producerLimit ? retryTime(after: code) : nil
         refuse(origin, Fault(code, detail, at: place), retry: retry)
     }
 
-    /// For faults that waiting does not cure, such as a limit where only a deletion makes room. A lack of memory
-    /// always has a retry time.
+    /// Refuses a request without a retry time, for faults that waiting does not cure, such as a limit where only a
+    /// deletion makes room. `memoryLimit` is the exception, and still gets one.
     package func refuseWithoutRetry(_ origin: UInt64, _ fault: Fault) {
         refuse(origin, fault, retry: fault.code == .memoryLimit ? retryTime(after: fault.code) : nil)
     }
@@ -68,7 +68,7 @@ package final class OwnerOutbox {
 
     package func emit(_ effect: consuming OwnerEffect) { effects.append(effect) }
 
-    /// Lets `fill` append effects without an array in between.
+    /// Lets `fill` append directly to the pending effects, which saves a temporary array.
     func emitAll(_ fill: (inout [OwnerEffect]) -> Void) { fill(&effects) }
 }
 

@@ -4,20 +4,20 @@ package import Wire
 
 /// The tokens that subscribe to an activity, and the devices on which it was started.
 package struct ActivityResponse: Hashable, Sendable {
-    /// The most tokens, and the most starts, in one response.
+    /// The most entries in `tokens`, and the most in `starts`.
     package static let entriesMax = 100
 
-    /// App and name with the newest instance.
+    /// The activity's key, with its newest instance.
     package var key: Key
-    /// The newest event; nil before the first.
+    /// Whether the newest event is a start, an update or an end; nil before the first event.
     package var event: EventKind?
     /// How many tokens subscribe to the newest instance.
     package var tokenCount: Int
     /// The quarantined tokens, the tokens of the devices in `starts`, and the subscribers of the newest instance.
     package var tokens: [ActivityToken]
-    /// The devices on which it was to be started, oldest first.
+    /// The state of the activity's start on each device, oldest first.
     package var starts: [ActivityStart]
-    /// Nil if the newest instance has had no start.
+    /// How many devices the newest instance's starts have reached, step by step. Nil if it has had no start.
     package var funnel: StartFunnel?
     package var scheduled: [ScheduledStartView] = []
     package var scheduledCount: Int = 0
@@ -40,7 +40,7 @@ package struct ActivityResponse: Hashable, Sendable {
 
 /// A token and the device it belongs to.
 package struct ActivityToken: Hashable, Sendable {
-    /// The token with its kind; to be shown only in part.
+    /// The token and its kind. Output must show only a part of the token.
     package var destination: Destination
     /// The attributes type that a push-to-start token starts; empty if it serves all types.
     package var attributesType: [UInt8]
@@ -50,7 +50,7 @@ package struct ActivityToken: Hashable, Sendable {
     package var registeredAtMilliseconds: Int64
     /// Whether the token has yet to get the state that is sent on registration.
     package var isBehind: Bool
-    /// Why it is in quarantine; nil when it is in use.
+    /// Why the token is in quarantine; nil while it is in use.
     package var fault: TokenFault?
     /// Whether the token's device was started on a channel, and so needs no update token.
     package var isOnChannel: Bool = false
@@ -71,15 +71,13 @@ package struct ActivityToken: Hashable, Sendable {
 
 /// The start of an activity on a device.
 package struct ActivityStart: Hashable, Sendable {
-    /// The device.
     package var name: DeviceName
-    /// Which instance.
+    /// The instance of the activity that the start is for.
     package var instance: UInt32
-    /// The state of the start.
     package var state: StartState
     /// When the start entered this state, in milliseconds since 1970.
     package var sinceMilliseconds: Int64
-    /// Why it failed; empty otherwise.
+    /// Why the start failed; empty if it has not.
     package var reason: String
     package var card: CardReason?
 

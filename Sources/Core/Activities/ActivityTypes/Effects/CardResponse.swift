@@ -1,6 +1,6 @@
 /// The response to a `CardInput`.
 package enum CardResponse: Hashable, Sendable {
-    /// The newest update or end, for a card that may have missed it.
+    /// The payload and timestamp of an activity's newest update or end, returned to a card that may have missed it.
     package struct State: Hashable, Sendable {
         package let payload: [UInt8]
         package let timestampSeconds: Int64
@@ -10,7 +10,8 @@ package enum CardResponse: Hashable, Sendable {
         }
     }
 
-    /// How many devices a restart or end applies to. For a `ScheduleInput`, how many starts.
+    /// How many devices the restart or end applies to. In response to a `ScheduleInput`, how many starts were moved or
+    /// cancelled.
     case changed(devices: Int)
     case keep(State?)
     /// The app should take the card off the screen.

@@ -1,33 +1,30 @@
 package import LiveActivity
 
-/// A channel as callers see it.
+/// What callers are told about a channel when they create, show or list it.
 package struct ChannelSummary: Hashable, Sendable {
-    /// The name.
     package var name: String
     /// Apple's channel ID in base64; nil until APNs has given one.
     package var channelID: [UInt8]?
-    /// The channel's storage policy.
     package var policy: StoragePolicy
-    /// The channel's lifecycle state.
     package var state: ChannelState
     /// How many times APNs has lost this name's channel, so that a new one was created.
     package var replacements: UInt32
-    /// Whether APNs has refused to send to the channel, and its management host has yet to say if it is lost.
+    /// Whether APNs has refused a push because it does not know the channel, and the coordinator has yet to confirm the
+    /// loss with APNs' channel management API.
     package var isSuspected = false
 }
 
-/// Where APNs and the catalogue differ, as operators see it.
+/// The differences between an app's channels at APNs and those in the catalogue, as reported to an operator.
 package struct ChannelComparison: Hashable, Sendable {
-    /// One channel that only one side has.
+    /// A channel that exists only at APNs, or only in the catalogue.
     package struct Difference: Hashable, Sendable {
-        /// Apple's ID.
+        /// Apple's ID of the channel.
         package var channelID: [UInt8]
-        /// The catalogue's live channel that APNs lacks; nil when the channel exists only at APNs.
+        /// The catalogue's entry for a live channel that APNs lacks; nil if the channel exists only at APNs.
         package var known: ChannelSummary?
         /// The name that this channel used to belong to, if any. Devices may still follow it.
         package var formerlyOf: String?
 
-        /// Makes a difference.
         package init(channelID: [UInt8], known: ChannelSummary? = nil, formerlyOf: String? = nil) {
             self.channelID = channelID
             self.known = known
@@ -35,13 +32,12 @@ package struct ChannelComparison: Hashable, Sendable {
         }
     }
 
-    /// All differences, in the order of their IDs' bytes.
+    /// All differences, sorted by the bytes of their channel IDs.
     package var differences: [Difference]
-    /// The creates with an unknown outcome since this coordinator took office. Up to that many of the unknown channels
-    /// may be ours.
+    /// How many requests to create a channel have had no usable response from APNs since this coordinator was elected.
+    /// Up to that many of the channels that exist only at APNs may have been created by this cluster.
     package var unansweredCreates: Int
 
-    /// Makes a comparison.
     package init(differences: [Difference], unansweredCreates: Int) {
         self.differences = differences
         self.unansweredCreates = unansweredCreates
@@ -52,13 +48,14 @@ package struct ChannelComparison: Hashable, Sendable {
 package enum ChannelState: UInt8, Sendable, CaseIterable {
     /// The channel is being created. This is stored before APNs is asked, so that a restart knows that it may exist.
     case intended = 1
-    /// In use.
+    /// The channel exists at APNs and gets the name's events.
     case live = 2
-    /// To be deleted; stored before APNs is asked.
+    /// The channel is being deleted. This state is stored before APNs is asked to delete it.
     case deleting = 3
-    /// APNs refused to create it.
+    /// APNs refused to create the channel.
     case failed = 4
-    /// APNs has lost it, and another is being created. The entry keeps the ID of the lost one meanwhile.
+    /// APNs has lost the channel, and another is being created. Meanwhile `ChannelEntry.channelID` is still the lost
+    /// one's.
     case replacing = 5
 
     /// The state's name in the protocol and on the command line.

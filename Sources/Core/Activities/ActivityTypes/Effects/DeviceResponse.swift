@@ -4,18 +4,20 @@ package import Wire
 
 /// The response to a `DeviceInput`.
 package enum DeviceResponse: Hashable, Sendable {
-    /// All updates of the batch are stored, except the refused ones. `created` counts the devices that are new.
+    /// The batch is stored, apart from the updates in `refused`. `created` counts the devices that are new.
     case updated(accepted: Int, created: Int, refused: [DeviceRefusal])
-    /// How many registered devices were affected, and how many start and ordinary tokens they lost.
+    /// How many registered devices were affected, and how many push-to-start and ordinary notification tokens they
+    /// lost.
     case removed(devices: Int, tokens: Int)
     case page(DevicePage)
 }
 
-/// An update that was not applied, or only in part, with its position in the batch.
+/// A `DeviceUpdate` that was refused, skipped or only partly applied, with its index in the batch.
 package struct DeviceRefusal: Hashable, Sendable {
     package var index: Int
     package var fault: Fault
-    /// Whether the update counts as accepted: the caller asked to skip such updates, or only its FCM token is left out.
+    /// True if the update still counts as accepted: it was skipped because of `DeviceInput.keepsOwners`, or was applied
+    /// without its FCM token.
     package var isSkip: Bool
 
     package init(index: Int, fault: Fault, isSkip: Bool = false) {
@@ -38,11 +40,12 @@ package struct DevicePage: Hashable, Sendable {
     }
 }
 
-/// What the registry knows of a device.
+/// What the device registry knows about one device, as listed to callers.
 package struct DeviceSummary: Hashable, Sendable {
     package struct Token: Hashable, Sendable {
         package var destination: Destination
-        /// Empty for an ordinary token, and for a push-to-start token that serves all types.
+        /// The attributes type that a push-to-start token starts. Empty if it serves all types, and for an ordinary
+        /// token.
         package var attributesType: [UInt8]
         package var registeredAtMilliseconds: Int64
         package var fault: TokenFault?
@@ -59,7 +62,7 @@ package struct DeviceSummary: Hashable, Sendable {
 
     package var name: DeviceName
     package var traits: DeviceTraits
-    /// In byte order.
+    /// The topics that the device follows, sorted by their bytes.
     package var topics: [[UInt8]]
     package var mutedTopics: [[UInt8]] = []
     package var tokens: [Token]

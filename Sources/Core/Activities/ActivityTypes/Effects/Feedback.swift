@@ -4,11 +4,11 @@ package import Wire
 
 /// What a backend learns by webhook. It may hold a token and a user ID, so it is never logged.
 package enum Feedback: Hashable, Sendable {
-    /// A token that APNs refused for the first time since it last accepted it.
+    /// A token that APNs has just refused. Repeated refusals are not reported until APNs has accepted the token again.
     package struct RefusedToken: Hashable, Sendable {
         package let token: Destination
         package let device: DeviceName?
-        /// The activity of an update token.
+        /// For an update token, the activity that it subscribes to; nil for a device's token.
         package let activity: Key?
         package let reason: String
         /// When APNs says that the token became invalid, in milliseconds since 1970.

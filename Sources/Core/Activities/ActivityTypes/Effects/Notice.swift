@@ -2,28 +2,29 @@ package import CarillonPrimitives
 package import Codes
 package import Wire
 
-/// What the core finds worth logging. Only `feedback`, which is not logged, may hold a token.
+/// Something that happened in an owner or the channel catalogue and should be logged. Only `feedback`, which is not
+/// logged, may hold a token.
 package enum Notice: Hashable, Sendable {
-    /// For webhooks; only with `OwnerSettings.emitsFeedback`.
+    /// An event for the backend's webhooks. Emitted only if `OwnerSettings.emitsFeedback` is set.
     indirect case feedback(Feedback)
-    /// A batch could not be written; its events were refused and it is written again later.
+    /// A batch of rows could not be written to disk. Its events were refused, and the write is retried later.
     case storeFailed(batch: UInt64)
     /// A row of an adopted shard is unusable and was skipped. The shard's other rows were loaded.
     indirect case rowLeftOut(shard: UInt16, Fault)
-    /// Shards that were adopted after a loss or from a backup have plans that will not be sent.
+    /// After a data loss or a restore from backup, `count` scheduled events or timeline entries will not be sent.
     case plansLost(count: Int)
     /// A channel was created at APNs.
     case channelCreated(app: UInt16)
-    /// An unassigned channel at APNs was adopted for a pending create, because all of the app's channels are this
-    /// cluster's.
+    /// After a create got no response, APNs listed a channel that no name uses, and the name took it. This happens only
+    /// for `OwnerSettings.exclusiveApps`.
     case channelAdopted(app: UInt16)
-    /// The response to a create was lost, so APNs may now have a channel that no name uses.
+    /// APNs' response to a request to create a channel was lost, so APNs may now have a channel that no name uses.
     case channelMayBeLeft(app: UInt16)
-    /// A channel is gone at APNs though nobody here deleted it; another is made for its name.
+    /// APNs no longer has a channel that this cluster did not delete. A new channel is created for its name.
     case channelLost(app: UInt16)
-    /// The channel of this name has a new ID, which apps must follow: the former one was gone at APNs.
+    /// This name has a new channel, because APNs lost the former one. Apps must subscribe to the new ID.
     case channelReplaced(Key)
-    /// A former channel of this name exists again. It now gets every event, as does the current one.
+    /// APNs has a former channel of this name again. Events now go to both it and the current channel.
     case channelFound(Key)
     /// A former channel of this name has become its current channel again.
     case channelRestored(Key)
@@ -33,18 +34,19 @@ package enum Notice: Hashable, Sendable {
     case channelProblem(app: UInt16, reason: String)
     /// A token was removed because its provider said that it is dead.
     case tokenGone(app: UInt16, status: UInt16, reason: String, provider: PushProvider = .apns)
-    /// A token is kept but not sent to any more: it is not of this app's environment or topic.
+    /// A token was quarantined: it is kept but no longer sent to, because it is not valid for the app's environment or
+    /// APNs topic.
     case tokenQuarantined(
         app: UInt16, fault: TokenFault, reason: String, isInOtherEnvironment: Bool = false,
         provider: PushProvider = .apns)
-    /// APNs reports most previously served tokens as dead. They are kept in case APNs is wrong.
+    /// APNs reports as dead most of the tokens that it used to accept. The tokens are kept in case APNs is wrong.
     case tokensDied(app: UInt16)
     /// APNs accepted a token that it had refused, so other refused tokens are tried too.
     case tokensRevived(app: UInt16)
     /// An activity was started on a device, and its app has not registered the update token in time.
     case startOverdue(app: UInt16, waitedMilliseconds: Int64)
-    /// A start was not sent because the device has reached its hourly limit.
+    /// A start was not sent, because the device has reached `OwnerSettings.startsPerDeviceHourMax`.
     case startLimited(app: UInt16)
-    /// A provider refused an event on at least one destination for good.
+    /// APNs or FCM permanently refused an event for at least one token or channel.
     case refused(app: UInt16, status: UInt16, reason: String, provider: PushProvider = .apns)
 }

@@ -5,28 +5,32 @@ package import Wire
 
 /// An action that `OwnerCore` asks its caller to perform. The core does no I/O itself.
 package enum OwnerEffect: Hashable, Sendable {
-    /// Store and replicate the rows of one turn, those of a shard together. Batch numbers rise by one. Effects that
-    /// depend on the rows are emitted after `committed`.
+    /// Store and replicate the rows of one turn, each shard's rows together. Each batch has a higher number than the
+    /// last. Effects that depend on the rows are emitted after `OwnerInput.committed`.
     case write([ShardWrite], batch: UInt64)
     /// Respond to a request. A reply that confirms a write is emitted only after its commit.
     case reply(origin: UInt64, Reply)
     /// Send the event's outcome to its producer; best effort.
     indirect case receipt(Receipt)
-    /// Give the item to the lanes of these destinations. Its record is committed.
+    /// Pass the push to the lanes of these tokens and channels. Its `EventRecord` is already committed.
     indirect case offer(PushItem, [Destination])
-    /// Remove all items with these tickets from the lanes. Later reports on them are ignored.
+    /// Remove from the lanes all pushes of the keys that have these tickets (see `Tickets`). Later reports on those
+    /// pushes are ignored.
     case withdraw(tickets: [UInt64])
     /// Tell the coordinator's catalogue that APNs reports this key's channel as missing.
     case channelLost(Key)
     /// Tell the coordinator's catalogue that this channel ended `delete_channels_after_ms` ago and can be deleted.
     case channelOver(Key)
-    /// Ask the coordinator to create this channel. The message may be lost: repeat it until `channelChanged` comes.
+    /// Ask the coordinator to create this channel. The message may be lost, so the owner repeats it until it gets
+    /// `OwnerInput.channelChanged`.
     indirect case channelWanted(Key, StoragePolicy, ChannelProducer)
     /// Ask the coordinator to delete this channel. The message may be lost, like `channelWanted`.
     case channelUnwanted(Key)
-    /// Tell the node that owns the registry that APNs refused a device token. A nil fault means that it is dead.
+    /// Tell the owner of the device registry that APNs refused a device token. A nil fault asks it to remove the token
+    /// as dead.
     case deviceTokenRefused(Destination, TokenFault?)
-    /// Tell the node that owns the registry that APNs accepted a push for an old or previously refused device token.
+    /// Tell the owner of the device registry that APNs accepted a push for an old or quarantined device token, so that
+    /// it renews the token.
     case deviceTokenUsed(Destination)
     /// Give an encoded `PartitionMessage` or `StoppedCards` to the owner of a shard; best effort.
     case partitionMessage([UInt8], shard: UInt16, isRelayed: Bool)

@@ -1,25 +1,24 @@
 package import Wire
 
-/// How many destinations of an event had which outcome.
+/// How many of the tokens and channels that an event was sent to had each outcome.
 package struct Tally: Hashable, Sendable {
-    /// Handed to lanes.
+    /// The destinations that the event is meant for, with or without a result so far.
     package var offered: UInt32 = 0
-    /// APNs said 200.
+    /// Destinations for which APNs or FCM responded with 200.
     package var accepted: UInt32 = 0
-    /// A newer event replaced it in the lane.
+    /// Destinations for which a newer event replaced this one before it was sent.
     package var superseded: UInt32 = 0
-    /// Expired in the lane.
+    /// Destinations for which the event expired before it was sent.
     package var expired: UInt32 = 0
-    /// Refused for good.
+    /// Destinations for which APNs or FCM permanently refused the event.
     package var failed: UInt32 = 0
-    /// The destination is dead.
+    /// Destinations that were dead, unreachable in their APNs environment, or removed before they got the event.
     package var gone: UInt32 = 0
-    /// Sent, but the response was lost.
+    /// Destinations for which the event was sent, but the response was lost.
     package var unknown: UInt32 = 0
     /// Fallback notifications that APNs accepted.
     package var fallbacks: UInt32 = 0
 
-    /// Nothing counted.
     package init() {}
 
     /// Destinations that have no result yet.
@@ -31,11 +30,11 @@ package struct Tally: Hashable, Sendable {
 
 /// What became of an event, told to its producer.
 package struct Receipt: Hashable, Sendable {
-    /// Name of the producer.
+    /// The name of the producer that published the event.
     package var producer: [UInt8]
-    /// The origin of the publish request, or nil if the event was loaded from storage instead of published here.
+    /// The connection and request that published the event; nil if this node loaded the event from storage.
     package var origin: UInt64?
-    /// The key that it was published to, with its instance.
+    /// The key that the event was published to, with its instance.
     package var key: Key
     /// The caller's event ID.
     package var eventID: [UInt8]
@@ -43,11 +42,13 @@ package struct Receipt: Hashable, Sendable {
     package var outcome: EventOutcome
     /// The outcomes of the individual destinations, from which `outcome` is derived.
     package var tally: Tally
-    /// Whether a request for the event may have arrived, although `tally` may not say so.
+    /// Whether a push of the event may have reached APNs although `tally` counts none as accepted, as after a lost
+    /// response.
     package var mayHaveArrived: Bool
-    /// `StoredEvent.firstBatch`. A receipt that waits for a commit may outlive its `StoredEvent`.
+    /// The number of the write batch whose commit acknowledges the event. It is copied from `StoredEvent.firstBatch`,
+    /// because a receipt that waits for a commit may outlive the event.
     package var firstBatch: UInt64
-    /// Whether its priority was lowered from 10 to 5.
+    /// Whether the event's priority was lowered from 10 to 5.
     package var isDemoted: Bool = false
 
     package init(

@@ -33,13 +33,14 @@ package enum Reply: Hashable, Sendable {
     case channelDeleted(wasKnown: Bool)
     /// The channels of an app, sorted by name.
     case channels([ChannelSummary])
-    /// Where APNs and the catalogue differ.
+    /// The differences between an app's channels at APNs and those in the catalogue.
     indirect case compared(ChannelComparison)
     /// The progress of rebalancing.
     indirect case placement(PlacementReport)
-    /// The operator's acceptance of data loss applies to these shards. Any others in the request are not stuck.
+    /// The stuck shards for which the operator's acceptance of data loss takes effect. Any other shards in the request
+    /// were not stuck.
     case lossAccepted([StuckShard])
-    /// The member is about to be removed.
+    /// The node with this name is about to be removed from the cluster.
     case memberRemoved(name: String)
 }
 
@@ -49,22 +50,22 @@ package struct Acknowledgement: Hashable, Sendable {
     package var eventID: [UInt8]
     /// The version that the event has now.
     package var version: Version
-    /// `TraceID.key` of a new event; 0 if it is not traced.
+    /// The hash of the event's key (`TraceID.key`), for tracing. 0 if the event is a repeat or is not traced.
     package var keyHash: UInt64 = 0
-    /// The instance it belongs to.
+    /// The instance of the key that the event belongs to.
     package var instance: UInt32
     /// How many replicas of the shard store an acknowledged event.
     package var replicaCount: Int
     /// Whether the event ID was seen before, so that nothing was done.
     package var isRepeated: Bool
-    /// Whether a start has begun a new instance shortly after an end without asking for one, and so may be a late one.
+    /// Whether the event is a start that began a new instance shortly after an end, without explicitly asking for one.
+    /// It may be a delayed start of the instance that has ended.
     package var reopensActivity: Bool = false
-    /// Whether an update has replaced one that was not due yet.
+    /// Whether the event is an update that replaced a scheduled event, which will now never be sent.
     package var dropsScheduledEvent: Bool = false
-    /// What has become of it so far: `accepted` unless repeated.
+    /// The event's outcome so far. It is `accepted` unless `isRepeated` is true.
     package var outcome: EventOutcome
 
-    /// Makes an acknowledgement.
     package init(
         eventID: [UInt8], version: Version, instance: UInt32, replicaCount: Int, isRepeated: Bool, outcome: EventOutcome
     ) {
@@ -79,11 +80,10 @@ package struct Acknowledgement: Hashable, Sendable {
 
 /// The newest event of a key.
 package struct StateResponse: Hashable, Sendable {
-    /// App, kind, name and instance.
     package var key: Key
-    /// The current record.
+    /// The record of that event, with its payload and version.
     package var record: EventRecord
-    /// What has become of its event so far.
+    /// The event's outcome so far.
     package var outcome: EventOutcome
 
     package init(key: Key, record: EventRecord, outcome: EventOutcome) {
@@ -97,15 +97,15 @@ package struct StateResponse: Hashable, Sendable {
 package struct StatusResponse: Hashable, Sendable {
     /// The caller's event ID.
     package var eventID: [UInt8]
-    /// The key that it was published to, with its instance.
+    /// The key that the event was published to, with its instance.
     package var key: Key
-    /// The sequence of its newest version.
+    /// The `Version.sequence` of the event. It rises when the event gets a fresh timestamp.
     package var sequence: UInt64
-    /// What has become of it so far.
+    /// The event's outcome so far.
     package var outcome: EventOutcome
-    /// Destinations so far; all zero once the event is settled.
+    /// The results for the event's tokens and channels so far. All zero once the event is both settled and replaced.
     package var tally: Tally
-    /// Whether its priority was lowered from 10 to 5. Known until the event is settled and replaced.
+    /// Whether the event's priority was lowered from 10 to 5. Always false once the event is both settled and replaced.
     package var isDemoted: Bool = false
 
     package init(

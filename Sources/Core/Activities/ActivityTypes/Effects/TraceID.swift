@@ -2,12 +2,11 @@ package import Wire
 
 /// Identifies an event in traces. An event ID is unique only within its key, so both are hashed.
 package struct TraceID: Hashable, Sendable {
-    /// `EventID.mark` of the event ID.
+    /// The 64-bit hash of the event ID (`EventID.mark`).
     package let event: UInt64
     /// A hash of the key without its instance. It is the same on all nodes.
     package let key: UInt64
 
-    /// Combines the two hashes.
     package init(event: UInt64, key: UInt64) { (self.event, self.key) = (event, key) }
 
     /// Hashes an event ID and a key.

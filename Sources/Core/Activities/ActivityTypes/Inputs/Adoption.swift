@@ -2,24 +2,25 @@ package import Wire
 
 /// A shard that this node begins to serve, with its stored rows.
 package struct Adoption: Sendable {
-    /// 0…4096; 4096 is the registry.
+    /// 0…4095 for keys, or `Shard.registry` (4096), the extra shard that holds the device registry.
     package var shard: UInt16
     /// The ownership epoch, which is part of every new version of the shard's keys.
     package var epoch: UInt64
-    /// How many replicas an acknowledged event of the shard has.
+    /// How many replicas of the shard store an acknowledged event.
     package var replicaCount: Int
-    /// Every row of its table that has a value and was not read ahead, in any order.
+    /// The shard's rows in any order, without deleted rows and without the tokens that `ShardLoader.readAhead` has
+    /// already loaded.
     package var rows: [RowContent]
     /// Whether another node, or an earlier run of this one, owned the shard. Records sent within the last minute are
     /// then resent without their alerts, because the former owner may have sent an older message after them.
     package var isReassertion: Bool
-    /// Whether newer states may have been lost. Devices may show those, so the surviving records are not sent again,
-    /// except those that are not due yet.
+    /// Whether the shard may have lost its latest writes. Devices may show those lost states, so the surviving records
+    /// are not sent again, unless they are not due yet.
     package var isPartial: Bool
-    /// For the registry: the observed table stays, and `rows` only corrects it. They may include tombstones.
+    /// Only for the device registry: whether this node keeps the `DeviceTable` that it already has in memory. `rows`
+    /// then holds only corrections to it, which may include deletions.
     package var isIncremental: Bool
 
-    /// Makes an adoption.
     package init(
         shard: UInt16, epoch: UInt64, replicaCount: Int = 1, rows: [RowContent],
         isReassertion: Bool = false, isPartial: Bool = false, isIncremental: Bool = false

@@ -15,9 +15,9 @@ package struct CardInput: Hashable, Sendable {
     package var origin: UInt64
     package var operation: Operation
     package var key: Key
-    /// Nil means the newest.
+    /// The instance of the activity; nil means the newest.
     package var instance: UInt32?
-    /// An empty `device` means all devices of the user, except in a check.
+    /// The device whose cards are meant. An empty `device` means all devices of the user, except for `check`.
     package var name: DeviceName
     package var producer: [UInt8] = []
 

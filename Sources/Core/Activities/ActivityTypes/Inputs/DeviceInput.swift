@@ -1,7 +1,7 @@
 package import CarillonDelivery
 package import Wire
 
-/// A request about devices and topics, for the owner of the registry.
+/// A request about devices and their topics, for the owner of the device registry.
 package struct DeviceInput: Hashable, Sendable {
     package enum Operation: Hashable, Sendable {
         /// Applies at most `updatesMax` updates in order. Each is applied whole or refused.
@@ -9,10 +9,11 @@ package struct DeviceInput: Hashable, Sendable {
         /// Removes the tokens and the profile of a device, and stops its update tokens. An empty `device` means all
         /// devices of the user. With `ends`, each update token first gets an end with immediate dismissal.
         case signOut(DeviceName, ends: Bool)
-        /// Removes the start or ordinary tokens of a device, or of all devices of the user if `device` is empty. An
-        /// empty `attributesType` means all types.
+        /// Removes the push-to-start or ordinary tokens of a device, or of all devices of the user if `device` is
+        /// empty. An empty `attributesType` means all types.
         case removeTokens(DeviceName, kind: Destination.Kind, attributesType: [UInt8])
-        /// Removes a user's devices, and has all nodes remove the rest of the user's data. `device` is empty.
+        /// Removes a user's devices, and has all nodes remove the rest of the user's data. The name's `device` must be
+        /// empty.
         case erase(DeviceName)
         case list(DeviceQuery)
     }
@@ -26,9 +27,11 @@ package struct DeviceInput: Hashable, Sendable {
     package var producer: [UInt8] = []
     /// Most device tokens that the producer may have. A device without tokens counts as one.
     package var tokensMax: Int = .max
-    /// `DeviceUpdate.topics` replaces only the topics that begin with one of these prefixes.
+    /// The topic prefixes that the producer may use. `DeviceUpdate.topics` replaces only topics that begin with one of
+    /// them.
     package var topicScope: [[UInt8]] = [[]]
-    /// Whether to skip updates with a token that another device has, and devices that recently signed out.
+    /// Whether to skip an update if another device has one of its tokens, or if its device recently signed out. Imports
+    /// set this, because their file may be outdated.
     package var keepsOwners: Bool = false
 
     package init(origin: UInt64, _ operation: Operation) { (self.origin, self.operation) = (origin, operation) }
@@ -37,9 +40,10 @@ package struct DeviceInput: Hashable, Sendable {
 /// Changes to one device. A nil field stays as it is, and an empty one is cleared.
 package struct DeviceUpdate: Hashable, Sendable {
     package struct Token: Hashable, Sendable {
-        /// Of kind `startToken` or `ordinaryToken`.
+        /// The token. Its kind is `startToken` or `ordinaryToken`.
         package var destination: Destination
-        /// What a push-to-start token starts; empty for all types, and for an ordinary token.
+        /// The attributes type that a push-to-start token starts. Empty if it serves all types, and for an ordinary
+        /// token.
         package var attributesType: [UInt8]
 
         package init(_ destination: Destination, attributesType: [UInt8] = []) {
@@ -53,21 +57,21 @@ package struct DeviceUpdate: Hashable, Sendable {
     package var name: DeviceName
     package var traits: DeviceTraits = DeviceTraits()
     package var cards: [ReportedCard]?
-    /// If set, `topics` replaces only the topics that begin with one of these.
+    /// If set, `topics` replaces only those of the device's topics that begin with one of these prefixes.
     package var topicPrefixes: [[UInt8]]?
-    /// Replaces the topics. `addedTopics` is applied next, and `removedTopics` last.
+    /// Replaces the topics that the device follows. `addedTopics` is applied next, and `removedTopics` last.
     package var topics: [[UInt8]]?
     package var addedTopics: [[UInt8]] = []
     package var removedTopics: [[UInt8]] = []
-    /// Removed like `removedTopics`, and their cards end.
+    /// Topics to unfollow. Unlike `removedTopics`, this also ends the device's cards for them.
     package var endedTopics: [[UInt8]] = []
-    /// A topic stays muted until it is unmuted, whether the device follows it or not.
+    /// Topics whose alerts are to be muted. Each stays muted until it is unmuted, whether the device follows it or not.
     package var mutedTopics: [[UInt8]] = []
     package var unmutedTopics: [[UInt8]] = []
     package var tokens: [Token] = []
     /// Whether the caller says that the device is Android. Only then does an FCM token replace APNs tokens.
     package var namesAndroid: Bool = false
-    /// The environment of `tokens` or, if that is empty, of the tokens that the device has.
+    /// The APNs environment of `tokens`. If `tokens` is empty, it applies to the tokens that the device already has.
     package var environment: Destination.Environment?
 
     package init(name: DeviceName) { self.name = name }
@@ -79,7 +83,8 @@ package struct DeviceQuery: Hashable, Sendable {
 
     package var app: UInt16
     package var user: [UInt8] = []
-    /// Selects the one device of `user` with this name, or the one without a user.
+    /// If not empty, selects only the device with this ID: that of `user`, or the one without a user if `user` is
+    /// empty.
     package var device: [UInt8] = []
     package var topic: [UInt8] = []
     /// `DevicePage.next` of the previous page; 0 for the first.

@@ -4,45 +4,47 @@ package import Wire
 /// An input to `OwnerCore`. `origin` identifies the caller's connection and request, and is returned with every reply.
 /// Large cases are indirect, because an input is handed down through several layers.
 package enum OwnerInput: Sendable {
-    /// An event that has been authenticated, allowed, decoded and inspected.
+    /// Publishes an event. The gateway has already authorized it and validated its payload.
     indirect case publish(PublishInput)
     /// One event for a channel and an activity. Both accept it or neither does, and one reply covers both.
     indirect case publishToBoth(channel: PublishInput, activity: PublishInput)
     /// Asks for the newest event of a key. A nil `instance` means the newest instance.
     case get(origin: UInt64, key: Key, instance: UInt32?)
-    /// Asks for an event's outcome. Without a key, all keys of this owner are searched, which takes milliseconds on a
-    /// large node. Without an instance, the latest event with that ID is meant.
+    /// Asks for an event's outcome. With a nil `key`, all keys of this owner are searched, which takes milliseconds on
+    /// a large node. With a nil `instance`, the latest event with that ID is meant.
     case status(origin: UInt64, eventID: [UInt8], key: Key?, instance: UInt32? = nil)
     /// Subscribes an update token to an activity.
     indirect case register(RegisterInput)
     /// Registers up to `DeviceInput.updatesMax` tokens of one activity. The reply is `DeviceResponse.updated`.
     indirect case registerAll(origin: UInt64, key: Key, [RegisterInput])
-    /// Unsubscribes an update token. `end` is what the app reports about the activity on that device. With an empty
-    /// address, the user and device select the tokens.
+    /// Unsubscribes an update token. `end` is what the app reports about the activity on that device. If the token is
+    /// empty, the user and device select the tokens to remove.
     indirect case unregister(RegisterInput, end: ActivityEnd?)
-    /// Assigns a push-to-start or ordinary token to a device. For the owner of the registry.
+    /// Assigns a push-to-start or ordinary token to a device. Only the owner of the device registry serves it.
     indirect case registerDevice(DeviceTokenInput)
-    /// Removes a push-to-start or ordinary token. For the owner of the registry.
+    /// Removes a push-to-start or ordinary token. Only the owner of the device registry serves it.
     indirect case unregisterDevice(DeviceTokenInput)
-    /// Updates, removes or lists devices. For the owner of the registry.
+    /// Updates, removes or lists devices. Only the owner of the device registry serves it.
     indirect case devices(DeviceInput)
     /// Restarts, ends or checks the cards of a device or user.
     indirect case cards(CardInput)
     /// Moves or cancels scheduled starts.
     indirect case schedule(ScheduleInput)
-    /// Exports or imports records.
+    /// Exports a page of data, or imports a batch.
     indirect case transfer(TransferInput)
-    /// APNs refused a token of a device at another node; nil: it is dead. For the owner of the registry.
+    /// Another node reports to the owner of the device registry that APNs refused a device token. A nil fault means
+    /// that the token is dead and should be removed.
     case deviceTokenRefused(Destination, TokenFault?)
-    /// APNs accepted another node's push for a device token. For the owner of the registry.
+    /// Another node reports to the owner of the device registry that APNs accepted a push for a device token.
     case deviceTokenUsed(Destination)
     /// Asks for an activity's tokens and starts.
     case showActivity(origin: UInt64, key: Key)
-    /// Asks for this node's part of a page of the activities whose names have a prefix in `scope`.
+    /// Asks for this node's contribution to a page of the activity list. Only activities whose names begin with a
+    /// prefix in `scope` are listed.
     indirect case listActivities(origin: UInt64, app: UInt16, ActivityListing, scope: [[UInt8]])
     /// A request that the gateway has directed to one part of a split activity.
     indirect case forPart(OwnerInput)
-    /// An encoded `PartitionMessage`, or `StoppedCards` for the owner of the registry.
+    /// An encoded `PartitionMessage`, or an encoded `StoppedCards` for the owner of the device registry.
     case partitionMessage([UInt8])
     /// Deletes the record, tokens and starts of a key.
     case forget(origin: UInt64, key: Key)
@@ -56,8 +58,8 @@ package enum OwnerInput: Sendable {
     case storeFailed(batch: UInt64)
     /// The disk takes writes again.
     case storeRecovered
-    /// Reports from lanes.
+    /// The lanes' reports on what became of earlier offers.
     case report([LaneReport])
-    /// Time has passed.
+    /// Carries no request, and only advances the owner's clock.
     case tick
 }

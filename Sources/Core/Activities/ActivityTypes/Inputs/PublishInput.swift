@@ -1,37 +1,37 @@
 package import LiveActivity
 package import Wire
 
-/// One event as the core takes it.
+/// An event that a producer publishes, in the form that `OwnerCore` receives.
 package struct PublishInput: Hashable, Sendable {
     /// The caller's connection and request.
     package var origin: UInt64
     /// Name of the producer, for receipts.
     package var producer: [UInt8]
-    /// Index of the app.
+    /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
     /// The app, kind and name. The key's instance is ignored.
     package var key: Key
     /// The instance that the producer named; nil means the newest.
     package var instance: UInt32?
-    /// When the newest instance has ended, the event begins the next one, as a start does.
+    /// Whether the event may begin the next instance if the newest one has ended, as a start does.
     package var begins: Bool
     /// The caller's event ID, 1…64 bytes.
     package var eventID: [UInt8]
-    /// start, update or end.
     package var event: EventKind
     /// Whether the event is protected from conflation until it is sent or expires.
     package var important: Bool
     /// `apns-priority`, 5 or 10. See `DefaultPriority`.
     package var priority: UInt8
-    /// The producer's revision; a lower one than the record's is refused.
+    /// The producer's revision of the state. The event is refused if the instance already has a higher one.
     package var revision: Int64?
-    /// Not to be sent earlier, in milliseconds since 1970.
+    /// The earliest time at which the event may be sent, in milliseconds since 1970.
     package var notBeforeMilliseconds: Int64?
     /// When the event expires, in milliseconds since 1970.
     package var expiresAtMilliseconds: Int64?
     /// The devices that a start is for. With nil, no device is started.
     package var audience: StartAudience?
-    /// Replaces the user and device of `audience`, for a start with topics, several recipients or translated alerts.
+    /// The topics, recipients and translated alerts of a start that has more than a single recipient or alert. If set,
+    /// it overrides the user and device of `audience`.
     package var targets: StartTargets?
     /// Most channels that the producer may have, including those created for its topic starts.
     package var channelsMax: Int = .max
@@ -39,23 +39,26 @@ package struct PublishInput: Hashable, Sendable {
     package var payload: [UInt8]
     /// The positions of the timestamp and the alert in the payload.
     package var layout: PayloadLayout
-    /// Whether `receipt` effects are wanted for it.
+    /// Whether the producer wants receipts for the event.
     package var wantsReceipts: Bool
-    /// Treats an update with an alert as a plain one: its default priority is 5, and a later update may replace it.
+    /// Whether an update with an alert is treated like a plain one: its default priority is 5, and a later update may
+    /// replace it.
     package var conflates: Bool = false
-    /// The push leaves with `apns-expiration: 0`, so APNs does not store it for a phone that is offline.
+    /// Whether the push is sent with `apns-expiration: 0`, so that APNs does not store it for a phone that is offline.
     package var isUnstored: Bool = false
-    /// For an update or end: its alert also goes to the devices without a card.
+    /// For an update or end: whether devices without a card get its alert as an ordinary notification.
     package var wantsFallback: Bool = false
-    /// For a start without `instance`: it ends the previous run and begins the next instance.
+    /// For a start without `instance`: whether it ends the running instance and begins the next.
     package var replaces: Bool = false
-    /// Whether the owner has made it from a due timeline entry.
+    /// Whether the owner itself created the event from a timeline entry that became due.
     package var isEntry: Bool = false
     /// The event's overrides of its app's lifecycle settings.
     package var lifecycle: LifecycleOptions = LifecycleOptions()
-    /// Set by `LifecyclePolicy`.
+    /// The lifecycle settings that are stored with the event. `LifecyclePolicy` derives them from `lifecycle` and the
+    /// app's settings.
     package var storedLifecycle: StoredLifecycle?
-    /// Replaces the key's timeline; nil leaves it. The gateway has checked the entries, and an end has none.
+    /// The entries that replace the key's timeline; nil keeps the current timeline. The gateway has already checked
+    /// them. An end carries no entries.
     package var timeline: [TimelineEntry]?
     /// For a partition: when its activity accepted the event, in milliseconds since 1970.
     package var acceptedAtMilliseconds: Int64?
@@ -64,7 +67,7 @@ package struct PublishInput: Hashable, Sendable {
     /// The most start records that this node may keep for the keys that the producer has created.
     package var startsMax = Int.max
 
-    /// Makes an event; what is left out is absent or has the protocol's default.
+    /// Makes an event. A nil `priority` is chosen by `DefaultPriority`.
     package init(
         origin: UInt64, producer: [UInt8], app: UInt16, key: Key, instance: UInt32? = nil, begins: Bool = false,
         eventID: [UInt8],

@@ -7,8 +7,8 @@ package struct RegisterInput: Hashable, Sendable {
     package var origin: UInt64
     /// The activity.
     package var key: Key
-    /// The instance the token belongs to; nil means the newest. One above an ended newest instance is allowed, so
-    /// that tokens can be there before the first event.
+    /// The instance that the token belongs to; nil means the newest. If the newest has ended, the next one is allowed
+    /// too, so that tokens can register before its first event.
     package var instance: UInt32?
     /// The generation of the card; nil if the app did not report it.
     package var generation: UInt16?
@@ -23,10 +23,9 @@ package struct RegisterInput: Hashable, Sendable {
     package var producer: [UInt8] = []
     /// The most keys that the producer may have created on this node.
     package var keysMax = Int.max
-    /// Most update tokens that the producer may have registered here.
+    /// The most update tokens that the producer may have registered on this node.
     package var tokensMax = Int.max
 
-    /// Makes a registration.
     package init(
         origin: UInt64, key: Key, instance: UInt32? = nil, destination: Destination, user: [UInt8] = [],
         device: [UInt8] = []

@@ -3,7 +3,7 @@ package import Wire
 /// Moves or cancels starts that are not due yet. The reply is `CardResponse.changed`, with the number of starts.
 package struct ScheduleInput: Hashable, Sendable {
     package enum Operation: Hashable, Sendable {
-        /// In milliseconds since 1970. A time in the past means now.
+        /// Makes the starts due at this time, in milliseconds since 1970. A time in the past means now.
         case move(notBeforeMilliseconds: Int64)
         case cancel
     }
@@ -12,9 +12,10 @@ package struct ScheduleInput: Hashable, Sendable {
     package var origin: UInt64
     package var operation: Operation
     package var key: Key
-    /// Nil means all scheduled starts of the activity.
+    /// The event ID of the start to move or cancel; nil means all scheduled starts of the activity.
     package var eventID: [UInt8]?
-    /// The caller, who must be allowed to make a start in order to move it. Empty if that is checked already.
+    /// The name of the calling producer, which may move a start only if it would be allowed to publish it. Empty if
+    /// that was already checked.
     package var producer: [UInt8] = []
 
     package init(origin: UInt64, _ operation: Operation, key: Key, eventID: [UInt8]? = nil) {

@@ -2,18 +2,18 @@ import Wire
 
 /// The devices that a start is for, and how the new activity will get its updates.
 package struct StartAudience: Hashable, Sendable {
-    /// The user as the tokens were registered; empty for devices without one.
+    /// The user ID under which the devices were registered; empty for devices without a user.
     package var user: [UInt8]
-    /// The device; empty: every device of the user.
+    /// The device ID; empty means every device of the user.
     package var device: [UInt8]
-    /// `aps.attributes-type`: which push-to-start token is used.
+    /// The payload's `aps.attributes-type`, which selects the device's push-to-start token.
     package var attributesType: [UInt8]
-    /// The payload asks for `input-push-channel`: no update token will come.
+    /// Whether the payload has `input-push-channel`. The card then subscribes to a channel, and reports no update
+    /// token.
     package var followsChannel: Bool
-    /// Whether the alert goes to the ordinary token if the activity cannot be started.
+    /// Whether a device on which the activity cannot be started gets the alert as an ordinary notification.
     package var fallback: Bool
 
-    /// Makes an audience.
     package init(
         user: [UInt8], device: [UInt8] = [], attributesType: [UInt8], followsChannel: Bool = false,
         fallback: Bool = false
@@ -25,7 +25,8 @@ package struct StartAudience: Hashable, Sendable {
         self.fallback = fallback
     }
 
-    /// The fields packed into one array, so that records of other events pay only for an empty array.
+    /// The audience encoded as one byte array. `EventRecord` stores this form, which costs other events only an empty
+    /// array.
     package var packed: [UInt8] {
         var copy = self
         return Coder.encode { copy.code(&$0) }
@@ -37,7 +38,7 @@ package struct StartAudience: Hashable, Sendable {
             && attributesType.count <= DeviceName.bytesMax
     }
 
-    /// Longest packed form.
+    /// The maximum size of `packed`, in bytes.
     static let bytesMax = 3 * (DeviceName.bytesMax + 2) + 2
 
     package init?(packed: [UInt8]) {

@@ -1,7 +1,8 @@
 package import LiveActivity
 package import Wire
 
-/// The topics, users and devices that one start names, and the options that only such a start has.
+/// The topics, users and devices that one start is for, with its translated alerts and the storage policy of its
+/// channel.
 package struct StartTargets: Hashable, Sendable {
     /// One device, or all devices of a user if `device` is empty.
     package struct Recipient: Hashable, Sendable {
@@ -38,7 +39,7 @@ package struct StartTargets: Hashable, Sendable {
         recipients.map { DeviceName(app: app, user: $0.user, device: $0.device) }
     }
 
-    /// The stored form.
+    /// Encodes or decodes the targets.
     package mutating func code(_ coder: inout Coder) {
         let most: Int = Int(UInt16.max)
         coder.choice(&channelStorage)
@@ -53,7 +54,7 @@ package struct StartTargets: Hashable, Sendable {
         }
     }
 
-    /// Compares without regard to order.
+    /// Whether both have the same topics, recipients and alerts, in any order. `channelStorage` is not compared.
     package func isSame(as other: StartTargets) -> Bool {
         Set(topics) == Set(other.topics) && Set(recipients) == Set(other.recipients) && Set(alerts) == Set(other.alerts)
     }

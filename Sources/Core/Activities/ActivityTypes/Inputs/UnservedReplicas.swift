@@ -2,10 +2,12 @@ package import Wire
 
 /// This node's replicas of shards that no node can serve. An export reads them directly.
 package protocol UnservedReplicas {
-    /// Whether this node has every committed change of the shard, without asking others.
+    /// Whether this node knows that its replica has every committed change of the shard, without asking other nodes.
     func isComplete(_ shard: UInt16) -> Bool
-    /// Returns the epoch for the cursor's positions if this node exports its shard. Otherwise it may point the cursor
-    /// to the node that is to be asked next. `isLoaded` says that the owner's core has the shard.
+    /// Decides whether this node exports the cursor's shard. If so, returns the epoch with which to tag cursor
+    /// positions. Otherwise returns nil, and may change the cursor so that another replica is asked next.
+    ///
+    /// `isLoaded` says whether this node's `OwnerCore` has the shard in memory.
     func claim(_ cursor: inout ExportCursor, isLoaded: Bool) -> UInt64?
     func rows(of shard: UInt16) -> [RowContent]
 }

@@ -2,26 +2,27 @@ import CarillonCoreTypes
 import LiveActivity
 package import Wire
 
-/// Something that a split activity has accepted, and that each of its partitions repeats in the same order.
+/// An event or other change that a split activity has accepted. Each of its partitions applies these changes in the
+/// same order.
 package struct ActivityChange: Hashable, Sendable {
-    /// Raw values are on disk.
+    /// What the change does. Raw values are stored, so never renumber them.
     package enum Kind: UInt8, Sendable {
         case event, move, cancellation
-        /// The newest event or a scheduled start once more, for a partition that lacks it after an import or a loss.
+        /// Resends the newest event or a scheduled start to a partition that lacks it after an import or a data loss.
         case repair
-        /// Users whose cards a producer had ended before the split.
+        /// Tells the partitions about the users whose cards a producer had ended before the activity was split.
         case revocation
     }
 
     /// The change's position in the activity's log: the epoch of its shard, and a sequence number.
     package var position: Version = Version(epoch: 0, sequence: 0)
     package private(set) var kind: Kind = .event
-    /// The event's stored form; empty for a change that is no event.
+    /// The encoded `EventRecord` of an `event` or `repair`; empty for the other kinds.
     private var recordBytes: [UInt8] = []
     private var targets: StartTargets?
     private var channelsMax: Int64 = 0
     private var startsMax: Int64 = 0
-    /// The start that is moved or cancelled, or none for all.
+    /// The event ID of the scheduled start to move or cancel; empty means all scheduled starts.
     private var eventID: [UInt8] = []
     private var notBeforeMilliseconds: Int64 = 0
 
@@ -42,7 +43,7 @@ package struct ActivityChange: Hashable, Sendable {
         if case .move(let time) = input.operation { (kind, notBeforeMilliseconds) = (.move, time) }
     }
 
-    /// Names one device of each user.
+    /// Makes a `revocation` for the users of `devices`. One device is enough to identify each user.
     package init(revoking devices: some Sequence<DeviceName>) {
         kind = .revocation
         targets = StartTargets(recipients: devices.map { StartTargets.Recipient(user: $0.user, device: $0.device) })
@@ -60,7 +61,8 @@ package struct ActivityChange: Hashable, Sendable {
             eventID: eventID.isEmpty ? nil : eventID)
     }
 
-    /// The event as a partition accepts it. It has no automatic end, because the activity publishes that.
+    /// The change's event as an input for the partition `key`; nil if the change carries no event. The automatic end is
+    /// removed, because the activity publishes that itself.
     package func event(for key: Key, app: UInt16, now: Int64) -> PublishInput? {
         guard let record else { return nil }
         let acceptedAt: Int64 = min(now, record.acceptedAtMilliseconds)

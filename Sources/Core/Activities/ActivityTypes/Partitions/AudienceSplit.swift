@@ -11,23 +11,25 @@ package import Wire
 ///   index `home % shards.count`.
 /// - A stored split has at least one shard, and none twice. Decoding checks this.
 package struct AudienceSplit: Hashable, Sendable {
-    /// When the activity was split, in milliseconds since 1970. It tells apart the splits of a key that was forgotten
-    /// and used again.
+    /// The time of the split in milliseconds since 1970, which serves as its ID. It tells two splits apart if the key
+    /// was forgotten and then used again.
     package private(set) var id: Int64 = 0
     package private(set) var shards: [UInt16] = []
-    /// The homes of the devices and tokens that the activity had at the split, and keeps. They are sorted.
+    /// The sorted homes (placement hashes) of the devices and tokens that the activity had when it was split. These
+    /// stay with the activity instead of moving to a partition.
     package private(set) var residents: [UInt32] = []
 
     package init(id: Int64 = 0, shards: [UInt16] = [], residents: Set<UInt32> = []) {
         (self.id, self.shards, self.residents) = (id, shards, residents.sorted())
     }
 
-    /// The activity comes first.
+    /// All parts of the split: first nil, for the activity itself, and then the shard of each partition.
     package var parts: [UInt16?] { [nil] + shards }
 
     package func part(of home: UInt32) -> UInt16? { isResident(home) ? nil : shard(of: home) }
 
-    /// Whether `home` belongs to `part`. For most devices of other partitions, this costs only one division.
+    /// Whether devices with the placement hash `home` belong to `part`: a partition's shard, or nil for the activity
+    /// itself. For most devices of other partitions, this costs only one division.
     package func includes(_ home: UInt32, in part: UInt16?) -> Bool {
         guard let part else { return isResident(home) }
         return shard(of: home) == part && !isResident(home)
@@ -51,14 +53,15 @@ package struct AudienceSplit: Hashable, Sendable {
         coder.list(&residents, limit: TransferRecord.Split.residentsMax, smallest: 4, blank: 0) { $1.field(&$0) }
     }
 
-    // MARK: Homes. They are stored, so they must never change.
+    // MARK: Homes (placement hashes). They are stored, so these functions must never change.
 
-    /// The home of a name that the registry knows nothing more about. Device IDs alone need not be unique.
+    /// The placement hash of a device, computed from its name alone. It hashes the user, because device IDs need not be
+    /// unique, or the device ID if there is no user.
     package static func home(user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) -> UInt32 {
         user.isEmpty ? hash(device, kind: 2) : hash(user, kind: 1)
     }
 
-    /// The home of an update token that names neither a user nor a device.
+    /// The placement hash of an update token that was registered with neither a user nor a device.
     package static func home(token: [UInt8]) -> UInt32 { hash(token[...], kind: 3) }
 
     private static func hash(_ bytes: ArraySlice<UInt8>, kind: UInt64) -> UInt32 {

@@ -1,9 +1,9 @@
 import CarillonDelivery
 import Wire
 
-/// The counts and problems of one partition, or of several together.
+/// The token counts, start counts and delivery problems of one partition of a split activity, or the sum of several.
 package struct AudienceTotals: Hashable, Sendable {
-    /// How many start records have a state and a reason.
+    /// How many devices' starts are in one `StartState` with one reason.
     package struct Starts: Hashable, Sendable {
         package fileprivate(set) var state: StartState
         package fileprivate(set) var reason: String
@@ -14,7 +14,8 @@ package struct AudienceTotals: Hashable, Sendable {
         }
     }
 
-    /// The order must not change, because mesh messages carry indexes into this list.
+    /// The values that `delay` can have on the wire. Mesh messages carry an index into this list, so its order must not
+    /// change.
     private static let delays: [Delay] = [
         .response, .budget(.key), .budget(.channel), .budget(.app), .budget(.notBefore), .rights, .devices, .turn,
         .lease, .disk, .replicas, .move, .lanes, .apns, .channel,
@@ -22,17 +23,18 @@ package struct AudienceTotals: Hashable, Sendable {
 
     package var tokenCount: Int = 0
     package var quarantinedCount: Int = 0
-    /// By `TokenFault.name`, without dead tokens.
+    /// How many tokens are quarantined, by `TokenFault.name`. Dead tokens are not counted.
     package var tokenFaults: [String: Int] = [:]
     package var starts: [Starts] = []
-    /// Its topics and channel are not set.
+    /// How far the starts have come, in devices. Only the counts and `isInProgress` are set, not `topics` or
+    /// `channelID`.
     package var funnel: StartFunnel = StartFunnel()
     package var hasLostChannel: Bool = false
-    /// For how long devices have lacked the newest state, and why.
+    /// For how many seconds devices have lacked the newest state; nil if they do not. `delay` and `deferral` say why.
     package var unsentSeconds: Int64?
     package var delay: Delay = .response
     package var deferral: String = ""
-    /// The outcome of a state that devices have missed.
+    /// The outcome of an event that did not reach its devices; nil if none was missed.
     package var miss: EventOutcome?
     /// Whether the activity must not be forgotten yet.
     package var isInUse: Bool = false
@@ -80,7 +82,7 @@ extension StartFunnel {
         [\.targeted, \.sent, \.accepted, \.onChannel, \.onAndroid, \.tokenReported, \.dismissed, \.unknown]
     }
 
-    /// Adds the devices of another part.
+    /// Adds the counts of another part of a split activity.
     package mutating func add(_ other: StartFunnel) {
         for field in Self.counts { self[keyPath: field] += other[keyPath: field] }
         failed.merge(other.failed, uniquingKeysWith: +)

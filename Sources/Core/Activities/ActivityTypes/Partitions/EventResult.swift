@@ -1,8 +1,8 @@
 import Wire
 
-/// Identifies an event across the parts of an activity, each of which gives it a different version.
+/// Identifies an event in all parts of a split activity. A `Version` cannot, because each part assigns its own.
 package struct EventReference: Hashable, Sendable {
-    /// `EventID.mark` of its ID.
+    /// The 64-bit hash of the event ID (`EventID.mark`).
     package private(set) var mark: UInt64
     package private(set) var instance: UInt32
 
@@ -18,7 +18,7 @@ package struct EventReference: Hashable, Sendable {
 
 /// What has become of an event in one part of a split activity, or in all together.
 package struct EventResult: Hashable, Sendable {
-    /// Raw values are in mesh messages.
+    /// Whether a part of a split activity has the event, and subscribers for it. Raw values are sent in mesh messages.
     package enum Standing: UInt8, Sendable {
         /// The part never got the event, or no longer remembers it.
         case absent
@@ -27,7 +27,8 @@ package struct EventResult: Hashable, Sendable {
         case active
     }
 
-    /// How a partition reports a scheduled event that it has lost in a recovery. It adds up as `unknown`.
+    /// The result that a partition reports for a scheduled event that it lost in a recovery from data loss. The
+    /// activity counts it as `unknown`.
     package static let lost: EventResult = EventResult(.active, .failed(reason: "lost"))
 
     package var standing: Standing
@@ -39,7 +40,8 @@ package struct EventResult: Hashable, Sendable {
         (self.standing, self.outcome, self.tally) = (standing, outcome, tally)
     }
 
-    /// Adds the parts up by the rules for the subscribers of one key. The sum is final once all active parts are.
+    /// Combines the results of all parts, by the same rules that combine the results of one key's subscribers. The
+    /// outcome is final once that of every `active` part is.
     package init(sumOf parts: [EventResult]) {
         let active: [EventResult] = parts.filter { $0.standing == .active }
         self.init(active.isEmpty ? .idle : .active)
@@ -47,7 +49,7 @@ package struct EventResult: Hashable, Sendable {
         isDemoted = active.contains(where: \.isDemoted)
         if active.allSatisfy(\.outcome.isFinal) {
             outcome = active.max { $0.weight < $1.weight }?.outcome ?? .accepted
-            // An idle part would still send the event to a new subscriber, until it gets the newer event too.
+            // Keep the outcome open: an idle part that has not got the newer event yet could still send this one.
             let mayYetArrive: Bool = parts.contains { $0.standing == .idle }
             if mayYetArrive, outcome == .superseded || outcome == .expired { outcome = .accepted }
         } else if active.contains(where: { $0.outcome == .deferred }) {
@@ -55,7 +57,8 @@ package struct EventResult: Hashable, Sendable {
         }
     }
 
-    /// The outcome with the highest weight stands for the sum. A part that had destinations outranks one that had none.
+    /// Ranks this part's outcome. The part with the highest weight decides the combined outcome, and among parts that
+    /// delivered nothing, one that had destinations outranks one that had none.
     private var weight: Int {
         let base: Int = tally.offered > 0 ? 10 : 0
         switch outcome {

@@ -2,32 +2,37 @@ package import Wire
 
 /// A message between a split activity and one of its partitions. Any of them may be lost, repeated or late.
 package struct PartitionMessage: Hashable, Sendable {
-    /// From the activity. The partition responds with a `Report`.
+    /// What a split activity sends to a partition: new changes, and questions about events. The partition responds with
+    /// a `Report`.
     package struct Feed: Hashable, Sendable {
-        /// Only for a partition that may not exist yet.
+        /// How the activity is split, which is needed to create the partition. Set only if the partition may not exist
+        /// yet.
         package var split: AudienceSplit?
-        /// The position that `changes` follow. A partition that is behind it skips ahead, and gets no earlier change.
+        /// The position in the activity's log just before `changes`. A partition that is further behind skips ahead to
+        /// it, and never gets the changes in between.
         package var base: Version = .zero
         /// The next changes that the partition may lack, in order.
         package var changes: [ActivityChange] = []
         /// The events that the partition is to report on.
         package var questions: [EventReference] = []
         package var instance: UInt32 = 1
-        /// How many tokens the other parts have.
+        /// How many tokens the activity itself and its other partitions have.
         package var otherTokenCount: Int = 0
         /// Whether the partition is to forget the activity.
         package var isOver: Bool = false
-        /// Whether the activity's timeline has an entry to come. Never true while a node of 0.4 is a member.
+        /// Whether the activity's timeline has an entry to come. Always false while a node of release 0.4 is in the
+        /// cluster.
         package var hasPendingEntry: Bool = false
 
         package init() {}
     }
 
-    /// From a partition, sent once everything that it reports is committed.
+    /// A partition's progress, counts and event results. It is sent to the activity once all of that is committed.
     package struct Report: Hashable, Sendable {
-        /// The position of the last change that it has applied; nil if the partition does not exist.
+        /// The log position of the last `ActivityChange` that the partition has applied; nil if the partition does not
+        /// exist.
         package var position: Version?
-        /// 0 until it has had an event.
+        /// The partition's newest instance; 0 until it has had an event.
         package var instance: UInt32 = 0
         package var totals: AudienceTotals = AudienceTotals()
         package var results: [EventReference: EventResult] = [:]
@@ -37,11 +42,11 @@ package struct PartitionMessage: Hashable, Sendable {
 
     package static let questionsMax: Int = 1_024
 
-    /// The partition.
+    /// The key of the partition that sends or receives the message.
     package private(set) var key: Key
-    /// `AudienceSplit.id`.
+    /// The `AudienceSplit.id` of the split that the partition belongs to.
     package private(set) var splitID: Int64
-    /// Whether it is sent through a third node, because the direct link may be down.
+    /// Whether the message is sent through a third node, because the direct link may be down.
     package private(set) var isRelayed: Bool
     package private(set) var feed: Feed?
     package private(set) var report: Report?

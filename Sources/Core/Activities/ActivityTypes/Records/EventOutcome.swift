@@ -1,12 +1,13 @@
 /// What became of an event. Only `accepted` and `deferred` are not final.
 package enum EventOutcome: Hashable, Sendable {
-    /// Durable, not yet settled.
+    /// The event is stored, and has no final outcome yet.
     case accepted
-    /// Could not be sent yet and waits; never stored.
+    /// The event is waiting, because APNs or FCM is failing or throttling. This is stored as `accepted`.
     case deferred
     /// APNs responded with 200 for at least one destination. Whether a device received the event cannot be known.
     case apnsAccepted
-    /// A newer event of the key replaced it, or the app began the activity before its start was sent.
+    /// A newer event of the key replaced this one, or this is a start and the app began the activity before it was
+    /// sent.
     case superseded
     /// The event's `expires_at` passed before it was sent.
     case expired
@@ -28,20 +29,20 @@ package enum EventOutcome: Hashable, Sendable {
         }
     }
 
-    /// Why it failed; empty for every other outcome.
+    /// Why the event failed; empty for every other outcome.
     package var reason: String {
         if case .failed(let reason) = self { reason } else { "" }
     }
 
     package var isFailure: Bool { if case .failed = self { true } else { false } }
 
-    /// Whether the outcome says that APNs has not accepted the event.
+    /// Whether the outcome is `superseded`, `expired` or `failed`, all of which say that APNs did not accept the event.
     package var deniesArrival: Bool { self == .superseded || self == .expired || isFailure }
 
     /// Whether the event is settled.
     package var isFinal: Bool { self != .accepted && self != .deferred }
 
-    /// The stored form of the kind; never renumber.
+    /// The number that stands for the outcome in rows, without its reason. Never renumber.
     package var code: UInt8 {
         switch self {
         case .accepted, .deferred: 0

@@ -25,10 +25,11 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
 ///   rely on that.
 /// - `decode` accepts a row only if `instance > 0` and `originalSequence <= version.sequence <= Version.sequenceMax`.
 package struct EventRecord: Hashable, Sendable {
-    /// The encoded record begins at `start`, after the row's key.
+    /// The bytes of the record's row. The encoded record begins at `start`, after the row's key if it has one.
     private var bytes: [UInt8]
     private var start: UInt16
-    /// How many bytes follow the recent events: none, or the length-prefixed audience and perhaps the lifecycle.
+    /// The size of the optional fields that follow the `RecentEvents` at the end of `bytes`: the length-prefixed
+    /// audience, and perhaps the lifecycle. 0 if there are none.
     private let tailCount: UInt16
 
     /// The record's version. A fresh timestamp makes a new version of the same event.
@@ -38,11 +39,10 @@ package struct EventRecord: Hashable, Sendable {
     /// The sequence of this event's first version. It stays the same when the event gets a fresh timestamp, so it
     /// identifies the event, for example in an alert's intent row.
     package var originalSequence: UInt64 { number(at: position(.originalSequence)) }
-    /// Which instance of the key it belongs to, from 1.
+    /// The instance of the key that the event belongs to, counted from 1.
     package var instance: UInt32 { number(at: position(.instance)) }
     /// `aps.timestamp` in seconds since 1970.
     package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: position(.timestamp))) }
-    /// start, update or end.
     package var event: EventKind { EventKind(rawValue: bytes[position(.event)]) ?? .update }
     /// Whether the event is protected from conflation until it is sent or expires.
     package var important: Bool { bytes[position(.important)] == 1 }
@@ -51,7 +51,7 @@ package struct EventRecord: Hashable, Sendable {
     package var priority: UInt8 { bytes[position(.priority)] }
     /// Highest revision that a producer gave for this instance; nil when none did.
     package var revision: Int64? { optional(at: position(.revision)) }
-    /// Not to be sent earlier, in milliseconds since 1970.
+    /// The earliest time at which the event may be sent, in milliseconds since 1970.
     package var notBeforeMilliseconds: Int64? { optional(at: notBeforePosition).map(Moment.bounded(milliseconds:)) }
     /// When the event expires, in milliseconds since 1970.
     package var expiresAtMilliseconds: Int64? { optional(at: expiryPosition).map(Moment.bounded(milliseconds:)) }
@@ -66,7 +66,7 @@ package struct EventRecord: Hashable, Sendable {
     }
     /// A copy of the caller's event ID, 1…64 bytes.
     package var eventID: [UInt8] { Array(bytes[eventIDRange]) }
-    /// `EventID.mark` of the event's ID.
+    /// The 64-bit hash of the event ID (`EventID.mark`).
     package var eventMark: UInt64 { EventID.mark(ofPart: bytes[eventIDRange]) }
     /// A copy of the producer's name, for its receipts.
     package var producer: [UInt8] { Array(bytes[producerRange]) }
@@ -76,7 +76,8 @@ package struct EventRecord: Hashable, Sendable {
     package var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailRange.lowerBound)]) }
 
     package var hasAudience: Bool { tailCount > 0 && !counted(at: tailRange.lowerBound).isEmpty }
-    /// Nil if no lifecycle setting applied when the event was accepted.
+    /// The lifecycle settings stored with the event, such as its automatic end. Nil if none applied when it was
+    /// accepted.
     package var lifecycle: StoredLifecycle? {
         guard bytes[Int(start)] == EventRecordFields.lifecycleLayoutVersion else { return nil }
         var lifecycle = StoredLifecycle()
@@ -141,12 +142,13 @@ package struct EventRecord: Hashable, Sendable {
 extension EventRecord {
     package init(_ fields: consuming EventRecordFields) {
         var recent = 0..<0
-        // A guess that is too small only costs a second pass.
+        // The capacity is an estimate. If it is too small, encoding only takes a second pass.
         let bytes = Coder.encode(capacity: fields.payload.count + 256) { recent = fields.code(&$0) }
         self.init(bytes: bytes, start: 0, tailCount: UInt16(bytes.count - recent.upperBound))
     }
 
-    /// Reads a row without copying it. Any bytes give a record or nil.
+    /// Reads a record and its key's recent events from a row, without copying the bytes. Returns nil if the row is
+    /// malformed.
     package static func decode(_ row: RowContent) -> (record: EventRecord, recent: RecentEvents)? {
         var (fields, position) = (EventRecordFields(), 0..<0)
         guard Coder.decode(part: row.bytes[row.keyCount...], { position = fields.code(&$0) }) else { return nil }
@@ -171,7 +173,7 @@ extension EventRecord {
         return RowContent(kind: kind.rawValue, bytes: row, keyCount: key.count)
     }
 
-    /// The recent events as the record's row has them; none while it has no row.
+    /// The key's recent events, as stored in this record's row. Empty until the record has a row.
     package var recent: RecentEvents {
         RecentEvents(checked: payloadRange.upperBound..<tailRange.lowerBound, of: bytes)
     }

@@ -6,18 +6,19 @@ package import Wire
 ///
 /// Byte 0 is the layout's version; a reader refuses versions it does not know. All integers are big-endian.
 package struct EventRecordFields: Hashable {
-    /// Version of the layout.
+    /// The layout version of a record with neither an audience nor a lifecycle.
     static let layoutVersion: UInt8 = 5
-    /// The same with the audience of a start at the end.
+    /// The layout version of a start with an audience, which is appended to the basic layout.
     static let startLayoutVersion: UInt8 = 6
-    /// The same with a `StoredLifecycle` after the audience, which may then be empty. 0.2 cannot read it.
+    /// The layout version of a record with a `StoredLifecycle`. That follows the audience, which may then be empty.
+    /// Release 0.2 cannot read this layout.
     package static let lifecycleLayoutVersion: UInt8 = 7
-    /// Longest payload that is read back, in bytes.
+    /// The longest payload that a stored record may have, in bytes.
     package static let payloadBytesMax = 32_768
-    /// Longest event ID and producer name that are read back, in bytes.
+    /// The longest event ID and producer name that a stored record may have, in bytes.
     package static let nameBytesMax = 255
 
-    /// Options that older releases ignore.
+    /// An event's options, stored in one byte. A release ignores the bits that it does not know.
     package struct Flags: OptionSet, Hashable {
         package var rawValue: UInt8
 
@@ -25,13 +26,14 @@ package struct EventRecordFields: Hashable {
             self.rawValue = rawValue
         }
 
-        /// An update whose alert a plain update must not conflate away. Bit 0 is not used, because 0.1 stored it.
+        /// The event is an update with an alert, which a plain update must not replace. Bit 0 stays unused, because
+        /// rows of release 0.1 may have it set.
         package static let keepsAlert: Flags = Flags(rawValue: 2)
-        /// Sent with `apns-expiration: 0`.
+        /// The event is sent with `apns-expiration: 0`, so APNs does not store it for offline phones.
         package static let unstored: Flags = Flags(rawValue: 4)
         /// An update or end whose alert also goes to the devices without a card.
         package static let fallback: Flags = Flags(rawValue: 8)
-        /// An event of an instance that was begun with `replace`.
+        /// The event belongs to an instance that a start with `replace` began.
         package static let replacement: Flags = Flags(rawValue: 64)
     }
 
@@ -83,8 +85,8 @@ package struct EventRecordFields: Hashable {
         self.lifecycle = lifecycle
     }
 
-    /// Writes the fields without recent events, or validates a row's value. Reading copies no bytes but the audience's.
-    /// Returns the byte range of the recent events.
+    /// Encodes the fields with an empty list of recent events, or validates and decodes a row's value. Decoding skips
+    /// the event ID, producer and payload instead of copying them. Returns the byte range of the recent events.
     mutating func code(_ coder: inout Coder) -> Range<Int> {
         var form = audience.isEmpty ? Self.layoutVersion : Self.startLayoutVersion
         if lifecycle != nil { form = Self.lifecycleLayoutVersion }
@@ -99,7 +101,7 @@ package struct EventRecordFields: Hashable {
         coder.field(&timestampSeconds)
         coder.choice(&event)
         coder.field(&important)
-        // A later release may put flags here that this one can do without.
+        // Unknown flags are accepted, so that a later release can add some that this one may ignore.
         coder.field(&flags.rawValue)
         coder.field(&priority)
         coder.optional(&revision)
@@ -123,13 +125,13 @@ package struct EventRecordFields: Hashable {
         return recent
     }
 
-    /// Where `code` puts the fields that come before the first one of a varying length.
+    /// The byte offsets of the leading fields in an encoded record, up to the first one whose length varies.
     enum Offset: Int {
         case epoch = 1, sequence = 9, originalSequence = 17, instance = 25, timestamp = 29, event = 37, important = 38,
             flags = 39
         case priority = 40, revision = 41
     }
 
-    /// The bytes that `code` writes for the `PayloadLayout`.
+    /// The size of an encoded `PayloadLayout`, in bytes.
     static let layoutBytes = 9
 }

@@ -17,7 +17,7 @@ package struct RecentEvents: Equatable, Sendable {
     package static let countMax = 16
     /// The most items in the list, including timeline entries.
     package static let storedMax = countMax + TimelineEntry.countMax
-    /// Longest reason kept, in bytes.
+    /// The longest failure reason that is stored, in bytes.
     package static let reasonBytesMax = 64
 
     /// A decoded event with only fixed-size fields, so that reading it allocates nothing.
@@ -28,7 +28,7 @@ package struct RecentEvents: Equatable, Sendable {
         package var code: UInt8
         /// The payload's hash from `content(of:_:)`.
         package var content: UInt16
-        /// Where the reason of a failed event lies in the stored list.
+        /// The range of `RecentEvents.stored` that holds a failed event's reason; empty if there is none.
         var reason = 0..<0
         package var isEntry: Bool = false
 
@@ -49,7 +49,7 @@ package struct RecentEvents: Equatable, Sendable {
 
     /// One remembered event.
     package struct Entry: Hashable {
-        /// Sequence of its newest version.
+        /// The `Version.sequence` of the event's newest version.
         package var sequence: UInt64
         package var instance: UInt32
         package var outcome: EventOutcome
@@ -64,15 +64,16 @@ package struct RecentEvents: Equatable, Sendable {
         }
     }
 
-    /// The list is a range of these bytes. Its offset is counted from their end, so that it fits 16 bits whatever the
-    /// row's size.
+    /// The buffer that contains the encoded list, usually a record's row. The list starts `fromEnd` bytes before the
+    /// buffer's end, so that the offset fits 16 bits whatever the row's size.
     private var bytes: [UInt8] = [0]
     private var fromEnd: UInt16 = 1
     private var length: UInt16 = 1
 
     package init() {}
 
-    /// Takes a part of a row that `check` has accepted or `stored` has given.
+    /// Wraps the encoded list at `part` of `row` without validating it. It must have passed `check`, or be a copy of
+    /// `stored`.
     package init(checked part: Range<Int>, of row: [UInt8]) {
         (bytes, fromEnd, length) = (row, UInt16(row.count - part.lowerBound), UInt16(part.count))
     }
@@ -85,7 +86,7 @@ package struct RecentEvents: Equatable, Sendable {
 
     package static func == (left: Self, right: Self) -> Bool { left.stored == right.stored }
 
-    /// Oldest first.
+    /// The decoded events, oldest first.
     package var items: [Item] {
         var items: [Item] = []
         guard count > 0 else { return items }
@@ -114,14 +115,14 @@ package struct RecentEvents: Equatable, Sendable {
         return UInt16(truncatingIfNeeded: hash >> 48)
     }
 
-    /// The same for the timeline that an event carries.
+    /// A 16-bit hash of the timeline that an event carries.
     package static func content(of timeline: [TimelineEntry]) -> UInt16 {
         var entries: [TimelineEntry] = timeline
         let bytes: [UInt8] = Coder.encode { $0.timeline(&entries) }
         return UInt16(truncatingIfNeeded: bytes.withUnsafeBytes { mix(0x9E37_79B9_7F4A_7C15, $0[...]) } >> 48)
     }
 
-    /// Hashes eight bytes at a time, because this runs for every event.
+    /// A fast, non-cryptographic hash of `bytes`. It takes eight bytes at a time, because it runs for every event.
     static func mix(_ seed: UInt64, _ bytes: Slice<UnsafeRawBufferPointer>) -> UInt64 {
         var hash = seed ^ UInt64(bytes.count)
         let (start, whole) = (bytes.startIndex, bytes.count & ~7)
@@ -136,7 +137,7 @@ package struct RecentEvents: Equatable, Sendable {
         return hash
     }
 
-    /// Finds the latest event with the caller's ID; of one instance, if that is named.
+    /// The latest event with this ID, or nil. If `instance` is given, only events of that instance match.
     package func find(id: [UInt8], instance: UInt32? = nil) -> Entry? {
         let mark = EventID.mark(of: id)
         return last { $0.mark == mark && (instance == nil || $0.instance == instance) }.map(entry)
@@ -153,7 +154,7 @@ package struct RecentEvents: Equatable, Sendable {
             outcome: EventOutcome(code: item.code, reason: reason(of: item) ?? []) ?? .unknown, content: item.content)
     }
 
-    /// Every entry, oldest first.
+    /// All remembered events, oldest first.
     package var entries: [Entry] { items.map(entry) }
 
     /// What became of the event whose newest version is `sequence`; nil when it is no longer remembered.
@@ -161,11 +162,12 @@ package struct RecentEvents: Equatable, Sendable {
         last { $0.sequence == sequence }.map { entry($0).outcome }
     }
 
-    /// Whether the event of this version is known and not settled.
+    /// Whether the event whose newest version is `sequence` is remembered and has no final outcome.
     package func isPending(_ sequence: UInt64) -> Bool { outcome(ofSequence: sequence)?.isFinal == false }
 
-    /// The settled events that differ from those at the same index in `earlier`, or whose sequence is above `sequence`.
-    /// Reasons are not compared, so a failed event is always included.
+    /// The settled events whose outcomes the list `earlier` may lack: those that differ from the event at the same
+    /// index there, and those whose sequence is above `sequence`. Reasons are not compared, so failed events are always
+    /// included.
     package func outcomes(missingFrom earlier: Self, orAbove sequence: UInt64) -> [Item] {
         func missing(_ items: some Sequence<Item>, _ known: some Sequence<Item>) -> [Item] {
             var known = known.makeIterator()
@@ -194,7 +196,8 @@ package struct RecentEvents: Equatable, Sendable {
         return ""
     }
 
-    /// Remembers a new event and forgets the oldest above 16.
+    /// Remembers a new event, and forgets the oldest once there are more than `countMax`. Timeline entries (`isEntry`)
+    /// are counted separately.
     package mutating func append(
         id: [UInt8], content: UInt16 = 0, sequence: UInt64, instance: UInt32, isEntry: Bool = false
     ) {
@@ -211,7 +214,8 @@ package struct RecentEvents: Equatable, Sendable {
         store(kept, reasons: stored)
     }
 
-    /// Records the outcome of the event whose newest version is `sequence`; false when it is no longer remembered.
+    /// Records the outcome of the event whose newest version is `sequence`. Returns false if that event is no longer
+    /// remembered.
     @discardableResult package mutating func settle(_ sequence: UInt64, _ outcome: EventOutcome) -> Bool {
         let patched: Self? = withEven { list in
             guard !outcome.isFailure, let index = list.lastIndex(where: { $0.sequence == sequence }) else { return nil }
@@ -230,7 +234,7 @@ package struct RecentEvents: Equatable, Sendable {
         return true
     }
 
-    /// Gives the event of `sequence` a new version.
+    /// Changes an event's sequence from `sequence` to `newSequence`, after it has got a fresh timestamp.
     package mutating func renumber(_ sequence: UInt64, to newSequence: UInt64) {
         var items = items
         guard let index = items.lastIndex(where: { $0.sequence == sequence }) else { return }

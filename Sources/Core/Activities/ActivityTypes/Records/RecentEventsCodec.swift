@@ -9,7 +9,8 @@ import Wire
 extension RecentEvents {
     private static let hasReason: UInt8 = 0x80
     private static let hasInstance: UInt8 = 0x40
-    /// A timeline entry always stores its instance too, so that a list with one never takes the `Even` fast path.
+    /// The flag of an event that came from a timeline entry. Such an event always stores its instance too, so that a
+    /// list with one never takes the `Even` fast path.
     private static let isEntry: UInt8 = 0x20
 
     private struct Head {
@@ -25,7 +26,7 @@ extension RecentEvents {
         }
     }
 
-    /// Steps over the list in a row, and refuses one that is malformed or inconsistent.
+    /// Reads past an encoded list, and makes `coder` fail if the list is malformed or inconsistent.
     static func check(_ coder: inout Coder) {
         var isConsistent = true
         read(&coder) { item in
@@ -45,7 +46,7 @@ extension RecentEvents {
         }
     }
 
-    /// `reasons` holds the bytes that the items' reasons point to.
+    /// Encodes a list of events. Each item's `reason` is a range of the bytes in `reasons`.
     package static func encode(_ items: [Item], reasons: UnsafeRawBufferPointer) -> [UInt8] {
         var head = Head(
             count: items.count, sequence: items.reduce(0) { max($0, $1.sequence) },
@@ -88,8 +89,8 @@ extension RecentEvents {
     private static var flagsOffset: Int { 10 }
     private static var distanceOffset: Int { 11 }
 
-    /// Calls `body` with the list if it is even and not empty; otherwise returns nil. No event is shorter than one of
-    /// an even list, so the list's length shows whether it is even.
+    /// Calls `body` if the list is not empty and all its events have the minimum encoded size (an `Even` list);
+    /// otherwise returns nil. The list's length alone shows whether that is so.
     @inline(__always) func withEven<Result>(_ body: (Even) -> Result?) -> Result? {
         withStored { $0.count == Self.headBytes + Int($0[0]) * Self.evenItemBytes ? body(Even(bytes: $0)) : nil }
     }
@@ -114,14 +115,15 @@ extension RecentEvents {
             }
         }
 
-        /// A copy in which one event has another outcome.
+        /// A copy of the encoded list in which the event at `index` has the outcome `code`.
         func setting(code: UInt8, at index: Int) -> [UInt8] {
             var list = [UInt8](bytes)
             list[offset(index) + flagsOffset] = code
             return list
         }
 
-        /// A copy with one more event, less the oldest if the list is full; nil if that would not be even.
+        /// A copy of the encoded list with `item` appended, and without the oldest event if the list was full. Nil if
+        /// the result would not be an `Even` list.
         func appending(_ item: Item) -> [UInt8]? {
             let kept = indices.suffix(countMax - 1)
             guard item.instance == instance, item.sequence > highest,

@@ -15,8 +15,9 @@ extension StoredTimeline {
         }
     }
 
-    /// Drops the entries that are due by `time`, since the lost cluster may have sent them, or something newer. Those
-    /// that were published and are `unsent` count as missed too, because their events are retired.
+    /// Marks the pending entries that are due by `time` as missed, because the cluster may have sent them, or something
+    /// newer, before it lost its data. Published entries whose event IDs are in `unsent` are marked too, because their
+    /// events will never be sent.
     package mutating func missEntries(dueBy time: Int64, unsent: [[UInt8]], now: Int64) {
         for index in past.indices where unsent.contains(entryID(index)) { past[index].result = .missed }
         passAll(dueBy: time, .missed, now: now)

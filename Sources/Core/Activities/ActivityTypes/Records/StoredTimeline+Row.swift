@@ -5,7 +5,7 @@ package import Wire
 extension StoredTimeline {
     package static let layoutVersion: UInt8 = 1
 
-    /// Reads a row's value. Any bytes give a timeline or nil.
+    /// Decodes the value of a timeline's row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
         var timeline: StoredTimeline = StoredTimeline()
         guard Coder.decode(part: value, { timeline.code(row: &$0) }) else { return nil }
@@ -17,7 +17,8 @@ extension StoredTimeline {
         return Coder.encode { timeline.code(row: &$0) }
     }
 
-    /// When the first pending entry of a well-formed value is due.
+    /// When the first pending entry is due, read from a timeline's valid row without decoding the rest. Nil if none is
+    /// pending.
     package static func nextEntryMilliseconds(inStored value: ArraySlice<UInt8>) -> Int64? {
         var next: Int64?
         value.withUnsafeBytes { bytes in

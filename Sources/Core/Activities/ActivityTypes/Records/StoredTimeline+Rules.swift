@@ -10,7 +10,8 @@ extension StoredTimeline {
         package let payload: TimelinePayload
     }
 
-    /// An alert later than this is dropped, since "10 minutes left" would mislead. A failover takes only seconds.
+    /// An entry that is overdue by more than this loses its alert, because a late "10 minutes left" would mislead. A
+    /// failover takes only seconds, and so stays within it.
     private static let alertLateMilliseconds: Int64 = 120_000
 
     /// When the entry that ends the instance is due, if one is pending.
@@ -32,13 +33,14 @@ extension StoredTimeline {
         return TimelineView(id: String(decoding: eventID, as: UTF8.self), entries: handled + coming)
     }
 
-    /// An entry's event ID: the carrying event's, or its hash if that leaves no room, and the entry's number.
+    /// The event ID of the entry at `index`, such as `ID~1` for the first. `ID` is the ID of the event that carried the
+    /// timeline, or its hash if the result could be too long.
     package func entryID(_ index: Int) -> [UInt8] {
         let fits: Bool = eventID.count + "~\(TimelineEntry.countMax)".utf8.count <= EventID.bytesMax
         return (fits ? eventID : Array(String(EventID.mark(of: eventID), radix: 16).utf8)) + "~\(index + 1)".utf8
     }
 
-    /// Gives the first pending entry its result.
+    /// Moves the first entry of `pending` to `past`, and records `result` for it.
     package mutating func pass(_ result: Result, now: Int64) {
         let entry: TimelineEntry = pending.removeFirst()
         let summary: TimelinePayload.Summary = entry.summary
@@ -52,13 +54,13 @@ extension StoredTimeline {
         while let first = pending.first, first.atMilliseconds <= time { pass(result, now: now) }
     }
 
-    /// Gives every due entry its result, and returns the last one if it is to be published. `newest` is the key's
-    /// newest record, or nil if its state may not be sent.
+    /// Moves all due entries from `pending` to `past`. Returns the last of them if it is to be published; the others
+    /// are skipped. `newest` is the key's newest record, or nil if its state must not be sent.
     package mutating func takeDue(now: Int64, newest: EventRecord?, kind: RequestKind) -> Due? {
         let due: ArraySlice<TimelineEntry> = pending.prefix { $0.atMilliseconds <= now }
         guard let entry = due.last else { return nil }
         for _ in due.dropLast() { pass(.skipped, now: now) }
-        // An update that came while an entry was overdue is the newer state.
+        // An update that was accepted after the entry became due has a newer state than the entry.
         let updatedAt: Int64 = newest.map(\.acceptedAtMilliseconds).flatMap { $0 > acceptedAt ? $0 : nil } ?? .min
         let summary: TimelinePayload.Summary = entry.summary
         let isOvertaken: Bool = summary.event != .end && entry.atMilliseconds < updatedAt

@@ -2,7 +2,7 @@ package import CarillonDelivery
 package import Codes
 package import Wire
 
-/// Which of an app's tokens go to a second APNs host.
+/// Tells which of an app's tokens belong to the APNs environment (sandbox or production) that it is not configured for.
 package struct AppEnvironments: Hashable, Sendable {
     /// The environment that the app is not configured for; nil if one endpoint, such as the simulator, serves both.
     private let other: Destination.Environment?
@@ -11,15 +11,16 @@ package struct AppEnvironments: Hashable, Sendable {
 
     func isOther(_ environment: Destination.Environment?) -> Bool { environment != nil && environment == other }
 
-    /// Why a device cannot subscribe to the app's channels; nil if it can.
+    /// The fault for a device that cannot subscribe to the app's channels, because it is in the app's other APNs
+    /// environment. Nil if it can subscribe.
     package func channelRefusal(for environment: TokenEnvironment?) -> Fault? {
         guard let environment, isOther(Destination.Environment(environment)) else { return nil }
         let detail: String = "The app has no channels in \(environment.rawValue); use a push token on this device"
         return Fault(.channelOtherEnvironment, detail, at: "environment")
     }
 
-    /// Nodes of 0.2 cannot read a token's environment. Until all are upgraded, the app's own is left out, and the other
-    /// one is refused with this fault.
+    /// The fault for a token of the app's other APNs environment during an upgrade from release 0.2, whose nodes cannot
+    /// read a token's environment. Nil for the app's own environment, which need not be stored.
     package func upgradeRefusal(for environment: Destination.Environment?) -> Fault? {
         guard isOther(environment) else { return nil }
         let detail: String = "Tokens of the app's other environment need every node to be upgraded"

@@ -6,13 +6,13 @@ import Wire
 /// The callers' rights under the current configuration. The gateway checks them when a request arrives; the owner
 /// checks again where much time may have passed since.
 package protocol CallerRights: Sendable {
-    /// Whether `user` may publish to a key and register tokens for it.
+    /// Whether the producer `user` may publish to the key `name` and register tokens for it.
     func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool
-    /// Whether `user` may start activities on the devices of `owner`.
+    /// Whether the producer `user` may start activities on the devices of the app user `owner`.
     func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool
-    /// Whether `user` may start activities on the devices that follow `topic`.
+    /// Whether the producer `user` may start activities on the devices that follow `topic`.
     func allowsForwarded(user: String, app: String, startsTopic topic: [UInt8]) -> Bool
-    /// Whether `user` may register and remove the device tokens of `owner`.
+    /// Whether the producer `user` may register and remove the device tokens of the app user `owner`.
     func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool
 }
 
@@ -20,12 +20,11 @@ package protocol CallerRights: Sendable {
 package struct WithheldEvents: Hashable, Sendable {
     /// The producer's name.
     package var producer: String
-    /// How many keys have such an event.
+    /// How many keys have a withheld event of this producer.
     package var keyCount: Int
-    /// The time until the first of them fails, in milliseconds.
+    /// The time until the first of the withheld events fails, in milliseconds.
     package var millisecondsLeft: Int64
 
-    /// Creates the counts of one producer.
     package init(producer: String, keyCount: Int, millisecondsLeft: Int64) {
         self.producer = producer
         self.keyCount = keyCount

@@ -1,10 +1,12 @@
 import Wire
 
-/// When an app's cards are started again. An app without a policy neither identifies nor tracks its cards.
+/// How an app's cards are identified and renewed. The cards of an app without a policy are neither identified nor
+/// tracked.
 package struct CardPolicy: Hashable, Sendable {
-    /// 0 turns renewal off.
+    /// The age at which a card is replaced by a new one, to outlast iOS's eight-hour limit. 0 turns renewal off.
     package let renewAfterMilliseconds: Int64
-    /// A string attribute that also carries each card's identity.
+    /// The name of a string field in the start's `attributes` into which each card's identity is also written; nil for
+    /// none.
     package let attribute: String?
 
     package init(renewAfterMilliseconds: Int64, attribute: String? = nil) {

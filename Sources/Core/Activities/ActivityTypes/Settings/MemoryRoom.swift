@@ -3,7 +3,7 @@ package import Codes
 /// How much more data the fullest node of the cluster can take. Replicas cannot refuse a row, so owners check this
 /// before they accept new data.
 package struct MemoryRoom: Hashable, Sendable {
-    /// What a start record of a topic costs on its owner and on each replica, at most.
+    /// The most memory that a topic start needs for one device, on the owner and on each replica.
     private static let topicStartBytes: Int = 160
 
     package static let unlimited: MemoryRoom = MemoryRoom(bytes: .max)
@@ -12,10 +12,11 @@ package struct MemoryRoom: Hashable, Sendable {
 
     package init(bytes: Int) { self.bytes = bytes }
 
-    /// The refusal of a new device, token, key or start; nil while there is room.
+    /// The fault with which to refuse a new device, token, key or start; nil while there is memory left.
     package var refusal: Fault? { bytes > 0 ? nil : Fault(.memoryLimit) }
 
-    /// The refusal of a topic start, whose records are added after its ack.
+    /// The fault with which to refuse a topic start for this many devices; nil if it fits. The check is made in
+    /// advance, because the devices' records are added only after the ack.
     package func refusal(ofStartFor devices: Int) -> Fault? {
         guard bytes > 0, devices > bytes / Self.topicStartBytes else { return refusal }
         let needed: Int = (devices * Self.topicStartBytes) >> 20

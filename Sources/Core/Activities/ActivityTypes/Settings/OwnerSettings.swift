@@ -1,35 +1,37 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// The fixed settings of a node's core. Each limit says what happens when it is reached.
+/// The settings of an `OwnerCore` and of the `ChannelCatalogue`.
 package struct OwnerSettings: Hashable, Sendable {
-    /// Names of the apps; the position is the app's index everywhere else.
+    /// The names of the apps. Elsewhere an app is identified by its index in this array.
     package var apps: [String]
     /// The most channels and activities; one more is refused as overloaded.
     package var keysMax = 1_000_000
     /// Most tokens of one activity; one more is refused as overloaded.
     package var tokensPerActivityMax = 10_000
-    /// The most tokens of a shard whose unsent alerts a handoff passes on to the next owner. Each costs a recall from
-    /// its lane and a row, all within a few turns.
+    /// The most tokens of a shard whose unsent alerts a handoff passes on to the next owner. Each token costs a recall
+    /// from its lane and a written row, and all that work is done within a few turns.
     package var passedOnTokensMax = 4_096
     /// Most update tokens of the node; one more is refused as overloaded.
     package var tokensMax = 1_000_000
     /// Most push-to-start and ordinary tokens, which every node knows; one more is refused as overloaded.
     package var deviceTokensMax = 1_000_000
-    /// Most starts of a device within an hour; a further one is not sent. Apple names no number: this one is ours.
+    /// The most starts that one device is sent within an hour. Apple publishes no such limit, so this one is Carillon's
+    /// own.
     package var startsPerDeviceHourMax = 10
     /// How long after a start the app may take to register the update token before it is reported, in milliseconds.
     package var startTokenWaitMilliseconds: Int64 = 15 * 60_000
     /// How long a start waits for a device that has no usable push-to-start token, in milliseconds.
     package var lateStartMilliseconds: Int64 = 15 * 60_000
-    /// The apps whose cards are identified, and perhaps renewed.
+    /// The policy of each app whose cards are identified, and perhaps renewed, by app index.
     package var cardPolicies: [UInt16: CardPolicy] = [:]
     /// Most start records of topic audiences on this node; a further topic start is refused.
     package var topicStartsMax: Int = 20_000_000
-    /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
+    /// The most devices whose start is tracked for one activity. Further devices are not started, and their dismissals
+    /// are not recorded.
     package var startsPerActivityMax = 2_000_000
-    /// The limit on a producer's start records for a start that was loaded from storage, as after a failover. The limit
-    /// that came with its request is not stored.
+    /// Stands in for `PublishInput.startsMax`, the limit on a producer's start records, when a start is loaded from
+    /// storage, as after a failover. The request's own limit is not stored.
     package var startsPerProducerMax = 2_000_000
     /// Most dismissals recorded on one producer's keys for devices with neither a token nor a start; further ones are
     /// dropped.
@@ -38,17 +40,17 @@ package struct OwnerSettings: Hashable, Sendable {
     package var pendingRepliesMax = 65_536
     /// Most waiting replies of one shard, so that a shard without quorum leaves room for the others.
     package var pendingRepliesPerShardMax = 8_192
-    /// The most effects of stuck shards that are exempt from the node's limits. Further ones count, so that memory
-    /// stays bounded.
+    /// How many effects may wait for stuck shards (those that have stopped committing) without counting against
+    /// `pendingRepliesMax` and `pendingOffersMax`. Further ones do count, so that memory stays bounded.
     package var stuckEffectsMax = 262_144
-    /// Room for offers that wait for a commit. Keys wait in `Admission` while the effects that are held back reach this
-    /// plus `pendingRepliesMax`.
+    /// The allowance for offers that wait for a commit. No key is released while the number of effects that wait for a
+    /// commit is at least this plus `pendingRepliesMax`.
     package var pendingOffersMax = 65_536
-    /// Most releases in one turn, some milliseconds' work, so that pings are answered between two; the others go in the
-    /// next turn, which follows at once.
+    /// The most keys that are released to send in one turn. It keeps a turn to a few milliseconds, so that pings are
+    /// answered in time. The remaining keys go in the next turn, which follows at once.
     package var releasesPerTurn = 1_000
-    /// A turn's releases also end once they have this many subscribers, because the partitions of a large audience
-    /// become due together.
+    /// A turn stops releasing keys once the released ones have this many subscribers in all. `releasesPerTurn` is not
+    /// enough, because the partitions of a large audience become due together.
     package var subscribersPerTurn: Int = 4_096
     /// Most receipts in one turn for the unsettled events of shards that move to another node; the others are lost.
     package var lastReceiptsPerTurn = 4_096
@@ -56,8 +58,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var channelsPerAppMax = 9_900
     /// Most channels of one app that are being made or deleted at a time.
     package var channelsUnderWayMax = 8
-    /// Apps whose channels at APNs all belong to this cluster. When the response to a create is lost, an unassigned
-    /// channel is adopted instead of creating another. For other apps the cluster uses only channels that it created.
+    /// The apps whose channels at APNs all belong to this cluster. If the response to a create is lost, such an app
+    /// takes over an unassigned channel at APNs instead of creating another. Other apps never do.
     package var exclusiveApps: Set<UInt16> = []
     /// Most callers waiting for one channel operation; further ones are refused as overloaded.
     package var channelWaitersMax = 64
@@ -74,7 +76,7 @@ package struct OwnerSettings: Hashable, Sendable {
     package var lifecycles: [UInt16: LifecycleOptions] = [:]
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     package var storedSeconds: Int64 = 8 * 3600
-    /// How long outcomes may wait to share a batch with other rows, in milliseconds.
+    /// How long the writing of outcomes may be delayed so that they share a batch with other rows, in milliseconds.
     package var settlementMilliseconds: Int64 = 20
     /// Pause before a failed batch is written again, in milliseconds.
     package var storeRetryMilliseconds: Int64 = 1_000
@@ -86,26 +88,26 @@ package struct OwnerSettings: Hashable, Sendable {
     package var channelRetryMilliseconds: ClosedRange<Int64> = 1_000...60_000
     /// After a failover, records sent within this many milliseconds are sent again.
     package var reassertMilliseconds: Int64 = 60_000
-    /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
-    /// refused under other settings are tried again.
+    /// For each app, a checksum (`appChecksum`) of the settings that decide whether APNs accepts its tokens. When it
+    /// changes, refused tokens are tried again.
     package var appChecksums: [UInt16: UInt32] = [:]
     /// The apps that have a Firebase service account. Each also has a card policy.
     package var androidApps: Set<UInt16> = []
-    /// The project of each of those service accounts. Tokens that FCM has refused for another one are tried again.
+    /// The Firebase project of each app in `androidApps`. When it changes, tokens that FCM refused as belonging to
+    /// another project are tried again.
     package var firebaseProjects: [UInt16: String] = [:]
     /// The apps that can send to a second APNs environment.
     package var appEnvironments: [UInt16: AppEnvironments] = [:]
-    /// Where each app's channel IDs are valid.
+    /// For each app, the bundle ID and APNs environment in which its channel IDs are valid.
     package var channelScopes: [UInt16: ChannelScope] = [:]
     package var partitions: PartitionSettings = PartitionSettings()
-    /// Whether `stage` effects are wanted.
+    /// Whether the owner emits `OwnerEffect.stage` for tracing.
     package var traces = false
-    /// Whether `feedback` notices are wanted.
+    /// Whether the owner emits `Notice.feedback` for webhooks.
     package var emitsFeedback: Bool = false
     /// A deliberate bug that the simulation has switched on; nil everywhere else.
     package var mutant: Mutant?
 
-    /// Makes settings with the defaults above.
     package init(apps: [String]) { self.apps = apps }
 
     /// A checksum of settings, which almost certainly changes when one of them does.
@@ -113,12 +115,13 @@ package struct OwnerSettings: Hashable, Sendable {
         Checksum.crc32c(Array(settings.joined(separator: "\n").utf8))
     }
 
-    /// The apps that have another Firebase project under `new`, or their first.
+    /// The apps for which `new` sets a different Firebase project, or sets one for the first time.
     package func appsWithOtherProject(in new: OwnerSettings) -> Set<UInt16> {
         Set(new.firebaseProjects.keys.filter { firebaseProjects[$0] != new.firebaseProjects[$0] })
     }
 
-    /// The apps whose tokens and channels APNs may judge differently under `new`.
+    /// The apps whose entry in `appChecksums` differs in `new`, so that APNs may now judge their tokens and channels
+    /// differently.
     package func appsWithOtherChecksum(in new: OwnerSettings) -> Set<UInt16> {
         Set(appChecksums.keys.filter { appChecksums[$0] != new.appChecksums[$0] })
     }

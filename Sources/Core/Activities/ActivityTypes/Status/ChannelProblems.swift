@@ -2,17 +2,18 @@ package import Wire
 
 /// The lost and recently replaced channels of one app.
 package struct ChannelProblems: Hashable, Sendable {
-    /// Index of the app.
+    /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
-    /// Names whose channel APNs has lost and that have no other yet.
+    /// How many names have a channel that APNs has lost, and no replacement yet.
     package var missing = 0
-    /// The one of these that has waited longest.
+    /// Of the names counted in `missing`, the one that has waited longest.
     package var firstMissing: Key?
     /// How long `firstMissing` has waited, in milliseconds.
     package var milliseconds: Int64 = 0
-    /// Names whose channel was replaced recently. Devices that subscribe to the former one get nothing.
+    /// How many names had their channel replaced within the last hour. Devices that still subscribe to the former
+    /// channel get nothing.
     package var replaced = 0
-    /// The last of these.
+    /// Of the names counted in `replaced`, the one that was replaced last.
     package var lastReplaced: Key?
 
     package init(

@@ -8,7 +8,7 @@ package enum Delay: Hashable, Sendable {
     case rights
     /// A start waits for the device registry, or for a retry of tokens that APNs had refused.
     case devices
-    /// The key is about to be released.
+    /// The key is only waiting for `Admission` to release it, which is imminent.
     case turn
     /// This node has no lease, and so may not send.
     case lease
@@ -18,7 +18,7 @@ package enum Delay: Hashable, Sendable {
     case replicas
     /// The key's shard is moving to another node.
     case move
-    /// The lanes have no room for more.
+    /// The lanes have no room for more pushes.
     case lanes
     /// APNs cannot be reached, or has asked for a later retry.
     case apns
@@ -27,7 +27,7 @@ package enum Delay: Hashable, Sendable {
     /// APNs has not responded yet.
     case response
 
-    /// The name of the delay in output documents.
+    /// The name of the delay in JSON output.
     package var name: String {
         switch self {
         case .budget(.key): "key-interval"

@@ -1,14 +1,14 @@
-/// Counts since the node started, for metrics.
+/// An owner's counters for metrics, counted since the node started.
 package struct OwnerCounters: Hashable, Sendable {
-    /// Events accepted into memory.
+    /// New events that were accepted, counted before they are committed.
     package var accepted: UInt64 = 0
-    /// When a complete export was last confirmed here, in milliseconds since 1970; 0 if none was.
+    /// When a complete export was last confirmed to this node, in milliseconds since 1970; 0 if none was.
     package var lastExportAt: Int64 = 0
     /// Events whose ID was seen before.
     package var repeated: UInt64 = 0
     /// Requests refused, of all kinds.
     package var refused: UInt64 = 0
-    /// Requests refused because a bound was reached; part of `refused`.
+    /// Requests refused as `overloaded`, because a limit was reached. They are also counted in `refused`.
     package var overloaded: UInt64 = 0
     /// Events replaced by a newer one before they left the core.
     package var conflated: UInt64 = 0
@@ -22,11 +22,11 @@ package struct OwnerCounters: Hashable, Sendable {
     package var timestampRenewed: UInt64 = 0
     /// Reports from lanes.
     package var reports: UInt64 = 0
-    /// Reports that matched no event in flight.
+    /// Reports from lanes that matched no event in flight.
     package var reportsUnmatched: UInt64 = 0
-    /// Events no longer tracked because their key had too many in flight.
+    /// Unsettled events whose delivery was no longer tracked, because their key had too many in flight.
     package var followingDropped: UInt64 = 0
-    /// Receipts that were left out because too many unsettled events moved in one turn.
+    /// Receipts that were dropped when shards moved away, because they exceeded `OwnerSettings.lastReceiptsPerTurn`.
     package var receiptsLost: UInt64 = 0
     /// Tokens removed because APNs said that they are dead.
     package var tokensGone: UInt64 = 0
@@ -42,14 +42,15 @@ package struct OwnerCounters: Hashable, Sendable {
     package var tokensRevived: UInt64 = 0
     /// Tokens replaced by a new one of the same device.
     package var tokensReplaced: UInt64 = 0
-    /// Push-to-starts handed to lanes.
+    /// Push-to-start requests handed to lanes.
     package var startsSent: UInt64 = 0
-    /// The parts of `startsSent` that renew a card, and that repeat a start that a phone never got.
+    /// The starts in `startsSent` that renewed a card. `startsRepeated` counts those that repeated a start which a
+    /// phone never got.
     package var renewals: UInt64 = 0
     package var startsRepeated: UInt64 = 0
     /// Starts that were not sent because the device had reached its hourly limit.
     package var startsLimited: UInt64 = 0
-    /// Starts for whose activity no update token came in time.
+    /// Starts after which the app did not register an update token in time.
     package var startsOverdue: UInt64 = 0
     /// Starts sent and overdue by app and attributes type, counting only starts that expect an update token.
     package var startsByType = StartTally()
@@ -62,6 +63,5 @@ package struct OwnerCounters: Hashable, Sendable {
     /// Keys that were forgotten after their retention time.
     package var forgotten: UInt64 = 0
 
-    /// All zero.
     package init() {}
 }

@@ -4,11 +4,10 @@ package struct PriorityUse: Hashable, Sendable {
     package var sent: UInt64 = 0
     /// Plain updates sent at 5 because their key had used its allowance.
     package var demoted: UInt64 = 0
-    /// The highest count of one key in its current hour.
+    /// The most priority-10 events that any single key has sent in its current hour.
     package var busiestCount: Int = 0
-    /// The name of that key; empty if there is none.
+    /// The name of the key that has `busiestCount`; empty if there is none.
     package var busiestName: String = ""
 
-    /// All zero.
     package init() {}
 }

@@ -2,9 +2,9 @@
 package struct RecoverySummary: Hashable, Sendable {
     /// Shards that were adopted.
     package var shards = 0
-    /// Keys with a record.
+    /// Keys that have an event.
     package var records = 0
-    /// Records whose newest event was not settled and is sent again.
+    /// Keys whose newest event was not settled, and is sent again.
     package var unsettled = 0
     /// Settled records that are sent again without their alert, because another owner sent them within the last minute.
     package var reasserted = 0
@@ -14,21 +14,20 @@ package struct RecoverySummary: Hashable, Sendable {
     package var importants = 0
     /// Push-to-start events that may have been sent and are not sent again.
     package var startsUnknown = 0
-    /// Starts on devices that are remembered.
+    /// Loaded start records, one for each device of an activity.
     package var starts = 0
     /// Tokens in quarantine.
     package var tokensQuarantined = 0
     /// Registered tokens.
     package var tokens = 0
-    /// Tokens that were registered and had not yet been sent the state.
+    /// Tokens that had not been sent any state since they registered.
     package var tokensBehind = 0
     /// Rows that could not be read.
     package var rowsUnreadable = 0
 
-    /// All zero.
     package init() {}
 
-    /// Adds what another adoption found.
+    /// Adds the counts of another summary to these.
     package mutating func add(_ other: RecoverySummary) {
         shards += other.shards
         records += other.records

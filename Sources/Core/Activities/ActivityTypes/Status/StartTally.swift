@@ -5,15 +5,16 @@ package import CarillonPrimitives
 package struct StartTally: Hashable, Sendable {
     /// The app and attributes type of a start.
     package struct Kind: Hashable, Sendable {
-        /// Index of the app.
+        /// The app's index in `OwnerSettings.apps`.
         package let app: UInt16
-        /// As in `aps.attributes-type`; empty for types beyond `kindsMax`, and for starts that an earlier owner sent.
+        /// The start's `aps.attributes-type`. Empty for new types once `kindsMax` are counted, and for starts that an
+        /// earlier owner sent.
         package let attributesType: [UInt8]
     }
 
-    /// How many starts.
+    /// The numbers of sent and overdue starts of one `Kind`.
     package struct Counts: Hashable, Sendable {
-        /// Handed to APNs.
+        /// Starts that were handed to APNs.
         package var sent: UInt64 = 0
         /// Starts after which no update token came in time.
         package var overdue: UInt64 = 0
@@ -21,7 +22,8 @@ package struct StartTally: Hashable, Sendable {
 
     private struct Entry: Hashable {
         var all = Counts()
-        /// `now` counts this hour since boot, and `before` the previous one.
+        /// The number of the current hour, counted from boot. `now` holds that hour's counts, and `before` the previous
+        /// hour's.
         var hour: Int64 = 0
         var now = Counts()
         var before = Counts()
@@ -29,14 +31,14 @@ package struct StartTally: Hashable, Sendable {
 
     /// Most kinds counted separately. The bound is needed because producers choose the types.
     private static let kindsMax = 256
-    /// Fewer starts than this within the last two hours are too few to judge.
+    /// `silent` reports a kind only if it had at least this many starts in this hour and the previous one.
     private static let sentMin: UInt64 = 20
 
     private var entries: [Kind: Entry] = [:]
 
     init() {}
 
-    /// What was counted, in a fixed order.
+    /// The totals since the node started, sorted by app and attributes type.
     package var counts: [(kind: Kind, counts: Counts)] { sorted.map { ($0.key, $0.value.all) } }
 
     private var sorted: [(key: Kind, value: Entry)] {

@@ -6,15 +6,15 @@ package enum CardReason: String, CaseIterable, Sendable {
     case scheduled
     /// A start is queued or on its way to APNs.
     case starting
-    /// APNs has or may have the start, and the phone has not confirmed it.
+    /// APNs has accepted the start, or may have, and the phone has not confirmed the card yet.
     case awaitingPhone = "awaiting-phone"
     /// The card has arrived, or should have long ago, and has no update token.
     case noUpdateToken = "no-update-token"
-    /// The phone's report lacks the card, so the start is repeated.
+    /// The phone's latest list of its cards lacks this one, so the start is repeated.
     case startLost = "start-lost"
     /// The card is being replaced before the eight-hour limit.
     case renewing
-    /// The card is being replaced after a restart, or to mute or unmute its channel.
+    /// The card is being replaced because of a restart request, or to move it to or from the muted channel.
     case replacing
     /// iOS has ended the card after eight hours.
     case timeLimit = "time-limit"
@@ -23,11 +23,11 @@ package enum CardReason: String, CaseIterable, Sendable {
     case noStartToken = "no-start-token"
     /// APNs refused the start or its token.
     case refused
-    /// The device has had its starts for this hour.
+    /// The device has reached its hourly limit on starts.
     case limited
     /// The phone has reported as many running cards as iOS shows, so a start waits for room.
     case phoneFull = "phone-full"
-    /// The start has expired, or takes no more devices.
+    /// The start has expired, or no longer admits devices that join its audience.
     case tooLate = "too-late"
     case activitiesOff = "activities-off"
     /// The user swiped the card away.
@@ -35,7 +35,7 @@ package enum CardReason: String, CaseIterable, Sendable {
     case endedByApp = "ended-by-app"
     /// A producer has ended the card of this device or user.
     case endedByProducer = "ended-by-producer"
-    /// A newer card has replaced it.
+    /// A newer card has replaced this one.
     case replaced
     /// The device has left the topic. A card that it still has is not renewed.
     case unfollowed
@@ -44,12 +44,14 @@ package enum CardReason: String, CaseIterable, Sendable {
     case activityEnded = "activity-ended"
 }
 
-/// The current decision about a device's card, for people. Times are in milliseconds since 1970.
+/// Why a device has or lacks a card, as shown to operators. Times are in milliseconds since 1970.
 package struct CardExplanation: Hashable, Sendable {
     package var reason: CardReason
-    /// When the scheduled start, the repeat or the renewal is due.
+    /// When the next action on the card is due: its scheduled start, a repeated start or its renewal. Nil if none is
+    /// planned.
     package var nextAt: Int64?
-    /// 0 if the app does not identify its cards, or has started this one itself.
+    /// The card's number among the successive cards on this phone. 0 if the app does not identify its cards, or started
+    /// this one itself.
     package var generation: UInt16 = 0
     package var isOnChannel: Bool = false
     package var isMuted: Bool = false

@@ -3,14 +3,15 @@ package import Wire
 
 /// One channel of the catalogue.
 package struct ChannelEntry: Hashable, Sendable {
-    /// Version of the stored form. A row with `keptUntil` has the next one.
+    /// The layout version of a row without `keptUntil`. A row that has that field is written with this version plus
+    /// one.
     static let layoutVersion: UInt8 = 3
-    /// Longest channel ID that is taken from APNs or disk, in bytes.
+    /// The longest channel ID that is accepted from APNs or from a stored row, in bytes.
     package static let channelIDBytesMax = ProducerProtocol.channelIDBytesMax
     /// Longest name of a producer, in bytes.
     static let producerBytesMax = 255
 
-    /// A caller that waits for the channel.
+    /// A caller that waits for the channel to be created or deleted.
     package struct Waiter: Hashable, Sendable {
         package var origin: UInt64
 
@@ -19,48 +20,52 @@ package struct ChannelEntry: Hashable, Sendable {
         }
     }
 
-    /// Index of the app.
+    /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
     /// Whether APNs stores the channel's last message for offline devices.
     package var policy: StoragePolicy
-    /// The channel's lifecycle state.
     package var state: ChannelState
     /// Apple's ID; nil until APNs has given one.
     package var channelID: [UInt8]?
-    /// Incremented when APNs may have rejected the last push, which makes owners send the newest event again.
+    /// Incremented when pushes to the channel may have been lost, as after a replacement. Owners then send the newest
+    /// event again.
     package var revision: UInt32 = 0
-    /// How often APNs had lost the channel and another was made for the name.
+    /// How many times APNs has lost this name's channel, so that a new one was created.
     package var replacements: UInt32 = 0
     /// The certificate name of the producer that created the channel; empty without a certificate.
     package var producer: [UInt8] = []
-    /// The time until which the channel is not deleted for having ended, because `create` has returned its ID. It is in
-    /// milliseconds since 1970, and 0 if the last `create` was not recorded, as while the app deletes no channels.
+    /// The earliest time at which the channel may be deleted for having ended, in milliseconds since 1970. Each
+    /// `create` request extends it, because the caller may still use the ID. 0 if the last `create` was not recorded,
+    /// as when the app has no `delete_channels_after_ms`.
     package var keptUntil: Int64 = 0
     /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     package var alsoServed: [[UInt8]] = []
-    /// Whether a create without a response may have succeeded. An exclusive app then looks for that channel before it
-    /// creates another.
+    /// Whether APNs may already have a channel for this name, because a create got no response. An app in
+    /// `OwnerSettings.exclusiveApps` then looks for that channel before it creates another.
     package var mayExist = false
-    /// The lost or former channel that is being deleted, after the name's current one. It is not stored, so the next
-    /// coordinator begins with the current one again.
+    /// While the name is being deleted: the ID of the lost or former channel whose turn it is, or nil for the current
+    /// channel. It is not stored, so a new coordinator begins with the current channel again.
     package var formerToDelete: [UInt8]?
     package var waiters: [Waiter] = []
     /// How many checks in a row were made because APNs reported the channel missing. It sets their backoff.
     package var suspicions = 0
-    /// How many replacements were made in quick succession. Not stored, so only this coordinator knows it.
+    /// How many times in quick succession the channel was replaced, which delays the next replacement. It is not
+    /// stored, so only this coordinator knows it.
     package var vainReplacements = 0
     /// When the channel was last checked or replaced, in milliseconds since boot.
     package var lookedAt = Int64.min
-    /// Since when the management host has reported the channel missing, in milliseconds since boot; nil if it has not.
+    /// When APNs' channel management API first reported the channel missing, in milliseconds since boot; nil if it has
+    /// not.
     package var missedAt: Int64?
 
-    /// The stored form.
+    /// The entry encoded as the value of its row.
     package var row: [UInt8] {
         var copy = self
         return Coder.encode { copy.code(&$0) }
     }
 
-    /// Reads the stored form; nil when the bytes are malformed. A pending create may already have succeeded at APNs.
+    /// Decodes the value of an entry's row; nil if it is malformed. For a channel that was being created it sets
+    /// `mayExist`, because that request may already have succeeded at APNs.
     package init?(row bytes: [UInt8], app: UInt16) {
         self.init(app: app, policy: .none, state: .intended)
         guard Coder.decode(bytes, { code(&$0) }) else { return nil }
@@ -85,7 +90,6 @@ package struct ChannelEntry: Hashable, Sendable {
         coder.require(keptUntil > 0)
     }
 
-    /// Makes an entry without ID.
     package init(app: UInt16, policy: StoragePolicy, state: ChannelState) {
         self.app = app
         self.policy = policy

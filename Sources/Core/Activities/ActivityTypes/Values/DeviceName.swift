@@ -4,14 +4,13 @@ package struct DeviceName: Hashable, Sendable {
     /// Longest name of a user or a device in bytes.
     package static let bytesMax = 128
 
-    /// Index of the app.
+    /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
     /// The caller's name for the user; empty if none was given.
     package var user: [UInt8]
     /// The caller's name for the device.
     package var device: [UInt8]
 
-    /// Makes a name.
     package init(app: UInt16, user: [UInt8], device: [UInt8]) {
         self.app = app
         self.user = user
@@ -20,7 +19,8 @@ package struct DeviceName: Hashable, Sendable {
 
     package func hash(into hasher: inout Hasher) { Self.hash(app, user[...], device[...], into: &hasher) }
 
-    /// Hashes the bytes in bulk, whereas an array would hash each byte separately.
+    /// Feeds the parts of a device name to `hasher`. It hashes the bytes in bulk, which is faster than `Array`'s
+    /// hashing byte by byte.
     package static func hash(
         _ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>, into hasher: inout Hasher
     ) {
@@ -29,7 +29,8 @@ package struct DeviceName: Hashable, Sendable {
         device.withUnsafeBytes { hasher.combine(bytes: $0) }
     }
 
-    /// Whether the device has a name, without which it cannot be told from others.
+    /// Whether it names one device. A name with an empty `device` stands for all of a user's devices, or for an unknown
+    /// one.
     package var isNamed: Bool { !device.isEmpty }
     package var isShort: Bool { user.count <= Self.bytesMax && device.count <= Self.bytesMax }
 

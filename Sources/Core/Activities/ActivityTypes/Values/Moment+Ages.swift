@@ -20,7 +20,7 @@ extension Moment {
         !isFarBefore(stored: stored) && age(ofStored: stored) < milliseconds
     }
 
-    /// A stored wall-clock time in milliseconds since boot; negative if it is before the boot.
+    /// Converts a stored wall-clock time to milliseconds since boot. The result is negative for a time before the boot.
     package func bootMilliseconds(ofStored milliseconds: Int64) -> Int64 {
         bootMilliseconds - age(ofStored: milliseconds)
     }

@@ -4,26 +4,27 @@ package enum StartState: UInt8, Hashable, Sendable {
     case sending = 1
     /// APNs accepted the start; the app has not yet registered the activity's update token.
     case pending = 2
-    /// The response was lost or the node restarted, so the activity may have started. A report from the phone settles
-    /// it.
+    /// APNs' response was lost or the node restarted, so the activity may have started. The phone's next list of its
+    /// cards decides.
     case unknown = 3
     /// The app has registered the update token.
     case joined = 4
     /// APNs accepted the start, and the card subscribes to a channel.
     case channel = 5
-    /// APNs refused it, or it expired; the reason says why.
+    /// APNs refused the start, or it expired. The device's record has the reason.
     case refused = 6
     /// The device had reached its hourly limit on starts.
     case limited = 7
-    /// No push-to-start token of the device for this attributes type.
+    /// The device has no push-to-start token for the start's attributes type.
     case tokenless = 8
     /// The user took the activity off the screen.
     case dismissed = 9
     /// The activity ended on the device.
     case ended = 10
-    /// No update token came in time.
+    /// APNs accepted the start, or may have, but the app did not register the update token in time.
     case overdue = 11
-    /// A lane gave the start back unsent, and it will be offered again. Stored only in pages, or with a card.
+    /// A lane gave the start back unsent, and it will be offered again. This state is stored only in rows that hold a
+    /// page of devices, or together with a card.
     case wanted = 12
     /// A sign-out has ended the activity on the device. It is started again if the user returns.
     case signedOut = 13
@@ -54,7 +55,7 @@ package enum StartState: UInt8, Hashable, Sendable {
 
     package var mayBeStarted: Bool { self == .wanted || self == .signedOut || hasFailed }
 
-    /// The reason in the record of a device that has Live Activities turned off.
+    /// The reason that is recorded for a start when the device has Live Activities turned off.
     package static let activitiesOff: String = "activities-off"
     /// The reason of a start that is not sent, because its card would exceed a limit on update tokens.
     package static let tokenLimit: String = "token-limit"

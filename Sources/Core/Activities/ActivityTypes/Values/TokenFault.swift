@@ -1,16 +1,17 @@
 import CarillonDelivery
 
-/// Why a token is in quarantine: APNs reports the wrong environment or topic, which deleting the token would not fix
-/// (Docs/APNs.md 3.4), or has reported many tokens dead at once. The token is kept and shown, but not sent to until it
-/// is registered again or `TokenTrials` retries it.
+/// Why a token is in quarantine. Either APNs reports the wrong environment or topic, which deleting the token would not
+/// fix (Docs/APNs.md 3.4), or it reports the token dead, which may be a fault at APNs. The token is kept and listed,
+/// but not sent to until it is registered again or `TokenTrials` retries it.
 package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
     /// 400 `BadDeviceToken`: the token is invalid, or belongs to the other environment.
     case wrongEnvironment = 1
     /// 400 `DeviceTokenNotForTopic`: a token of another app. FCM's tokens of another project count too.
     case wrongTopic = 2
-    /// 410: dead. Kept only as long as it may be one of many that died at once.
+    /// 410: APNs reports the token dead. It is kept for a while, in case many tokens die at once because of a fault at
+    /// APNs.
     case dead = 3
-    /// The token is of the app's other environment, which is unreachable or refuses the key.
+    /// The token belongs to the app's other APNs environment, which is unreachable or rejects the app's credentials.
     case environmentUnavailable = 4
 
     /// The fault that a provider's response indicates; nil if it indicates none, as for a dead token.
@@ -23,7 +24,7 @@ package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
         self = fault
     }
 
-    /// The reason that APNs gives with 400; nil for a dead token.
+    /// The reason in APNs' 400 response that indicates this fault; nil for `dead` and `environmentUnavailable`.
     package var refusal: String? {
         switch self {
         case .wrongEnvironment: "BadDeviceToken"
@@ -43,7 +44,7 @@ package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
     }
 }
 
-/// What an unregistering app says about its activity.
+/// What happened to the card, as the app reports when it unregisters the update token.
 package enum ActivityEnd: UInt8, Hashable, Sendable {
     /// The user took the activity off the screen.
     case dismissed

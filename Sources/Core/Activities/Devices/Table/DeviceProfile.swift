@@ -5,7 +5,7 @@ package import Wire
 
 /// What is known of a device apart from its tokens.
 package struct DeviceProfile: Hashable, Sendable {
-    /// A topic that the device has left together with its cards.
+    /// A topic that the device has unfollowed with `end_topics`, which also ends its cards for that topic.
     package struct EndedTopic: Hashable, Sendable {
         package var name: [UInt8]
         package var atMilliseconds: Int64
@@ -16,22 +16,22 @@ package struct DeviceProfile: Hashable, Sendable {
     }
 
     static let layoutVersion: UInt8 = StoredKind.deviceProfile.newestLayout
-    /// Set in the byte of the switches if a report of cards follows.
+    /// The bit in the row's flags byte (`switches`) that says that the device's list of cards follows.
     private static let cardsBit: UInt8 = 0x10
-    /// How many ended topics of earlier updates are kept. The cards of older ones have ended by then.
+    /// How many `endedTopics` from earlier updates are kept. The cards of older ones have been ended by then.
     private static let endedTopicsMax: Int = 32
     package static let formerNamesMax: Int = 4
     /// The size limit of all muted topics together, so that the device fits into one line of an export.
     package static let mutedBytesMax: Int = 32_768
 
     package var traits: DeviceTraits = DeviceTraits()
-    /// In byte order, without repeats.
+    /// The topics that the device follows, sorted by their bytes and without duplicates.
     package var topics: [[UInt8]] = []
     package var updatedAtMilliseconds: Int64 = 0
     package var cards: [ReportedCard] = []
-    /// In milliseconds since 1970; 0 if the device has never reported its cards.
+    /// When the device last reported `cards`, in milliseconds since 1970; 0 if it never has.
     package var cardsReportedAt: Int64 = 0
-    /// In byte order, without repeats.
+    /// The topics whose alerts the device has muted, sorted by their bytes and without duplicates.
     package var mutedTopics: [[UInt8]] = []
     package var endedTopics: [EndedTopic] = []
     /// The names under which the same person's phone was registered before, oldest first.
@@ -47,10 +47,11 @@ package struct DeviceProfile: Hashable, Sendable {
         (self.updatedAtMilliseconds, self.laterFields) = (updatedAtMilliseconds, laterFields)
     }
 
-    /// The total number of entries in its lists of topics.
+    /// How many followed, muted and ended topics the profile has in all.
     var listedTopicCount: Int { topics.count + mutedTopics.count + endedTopics.count }
 
-    /// `now` is in milliseconds since 1970.
+    /// Applies the update's traits, topics and mutes. `update.topics` replaces only topics that begin with a prefix in
+    /// `topicScope`. `now` is in milliseconds since 1970.
     package mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]], now: Int64 = 0) {
         traits.apply(update.traits)
         if !update.mutedTopics.isEmpty || !update.unmutedTopics.isEmpty {
@@ -85,7 +86,8 @@ package struct DeviceProfile: Hashable, Sendable {
         }
     }
 
-    /// Whether anything but its topics has changed that bears on the device's cards.
+    /// Whether the profile differs from `old` in something that affects the device's cards: its list of cards, its
+    /// mutes, its former names, or whether activities are enabled. Followed topics are not compared.
     func affectsCards(since old: DeviceProfile) -> Bool {
         cardsReportedAt != old.cardsReportedAt || cards != old.cards || mutedTopics != old.mutedTopics
             || traits.muted != old.traits.muted || formerNames != old.formerNames
@@ -102,16 +104,16 @@ package struct DeviceProfile: Hashable, Sendable {
         return Coder.decode(part: row.bytes[row.keyCount...]) { profile.code(&$0) } ? profile : nil
     }
 
-    /// The number of topics in a valid row, and the offset at which they begin, just after that count.
+    /// The offset of the first topic in a valid profile row, and the number of topics.
     static func topicField(inRow bytes: [UInt8]) -> (start: Int, count: Int) {
         let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
         let language = bytes.field(at: version.upperBound)
-        // The time follows, and then the topics. Their count is encoded like a field's length.
+        // After the language come `updatedAtMilliseconds` and the topics, whose count is encoded like a field's length.
         let topics = bytes.field(at: language.upperBound + MemoryLayout<Int64>.size)
         return (topics.lowerBound, topics.count)
     }
 
-    /// Decodes a valid row as if it had no topics. They end at `topicsEnd`.
+    /// Decodes a valid profile row but skips its topics, which end at the offset `topicsEnd`.
     static func decode(withoutTopics bytes: [UInt8], topicsEnd: Int) -> DeviceProfile? {
         let head: ArraySlice<UInt8> = bytes[RegistryKey(bytes).device.upperBound..<topicField(inRow: bytes).start - 2]
         var profile = DeviceProfile()
@@ -137,7 +139,7 @@ package struct DeviceProfile: Hashable, Sendable {
         Self.code(&traits.language, &coder)
         coder.time(&updatedAtMilliseconds)
         coder.list(&topics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
-        // The byte with the switches is left out if it is zero and nothing follows.
+        // Two optional flags and `cardsBit` share one byte, which is left out if it is zero and nothing follows it.
         var switches: UInt8 = Self.bits(of: traits.activitiesEnabled) | Self.bits(of: traits.frequentUpdates) << 2
         if cardsReportedAt != 0 { switches |= Self.cardsBit }
         guard coder.isReading ? coder.remaining > 0 : switches != 0 || hasAppendix else { return }
@@ -154,14 +156,15 @@ package struct DeviceProfile: Hashable, Sendable {
         if coder.isReading ? coder.remaining > 0 : hasAppendix { codeAppendix(&coder) }
     }
 
-    /// Whether it needs `FeatureLevel.Feature.cardControl`.
+    /// Whether the profile uses any of the fields that need `FeatureLevel.Feature.cardControl` (see `codeAppendix`).
     package var hasAppendix: Bool {
         traits.muted != nil || !mutedTopics.isEmpty || !endedTopics.isEmpty || !formerNames.isEmpty
             || !laterFields.isEmpty
             || cards.contains { $0.status != nil }
     }
 
-    /// The fields of `FeatureLevel.Feature.cardControl`.
+    /// Encodes or decodes the fields that need `FeatureLevel.Feature.cardControl`: mutes, card statuses, ended topics
+    /// and former names.
     private mutating func codeAppendix(_ coder: inout Coder) {
         traits.muted = Self.flag(in: coder.coded(Self.bits(of: traits.muted)))
         for index in cards.indices {
@@ -179,14 +182,14 @@ package struct DeviceProfile: Hashable, Sendable {
         coder.rest(&laterFields)
     }
 
-    /// An unknown text is stored as an empty one.
+    /// Encodes or decodes an optional text. Nil is stored as empty, and empty is read as nil.
     private static func code(_ text: inout [UInt8]?, _ coder: inout Coder) {
         var bytes: [UInt8] = text.take() ?? []
         coder.bytes(&bytes, limit: .max)
         if !bytes.isEmpty { text = bytes }
     }
 
-    /// Bit 1 says that a switch is known, and bit 0 that it is on.
+    /// Encodes an optional flag in two bits: bit 1 says that it is known, and bit 0 that it is true.
     private static func bits(of flag: Bool?) -> UInt8 { flag.map { $0 ? 3 : 2 } ?? 0 }
 
     private static func flag(in bits: UInt8) -> Bool? { bits & 2 == 0 ? nil : bits & 1 == 1 }

@@ -61,7 +61,8 @@ package enum DeviceRows {
         codeState(&token, &coder)
     }
 
-    /// The fields that follow the address.
+    /// Encodes or decodes the fields that follow the token itself in its row: registration time, fault, environment and
+    /// registrant.
     static func codeState(_ token: inout DeviceToken, _ coder: inout Coder) {
         coder.time(&token.registeredAtMilliseconds)
         coder.fault(&token.fault, environment: &token.destination.environment)
@@ -70,7 +71,8 @@ package enum DeviceRows {
 
     // MARK: Keys
 
-    /// A device with the name of its app, because the index of an app depends on the configuration.
+    /// A device as row keys identify it. It has the app's name instead of its index, which depends on the
+    /// configuration.
     package struct DeviceKey {
         var app = ""
         var name = DeviceName(app: 0, user: [], device: [])
@@ -86,7 +88,7 @@ package enum DeviceRows {
             coder.bytes(&name.device, limit: DeviceName.bytesMax)
         }
 
-        /// Nil if the app is no longer configured.
+        /// The device's name with its app's index from `apps`; nil if the app is no longer configured.
         package func resolved(in apps: [String: UInt16]) -> DeviceName? {
             apps[app].map { DeviceName(app: $0, user: name.user, device: name.device) }
         }

@@ -5,13 +5,15 @@ package import CarillonPrimitives
 /// Iterates over a topic's devices, and finds each device's *home*: the hash that assigns it to a part of a split
 /// activity (`AudienceSplit`).
 extension DeviceTable {
-    /// How many slots a walk may test for each device that it is to return.
+    /// When `devices(following:)` filters, it examines at most this many devices for each one that it was asked to
+    /// return.
     private static let testsPerDevice: Int = 32
     /// Release 0.4 assumed that a backend's device ID of at least this length identifies a single phone.
     private static let uniqueIDBytesMin: Int = 16
 
-    /// The next devices of a topic. A device that follows it throughout the walk is never missed. With a `filter` of
-    /// homes or a `provider`, the result may be short or empty before the cursor is finished.
+    /// Returns up to `atMost` more devices that follow a topic, and advances `cursor`. A device that follows it
+    /// throughout is never missed. `filter` selects devices by their placement hash (`homes`), and `provider` by
+    /// platform. With either, the result may be short or empty before the cursor is finished.
     package func devices(
         following topic: [UInt8], app: UInt16, cursor: inout TopicCursor, atMost: Int,
         filter: ((UInt32) -> Bool)? = nil, provider: PushProvider? = nil
@@ -35,21 +37,22 @@ extension DeviceTable {
     /// The share of Android devices, from 0 to 1.
     package var androidFraction: Double { Double(android.count) / Double(max(1, load)) }
 
-    /// A device without an FCM token counts as iOS.
+    /// `fcm` if the device has an FCM token, and otherwise `apns`, also for an unknown device.
     package func provider(of name: DeviceName) -> PushProvider {
         hasAndroid && slot(of: name).map(android.contains) == true ? .fcm : .apns
     }
 
-    /// The home of a device, or of an update token if `name` is empty.
+    /// The hash that assigns a device to a part of a split activity (`AudienceSplit`). If `name` is empty, it is the
+    /// hash of the update token `token`.
     ///
-    /// A phone that signs in uses its new name before its device tokens have moved there. So a name without any has
-    /// the home of the guest with the same device ID.
+    /// A phone that signs in uses its new name before its device tokens have moved there. So a name without tokens gets
+    /// the hash of the guest (the device without a user) that has the same device ID.
     package func home(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
         home(of: name, token: token, followsGuest: true)
     }
 
-    /// The home that release 0.4 computes for a backend's request. Gateways of 0.4 may still route requests by it, and
-    /// tokens may still be stored there.
+    /// Like `home(of:token:)`, but as release 0.4 computes it for a backend's request. Gateways of 0.4 may still route
+    /// requests by this hash, and tokens may still be stored in the part that it selects.
     package func homeIn04(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
         home(of: name, token: token, followsGuest: name.device.count >= Self.uniqueIDBytesMin)
     }
@@ -65,7 +68,8 @@ extension DeviceTable {
         return own.map { homes[$0] } ?? AudienceSplit.home(user: name.user[...], device: name.device[...])
     }
 
-    /// Whether a guest with this device ID is registered, whose start token may be about to move to this name.
+    /// Whether `name` has no push-to-start token while the same device ID is registered without a user. That guest's
+    /// token may be about to move to `name`.
     package func mayTakeOverGuest(_ name: DeviceName) -> Bool {
         slot(of: name.asGuest) != nil && !tokens(of: name).contains { $0.destination.kind == .startToken }
     }
@@ -74,8 +78,8 @@ extension DeviceTable {
 extension DeviceName {
     package var asGuest: DeviceName { DeviceName(app: app, user: [], device: device) }
 
-    /// The name of an update token after it is registered again as `given`, which may leave out the user or the device.
-    /// Without a user, it cannot change the device of a user's token.
+    /// The device name that an update token has after it is registered again as `given`. A user or device that `given`
+    /// leaves out is kept. If `given` has no user, it cannot change the device of a token that has both.
     package func updated(by given: DeviceName) -> DeviceName {
         let keepsDevice: Bool = !given.isNamed || given.user.isEmpty && !user.isEmpty && isNamed
         return DeviceName(
@@ -84,8 +88,9 @@ extension DeviceName {
 }
 
 extension RegistryKey {
-    /// The device's home, given its former names. A phone keeps the home that it first had as a guest. Its other former
-    /// names belong to the same user.
+    /// The hash that assigns the device to a part of a split activity (`AudienceSplit`). A phone that was once
+    /// registered without a user keeps the hash that it had then. Other former names have the same user, and so the
+    /// same hash.
     func home(after formerNames: [StartTargets.Recipient]) -> UInt32 {
         guard let guest = formerNames.first(where: \.user.isEmpty) else {
             return AudienceSplit.home(user: bytes[user], device: bytes[device])

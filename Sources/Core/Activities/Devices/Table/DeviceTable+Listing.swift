@@ -9,7 +9,7 @@ extension DeviceTable {
 
     package var followedTopicCount: Int { topics.count }
 
-    /// The topic at a position below `followedTopicCount`.
+    /// The app, name and number of devices of the topic at `position`, which must be below `followedTopicCount`.
     package func followedTopic(at position: Int) -> (app: UInt16, name: [UInt8], followerCount: Int) {
         topics.topic(at: position)
     }

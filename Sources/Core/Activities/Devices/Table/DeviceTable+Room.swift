@@ -3,14 +3,15 @@ package import CarillonPrimitives
 package import Wire
 
 extension PushProvider {
-    /// How many running cards of an app a phone shows. iOS drops a further start.
+    /// The most running cards of one app that a phone shows. iOS drops any further start, and Android has no limit.
     private var runningCardsMax: Int { self == .apns ? 5 : .max }
 
-    /// Whether a phone with these cards would drop a start. An entry without a status may have stopped.
+    /// Whether a phone with these cards would drop a start. Only cards reported as running count, because one without a
+    /// status may have stopped.
     package func isFull(with cards: [ReportedCard]) -> Bool { cards.count { $0.status == .running } >= runningCardsMax }
 }
 
-/// The phones whose stored list leaves no room for another card.
+/// Finds the iPhones whose last reported list of cards leaves no room for another.
 extension DeviceTable {
     package var mayHaveFullPhones: Bool { crowded.count > 0 }
 
@@ -19,7 +20,8 @@ extension DeviceTable {
         return !android.contains(device)
     }
 
-    /// The full phones among the next `most` candidates from a slot on, and the slot at which to continue.
+    /// Examines up to `most` devices of `crowded`, starting at the slot `first`, and returns the iPhones among them.
+    /// `next` is the slot at which to continue, or nil at the end.
     package func fullPhones(from first: Int, atMost most: Int) -> (names: [DeviceName], next: Int?) {
         let (slots, next) = crowded.page(from: first, atMost: most)
         return (slots.filter { !android.contains($0) }.compactMap { name(at: $0) }, next)

@@ -19,11 +19,12 @@ package final class DeviceTable {
     private struct Device {
         /// The profile's row; empty if there is none.
         var profile: [UInt8] = []
-        /// The producer that the device counts against while it has no token.
+        /// The producer whose limit on device tokens this device counts against while it has no token.
         var producer: [UInt8] = []
         var firstToken: Int32 = -1
         var nextOfUser: Int32 = -1
-        /// Where the topics end in `profile`, so that what follows them is found without reading them.
+        /// The offset in `profile` at which the topics end, so that later fields can be read without scanning the
+        /// topics.
         var topicsEnd: Int32 = 0
         var app: UInt16 = 0
 
@@ -45,17 +46,18 @@ package final class DeviceTable {
     private var entries: Slab<Device> = Slab(blank: Device())
     private var tokenEntries: Slab<Token> = Slab(blank: Token())
     private var byName: HashIndex = HashIndex()
-    /// The first device of each named user.
+    /// Finds the slot of each user's first device. `Device.nextOfUser` links to the others.
     private var byUser: HashIndex = HashIndex()
     private var byToken: HashIndex = HashIndex()
     private var byApp: [UInt16: SlotSet] = [:]
     private(set) var topics: TopicIndex = TopicIndex()
-    /// What only this node knows of the few tokens that APNs has refused, by slot.
+    /// The refusals and disputes of the few tokens that APNs has refused, by token slot. They are not stored in rows,
+    /// so only this node knows them.
     private var notes: LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)> = LargeMap()
     private var tokenlessCount: Int = 0
     /// The hashed names of the devices that have frequent updates off.
     private var infrequent: LargeMap<Int, Void> = LargeMap()
-    /// The devices whose stored list has several running cards.
+    /// The devices whose last reported list has more than one running card.
     private var withSeveralCards: SlotSet = SlotSet()
     private var changed: [Int] = []
     private var departures: [TopicDeparture] = []
@@ -64,24 +66,24 @@ package final class DeviceTable {
     private var mutes: MuteIndex = MuteIndex()
     /// The devices that have an FCM token, which is then their only one.
     private(set) var android: SlotSet = SlotSet()
-    /// The devices whose stored list has as many running cards as an iPhone shows.
+    /// The devices whose last reported list has at least as many running cards as an iPhone can show.
     private(set) var crowded: SlotSet = SlotSet()
-    /// The home of the device in each slot (`AudienceSplit`).
+    /// By slot, the hash that assigns each device to a part of a split activity (`AudienceSplit`).
     private(set) var homes: [UInt32] = []
 
     /// A running count of the topics that were read, indexed or looked up. A device may have a thousand, so loops over
     /// devices charge the growth of this number to their turn; see `Effort`.
     package var topicsVisited: Int = 0
-    /// Each producer's part of `load`, as far as it was registered on this node.
+    /// How much each producer contributes to `load`. Only registrations that this node handled are counted.
     private(set) var holdings: Holdings = Holdings()
 
     init(tableVersion: Int = 0) { self.tableVersion = tableVersion }
 
     /// The number of tokens.
     package var count: Int { byToken.count }
-    /// What counts against the limit: tokens, and devices without any.
+    /// The number that `OwnerSettings.deviceTokensMax` limits: all tokens, plus the devices that have none.
     package var load: Int { count + tokenlessCount }
-    /// All slots of devices are below this.
+    /// The number of device slots, including free ones.
     package var slotCount: Int { entries.count }
 
     // MARK: Tokens
@@ -105,19 +107,19 @@ package final class DeviceTable {
         slot(of: name).flatMap { token(ofDevice: $0, kind, attributesType) }
     }
 
-    /// The token that a row with this key would replace.
+    /// The registered token that has the same device, kind and attributes type as `row`, which would replace it.
     func token(named row: RowContent, app: UInt16) -> DeviceToken? {
         guard let device = slot(of: RegistryKey(row.bytes), app: app) else { return nil }
         let read = DeviceTokenRow(row.bytes)
         return token(ofDevice: device, read.kind, Array(read.attributesType))
     }
 
-    /// The token that starts a type on the device: the type's own, or else the one for all types.
+    /// The device's push-to-start token for this attributes type, or else its token for all types.
     package func startToken(of name: DeviceName, for attributesType: [UInt8]) -> DeviceToken? {
         slot(of: name).flatMap { startToken(ofDevice: $0, attributesType) }
     }
 
-    /// Adds a row. The table must have neither its key nor its token.
+    /// Adds a token from its row. The table must have neither that token nor a row with the same key.
     func add(token row: RowContent, app: UInt16, producer: [UInt8] = []) {
         let device = claimSlot(RegistryKey(row.bytes), app: app)
         let slot = tokenEntries.add(Token(row: row.bytes, producer: holdings.shared(producer), device: Int32(device)))
@@ -134,7 +136,8 @@ package final class DeviceTable {
         if token.destination.kind == .startToken, token.fault == nil { noteChange(of: device) }
     }
 
-    /// Returns the token's row.
+    /// Removes a token, and its device if that has nothing else. Returns the token's row, or nil if the token is
+    /// unknown.
     @discardableResult func remove(_ destination: Destination) -> RowContent? {
         guard let slot = slot(of: destination) else { return nil }
         let (entry, device) = (tokenEntries[slot], Int(tokenEntries[slot].device))
@@ -155,7 +158,8 @@ package final class DeviceTable {
         return DeviceTokenRow(entry.row).content
     }
 
-    /// Changes a token's time, fault, refusal or dispute. `row` is its new row, if the caller has that already.
+    /// Lets `body` change a token's registration time, `fault`, `refusal` or `isDisputed`. If `row` is given, it
+    /// replaces the token's row first.
     func change(_ destination: Destination, row: RowContent? = nil, _ body: (inout DeviceToken) -> Void) {
         guard let slot = slot(of: destination) else { return }
         let old = token(at: slot)
@@ -219,7 +223,7 @@ package final class DeviceTable {
         return profile
     }
 
-    /// The profile with an empty list of topics, in a time that does not depend on their number.
+    /// The device's profile with `topics` left empty, which saves decoding them. Nil if it has no profile.
     package func profileWithoutTopics(of name: DeviceName) -> DeviceProfile? {
         slot(of: name).flatMap(profileWithoutTopics)
     }
@@ -252,7 +256,8 @@ package final class DeviceTable {
         }
     }
 
-    /// Nil if the device is unknown.
+    /// The token and traits that are needed to send the device a start of this attributes type; nil if the device is
+    /// unknown.
     package func candidate(_ name: DeviceName, attributesType: [UInt8]) -> StartCandidate? {
         guard let device = slot(of: name) else { return nil }
         let (row, end) = (entries[device].profile, Int(entries[device].topicsEnd))
@@ -261,7 +266,8 @@ package final class DeviceTable {
         return candidate
     }
 
-    /// Applies a profile's row, which decodes to `new`, or its tombstone.
+    /// Sets a device's profile from `row`, or removes it if `row` is a deletion, and updates the indexes. `new` is the
+    /// decoded row, or an empty profile for a deletion.
     func put(profile row: RowContent, _ new: DeviceProfile, app: UInt16, producer: [UInt8] = []) {
         let key = RegistryKey(row.bytes)
         guard let device = row.hasValue ? claimSlot(key, app: app) : slot(of: key, app: app) else { return }
@@ -294,8 +300,8 @@ package final class DeviceTable {
     package var hasMutes: Bool { !mutes.isEmpty }
     package var hasEndedTopics: Bool { endedTopicCount > 0 }
 
-    /// Whether the device wants no alerts of an activity with these topics. One topic that it follows unmuted is enough
-    /// for alerts.
+    /// Whether the device has muted the alerts of an activity with these topics. That is so if it has muted everything,
+    /// or has muted one of the topics and follows none of the others unmuted.
     package func isMuted(
         _ parts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>), app: UInt16, topics all: Set<[UInt8]>
     ) -> Bool {
@@ -332,7 +338,7 @@ package final class DeviceTable {
         slot(app, parts.user, parts.device).map(withSeveralCards.contains) ?? false
     }
 
-    /// Whether storing this list would change `hasSeveralCards`.
+    /// Whether storing `cards` as the device's list would change whether it has more than one running card.
     package func changesSeveralCards(_ cards: [ReportedCard], of name: DeviceName) -> Bool {
         Self.areSeveral(cards) != hasSeveralCards((name.user[...], name.device[...]), app: name.app)
     }
@@ -341,12 +347,13 @@ package final class DeviceTable {
         cards.count { $0.status ?? .running == .running } > 1
     }
 
-    /// The slots of a topic's devices, or with nil of all devices of the app.
+    /// The slots of the devices that follow `topic`, or of all devices of the app if `topic` is nil.
     package func slots(following topic: [UInt8]?, app: UInt16) -> SlotSet {
         topic.map { topics.slots(of: $0, app: app) } ?? byApp[app] ?? SlotSet()
     }
 
-    /// The slots of the devices that have got a usable start token or a topic since the last call.
+    /// Returns the slots of the devices that, since the last call, have got a usable push-to-start token, a new topic,
+    /// or a profile change that affects their cards.
     func takeChanged() -> [Int] {
         defer { changed = [] }
         return changed
@@ -362,7 +369,7 @@ package final class DeviceTable {
 
     // MARK: Devices
 
-    /// Nil if the slot is free.
+    /// The name of the device in a slot; nil if the slot is free.
     package func name(at device: Int) -> DeviceName? {
         entries[device].isFree ? nil : key(at: device).name(app: entries[device].app)
     }
@@ -389,7 +396,7 @@ package final class DeviceTable {
         return found.compactMap(name(at:))
     }
 
-    /// Frees a part of a table that is out of use. Returns whether anything is left.
+    /// Frees up to `count` devices, tokens and topics of a table that is no longer used. Returns whether any are left.
     func dismantle(_ count: Int) -> Bool {
         entries.truncate(by: count)
         tokenEntries.truncate(by: count)
@@ -422,7 +429,8 @@ package final class DeviceTable {
 
     private func userSlots(from first: Int?) -> Chain { Chain(table: self, isOfTokens: false, slot: first ?? -1) }
 
-    /// Finds or adds a device. The caller must give a new one a row before the next lookup.
+    /// Returns the device's slot, and allocates one if the device is new. The caller must give a new device a profile
+    /// or a token before the next lookup.
     private func claimSlot(_ key: RegistryKey, app: UInt16) -> Int {
         if let known = slot(of: key, app: app) { return known }
         let (user, device) = (key.bytes[key.user], entries.add(Device(app: app)))
@@ -439,7 +447,8 @@ package final class DeviceTable {
         return device
     }
 
-    /// Removes a device while it still has its last row.
+    /// Removes a device from the indexes and frees its slot. Call it before dropping the device's last row, from which
+    /// its name is read.
     private func release(_ device: Int) {
         let (key, app, next) = (key(at: device), entries[device].app, entries[device].nextOfUser)
         let user = key.bytes[key.user]

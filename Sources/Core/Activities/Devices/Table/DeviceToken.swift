@@ -3,7 +3,8 @@ package import CarillonDelivery
 import CarillonPrimitives
 import CarillonRows
 
-/// A token that belongs to a device and not to an activity.
+/// A push-to-start or ordinary notification token. Unlike an update token, it belongs to a device and not to an
+/// activity.
 package struct DeviceToken: Hashable, Sendable {
     /// The token's refusals since APNs last accepted a push for it. Times are in milliseconds since boot.
     struct Refusal: Hashable, Sendable {
@@ -16,21 +17,22 @@ package struct DeviceToken: Hashable, Sendable {
         var isMassRefused = false
     }
 
-    /// The type of a push-to-start token that serves all types.
+    /// The `attributesType` of a push-to-start token that serves all types.
     package static let anyType: [UInt8] = []
 
-    /// Of kind `startToken` or `ordinaryToken`.
+    /// The token. Its kind is `startToken` or `ordinaryToken`.
     package internal(set) var destination: Destination
-    /// What a push-to-start token starts, or `anyType`; empty for an ordinary one.
+    /// The attributes type that a push-to-start token starts, or `anyType`. Empty for an ordinary token.
     package var attributesType: [UInt8]
     package var registeredAtMilliseconds: Int64
     package var fault: TokenFault?
-    /// The refusals that this node has seen. Nil if there were none since it loaded the row, so APNs may accept the
-    /// token.
+    /// APNs' refusals of the token, as this node has seen them. Nil if there were none since the row was loaded, so
+    /// even a token with a `fault` is then worth a try.
     var refusal: Refusal?
     /// A hash of the registering producer, known on every node, so that bad tokens count only against that producer.
     package var registrant = StartTime.number(of: [])
-    /// APNs has called it dead as of a time before its registration. Known to this node only.
+    /// Whether APNs has reported the token dead as of a time before its registration, which makes the report doubtful.
+    /// It is not stored, so only this node knows it.
     package var isDisputed = false
 
     package init(
@@ -44,7 +46,8 @@ package struct DeviceToken: Hashable, Sendable {
         self.registrant = registrant
     }
 
-    /// Whether FCM has refused it as not being of the app's Firebase project. `StartTrials` does not limit its trials.
+    /// Whether FCM has refused the token as belonging to another Firebase project. Responses to its retries do not
+    /// count in `StartTrials`.
     package var isOfOtherProject: Bool { fault == .wrongTopic && destination.provider == .fcm }
 
     /// Records a trial send after APNs had refused the token.

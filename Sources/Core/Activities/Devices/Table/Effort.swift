@@ -9,6 +9,7 @@ package struct Effort {
 
     package init(in table: DeviceTable) { (self.table, before) = (table, table.topicsVisited) }
 
-    /// The work since this value was created, counted in ordinary devices.
+    /// The work spent on topics since this value was created, expressed as the number of ordinary devices that cost as
+    /// much.
     package var spent: Int { (table.topicsVisited - before) / Self.topicsPerDevice }
 }

@@ -1,6 +1,7 @@
 /// Tells whether a name begins with one of many prefixes, without trying each.
 struct PrefixSet {
-    /// In byte order. None begins with another, so only the last one that is not above a name can match it.
+    /// The prefixes, sorted. None begins with another, so a name can match only the last one that does not sort after
+    /// it.
     private var prefixes: [[UInt8]] = []
 
     init(_ all: [[UInt8]]) {

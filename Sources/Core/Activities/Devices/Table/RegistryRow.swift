@@ -4,8 +4,8 @@ import CarillonDelivery
 import CarillonRows
 import Wire
 
-/// Reads the device's name in place from a registry row. All kinds of row begin with app, user and device, each behind
-/// a two-byte length. The row must have passed `isValid`.
+/// Reads a device's name from a row of the device registry, without copying. Every such row begins with app, user and
+/// device, each after a two-byte length. The row must have passed `isValid`.
 struct RegistryKey {
     let bytes: [UInt8]
     let user: Range<Int>
@@ -35,7 +35,7 @@ struct RegistryKey {
         }
     }
 
-    /// Encodes a row whose key is only the name.
+    /// Builds a row of the device registry whose key is just the app, user and device. `value` encodes the rest.
     static func row(_ kind: StoredKind, _ name: DeviceName, app: String, value: (inout Coder) -> Void) -> RowContent {
         var (name, app, keyCount) = (name, app, 0)
         let bytes = Coder.encode { coder in
@@ -79,7 +79,7 @@ struct DeviceTokenRow {
         return token
     }
 
-    /// The row's bytes with the time, fault and registrant of `token`.
+    /// A copy of the row's bytes with the registration time, fault, environment and registrant of `token`.
     func bytes(withStateOf token: DeviceToken) -> [UInt8] {
         var token = token
         return Coder.encode { coder in

@@ -6,7 +6,7 @@ struct Slab<Element> {
 
     init(blank: Element) { self.blank = blank }
 
-    /// Free positions are included.
+    /// The number of positions, including free ones.
     var count: Int { elements.count }
 
     subscript(slot: Int) -> Element {

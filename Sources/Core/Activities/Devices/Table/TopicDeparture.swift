@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 
-/// Topics that a device has just left or ended. They are recorded because their activities can no longer be found
-/// through its profile.
+/// Topics that a device has just unfollowed, with or without ending their cards. They are recorded because the device's
+/// profile no longer leads to their activities.
 package struct TopicDeparture {
     package let device: DeviceName
     package let topics: [[UInt8]]

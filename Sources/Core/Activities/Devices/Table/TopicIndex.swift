@@ -1,6 +1,6 @@
 import CarillonPrimitives
 
-/// A position in a walk over a topic's devices. The walk begins again if the table is replaced.
+/// A position in an iteration over a topic's devices. The iteration starts over if the `DeviceTable` is replaced.
 package struct TopicCursor: Hashable, Sendable {
     package var isFinished: Bool = false
     package var nextSlot: Int = 0
@@ -38,7 +38,7 @@ struct TopicIndex {
 
     func slots(of topic: [UInt8], app: UInt16) -> SlotSet { members[Topic(app: app, name: topic)] ?? SlotSet() }
 
-    /// Returns whether the device has gained a topic.
+    /// Changes the topics of the device in `slot` from `old` to `new`. Returns whether it has gained a topic.
     mutating func move(_ slot: Int, app: UInt16, from old: [[UInt8]], to new: [[UInt8]]) -> Bool {
         let kept: Set<[UInt8]> = old.isEmpty ? [] : Set(old).intersection(new)
         for name in old where !kept.contains(name) {
@@ -57,7 +57,8 @@ struct TopicIndex {
     }
 }
 
-/// An ordered set of slots in short sorted runs, so that a change moves at most one run.
+/// A sorted set of `DeviceTable` slots. It is stored as short arrays (runs), so that an insertion or removal shifts
+/// only one of them.
 package struct SlotSet {
     private static let runMax: Int = 512
 
@@ -91,19 +92,21 @@ package struct SlotSet {
         return offset < runs[run].count && runs[run][offset] == slot
     }
 
-    /// The number of slots from `first` on.
+    /// How many slots in the set are at or above `first`.
     package func count(from first: Int) -> Int {
         guard count > 0, first > 0 else { return count }
         let (run, offset) = position(of: first)
         return runs[run...].reduce(-offset) { $0 + $1.count }
     }
 
-    /// The lowest slots from `first` on, and the one that follows them.
+    /// Up to `most` slots at or above `first`, in ascending order. `next` is the slot at which to continue, or nil at
+    /// the end.
     func page(from first: Int, atMost most: Int) -> (slots: [Int], next: Int?) {
         page(from: first, atMost: most, testing: .max) { _ in true }
     }
 
-    /// Like `page(from:atMost:)`, but returns only the wanted slots, and examines at most `tests` of them.
+    /// Like `page(from:atMost:)`, but returns only slots for which `isWanted` is true, and stops after examining
+    /// `tests` slots.
     func page(from first: Int, atMost most: Int, testing tests: Int, where isWanted: (Int) -> Bool) -> (
         slots: [Int], next: Int?
     ) {

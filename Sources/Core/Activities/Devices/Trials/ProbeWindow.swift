@@ -1,10 +1,10 @@
-/// How many rejected tokens may be tried. It begins with a few probes and doubles while APNs accepts them. After failed
-/// probes the pause doubles instead.
+/// Limits how many refused tokens may be retried at a time. It allows a few trial pushes (probes) at first, and doubles
+/// that number while APNs accepts them. After failed probes, it doubles the pause instead.
 struct ProbeWindow: Sendable {
     static let initialSize: Int = 3
     static let sizeMax: Int = 1_000
 
-    /// Negative after more probes were spent than allowed.
+    /// How many more probes may be sent. It is negative if more were sent than allowed.
     private(set) var size: Int = initialSize
     private var failures: Int64 = 0
     /// The first and the longest pause, in milliseconds.
@@ -16,10 +16,10 @@ struct ProbeWindow: Sendable {
 
     mutating func spend(_ probes: Int) { size -= probes }
 
-    /// Allows two probes for each one that succeeded.
+    /// Allows two more probes for each successful one, up to `sizeMax`.
     mutating func grow(successes: Int) { size = min(max(size, 0) + 2 * successes, Self.sizeMax) }
 
-    /// Counts the whole window as spent and successful.
+    /// Doubles `size`, up to `sizeMax`, as if all allowed probes had been sent and accepted.
     mutating func double() {
         let probes = size
         spend(probes)

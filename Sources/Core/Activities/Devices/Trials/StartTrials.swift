@@ -7,13 +7,14 @@ import CarillonDelivery
 /// and each one that APNs accepts allows two more. If APNs refuses them, trials nearly stop until it accepts some push
 /// again, because it penalizes senders of many bad tokens.
 package struct StartTrials: Sendable {
-    /// The pause before the next probes, after the previous ones were refused.
+    /// The shortest and longest pause before refused tokens are tried again after failed trials, in milliseconds.
     private static let pauses: ClosedRange<Int64> = 10_000...60_000
-    /// An unused window expires after this time, because old successes say nothing about APNs now.
+    /// The allowance in `window` expires when no trial was sent for this long, because old successes say nothing about
+    /// APNs now.
     private static let idleMilliseconds: Int64 = 60_000
-    /// How long a response to a trial is expected.
+    /// How long to wait for APNs' response to a trial before it counts as lost.
     private static let responseMilliseconds: Int64 = 2_000
-    /// How long a start waits for probes at most.
+    /// The longest that a start for refused tokens waits for APNs' responses to earlier trials.
     package static let waitMilliseconds: Int64 = 10_000
 
     /// How many more trials are allowed. It can be negative, because a start goes to all of its devices or to none.
@@ -22,21 +23,22 @@ package struct StartTrials: Sendable {
     private var openAt = Int64.min
     /// How many trials await a response.
     private var awaited = 0
-    /// Tokens that were part of a mass refusal and have not been accepted since.
+    /// The device tokens that APNs refused together with many others, and has not accepted since.
     private(set) var massRefused: Set<Destination> = []
 
     private func hasOpenWindow(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
 
-    /// Whether responses are still expected. After `responseMilliseconds` they count as lost.
+    /// Whether responses to trials are still expected. They count as lost `responseMilliseconds` after the last trial.
     private func hasAwaited(_ now: Int64) -> Bool { awaited > 0 && now - leftAt < Self.responseMilliseconds }
 
     /// Whether the refused tokens of one more start may be tried.
     func isOpen(now: Int64) -> Bool { hasOpenWindow(now) || !hasAwaited(now) && now >= openAt }
 
-    /// Whether the next start for refused tokens should wait for the responses to the probes.
+    /// Whether the next start for refused tokens should wait, because no more trials are allowed until APNs has
+    /// responded to the earlier ones.
     func isUndecided(now: Int64) -> Bool { !hasOpenWindow(now) && hasAwaited(now) }
 
-    /// Records that a trial is sent.
+    /// Records that a start is being sent to a refused token.
     mutating func leave(now: Int64) {
         if !hasOpenWindow(now), !hasAwaited(now) {
             window.resetSize()
@@ -47,7 +49,7 @@ package struct StartTrials: Sendable {
         leftAt = now
     }
 
-    /// Records APNs' response to a trial.
+    /// Records APNs' response to a start for a refused token. `isTaken` says whether APNs accepted it.
     mutating func answered(isTaken: Bool, now: Int64) {
         awaited = max(0, awaited - 1)
         if isTaken {

@@ -1,8 +1,8 @@
 import CarillonDelivery
 import CarillonPrimitives
 
-/// Paces the renewal of old device tokens that APNs has accepted. Each costs a replicated write, and one topic start
-/// may find a million. If a renewal is lost, the token's next start causes another.
+/// Paces the refreshing of the registration times of old device tokens that APNs has just accepted. Each refresh costs
+/// a replicated write, and one topic start may find a million. If one is lost, the token's next start causes another.
 struct TokenRenewals {
     private static let perStep: Int = 200
     private static let stepMilliseconds: Int64 = 100
@@ -14,7 +14,8 @@ struct TokenRenewals {
 
     mutating func add(_ token: Destination) { if waiting.count < Self.waitingMax { waiting.append(token) } }
 
-    /// `now` is in milliseconds since boot.
+    /// Removes and returns the next token to refresh. Nil if none is waiting, or if `perStep` were already taken in
+    /// this step. `now` is in milliseconds since boot.
     mutating func takeDue(now: Int64) -> Destination? {
         guard !waiting.isEmpty else { return nil }
         if now >= nextStepAt { (left, nextStepAt) = (Self.perStep, now + Self.stepMilliseconds) }

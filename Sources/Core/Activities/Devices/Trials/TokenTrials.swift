@@ -15,31 +15,34 @@ import CarillonPrimitives
 package struct TokenTrials: Sendable {
     private struct Entry {
         var destination: Destination
-        /// When the token is tried, in `waiting`; when it is given up, in `hopeful` and `dying`.
+        /// In `waiting`, when the token is to be tried. In `hopeful` and `dying`, when it is to be given up as dead.
         var dueAt: Int64
     }
 
-    /// How many tokens the first batch tries.
+    /// How many refused tokens are tried in the first batch, as probes.
     static let scouts = ProbeWindow.initialSize
     /// The maximum number of tokens tried within a second.
     static let batchMax = ProbeWindow.sizeMax
-    /// The pause before the next probes, after the previous ones were refused.
+    /// The shortest and longest pause between batches of probes while APNs refuses them, in milliseconds.
     package static let pauses: ClosedRange<Int64> = 10_000...600_000
-    /// The wait before a token that is not hopeful is tried, by number of earlier tries.
+    /// How long a probably invalid token waits for its next try, in milliseconds, indexed by the number of earlier
+    /// tries.
     static let retryDelays: [Int64] = [5, 20, 80, 320].map { $0 * 60_000 }
-    /// The window after a token's death in which deaths and successes are counted.
+    /// For how long after a token is reported dead further deaths and accepted pushes are counted, to detect that many
+    /// tokens die at once.
     static let countMilliseconds: Int64 = 1_000
-    /// How long a dead token is kept in case it turns out to be part of a mass refusal.
+    /// How long a dead token is kept, in case so many others die with it that a fault at APNs is likelier.
     static let lookMilliseconds: Int64 = 60_000
-    /// How long the dead tokens of a mass refusal are kept.
+    /// How long dead tokens are kept and retried when many have died at once (a mass refusal).
     package static let deadMilliseconds: Int64 = 30 * 60_000
-    /// The fewest deaths that count as a mass refusal.
+    /// The fewest tokens that must die together to count as a mass refusal, that is, a likely fault at APNs.
     package static let deathsMin = 3
 
     private var hopeful = FIFO<Entry>()
     private var waiting = [FIFO<Entry>](repeating: FIFO(), count: retryDelays.count)
     private var dying = FIFO<Entry>()
-    /// Device tokens from a mass refusal. They are not scheduled here, because only their next start can test them.
+    /// Device tokens that were refused together with many others, until `takeMassRefused` hands them over. They are not
+    /// retried here, because only their next start can test them.
     private var massRefused: [Destination] = []
     /// The tokens that died since `deathsSince`.
     private var latest: [Destination] = []
@@ -49,21 +52,23 @@ package struct TokenTrials: Sendable {
     /// How many trials APNs has accepted and refused since the last batch was sent.
     private var taken = 0
     private var refused = 0
-    /// The start of the counting window, if one is open, and the responses counted in it.
+    /// When the current count of dead tokens (`deaths`) and accepted pushes (`served`) began; nil while none is
+    /// running.
     private var deathsSince: Int64?
     private var deaths = 0
     private var served = 0
-    /// Deaths since APNs last accepted a push, however slowly they come.
+    /// How many tokens have died since APNs last accepted a push, over any length of time.
     private var deathsInARow = 0
     private var manyDiedAt: Int64?
-    /// Tokens on trial that were refused since APNs last accepted a push.
+    /// How many retried tokens APNs has refused again since it last accepted a push.
     private var refusedInARow = 0
 
     package init() {}
 
     // MARK: Refused tokens
 
-    /// Queues a token that may well be valid. The first probes are sent after `wait`.
+    /// Queues a refused token that may well be valid, to be retried until `end`. If the queue was empty, the first
+    /// probes are sent after `wait` milliseconds.
     package mutating func retrySoon(_ destination: Destination, after wait: Int64, now: Int64, until end: Int64 = .max)
     {
         if hopeful.isEmpty {
@@ -74,17 +79,19 @@ package struct TokenTrials: Sendable {
         hopeful.append(Entry(destination: destination, dueAt: end))
     }
 
-    /// Queues a token that was refused `age` ago and is probably invalid.
+    /// Queues a probably invalid token for an occasional retry, unless its `tries` are used up. It was refused `age`
+    /// milliseconds ago.
     package mutating func wait(for destination: Destination, tries: Int, age: Int64, now: Int64) {
         guard tries < waiting.count else { return }
         waiting[tries].append(Entry(destination: destination, dueAt: now + max(0, Self.retryDelays[tries] - age)))
     }
 
-    /// How many entries wait for a trial. Tokens that have left the quarantine, or have entered it again, are among
-    /// them.
+    /// How many retries are queued. The count includes obsolete entries, of tokens that have since left the quarantine
+    /// or were queued again.
     package var queuedCount: Int { waiting.reduce(hopeful.count) { $0 + $1.count } }
 
-    /// Keeps only the last entry in each queue of each token for which `waits` is true.
+    /// Removes obsolete entries from `hopeful` and `waiting`: those of tokens for which `waits` is false, and all but a
+    /// token's last entry in each queue.
     package mutating func dropObsolete(where waits: (Destination) -> Bool) {
         func thinned(_ queue: FIFO<Entry>) -> FIFO<Entry> {
             var seen: Set<Destination> = []
@@ -97,7 +104,7 @@ package struct TokenTrials: Sendable {
         waiting = waiting.map(thinned)
     }
 
-    /// Records APNs' response for a token on trial. Returns whether it is the first success after refusals.
+    /// Records whether APNs accepted (`isTaken`) a retried token. Returns true for the first success after refusals.
     package mutating func tried(isTaken: Bool, now: Int64) -> Bool {
         guard isTaken else {
             refused += 1
@@ -107,7 +114,7 @@ package struct TokenTrials: Sendable {
         taken += 1
         nextAt = min(nextAt, now + 1_000)
         defer { window.resetBackoff() }
-        // Tokens refused at about the same time, including earlier probes, become hopeful too.
+        // Other recently refused tokens, including earlier probes, may be valid too, so move them to `hopeful`.
         let isFirst = window.isBackingOff || !waiting[0].isEmpty || !waiting[1].isEmpty
         for level in 0..<2 {
             while let entry = waiting[level].removeFirst() {
@@ -117,7 +124,7 @@ package struct TokenTrials: Sendable {
         return isFirst
     }
 
-    /// Whether any token is due to be tried, judged or forgotten.
+    /// Whether `takeDue`, `judgeDeaths` or `takeDead` has work to do.
     package func isDue(now: Int64) -> Bool {
         if let first = dying.first, first.dueAt <= now { return true }
         if let since = deathsSince, now - since >= Self.countMilliseconds { return true }
@@ -126,7 +133,7 @@ package struct TokenTrials: Sendable {
         return now >= nextWaitingAt && waiting.contains { $0.first.map { $0.dueAt <= now } ?? false }
     }
 
-    /// The tokens to try now. Those for which `waits` is false are dropped.
+    /// Removes and returns the refused tokens to retry now. Those for which `waits` is false are dropped instead.
     package mutating func takeDue(now: Int64, where waits: (Destination) -> Bool) -> [Destination] {
         var due = takeWaiting(now, where: waits)
         guard now >= nextAt, !hopeful.isEmpty else { return due }
@@ -147,7 +154,8 @@ package struct TokenTrials: Sendable {
         return due
     }
 
-    /// Takes only a few tokens a minute, because APNs treats a sender of many bad tokens as an attacker.
+    /// Removes and returns the due tokens in `waiting`, at most `scouts` a minute, because APNs treats a sender of many
+    /// bad tokens as an attacker.
     private mutating func takeWaiting(_ now: Int64, where waits: (Destination) -> Bool) -> [Destination] {
         var due: [Destination] = []
         guard now >= nextWaitingAt else { return due }
@@ -163,10 +171,11 @@ package struct TokenTrials: Sendable {
 
     // MARK: Dead tokens
 
-    /// Whether most tokens that were sent to died lately.
+    /// Whether many tokens died at once (a mass refusal) within the last `deadMilliseconds`.
     package func haveManyDied(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.deadMilliseconds } ?? false }
 
-    /// Whether APNs refuses the probes and accepts no other token. This shows a new owner that a mass refusal goes on.
+    /// Whether APNs has refused at least `scouts` retried tokens since it last accepted any push. This tells a new
+    /// owner that APNs is still refusing tokens en masse.
     package var areAllScoutsRefused: Bool { refusedInARow >= Self.scouts }
 
     /// Records that APNs reported an update token dead, or refused a device token.
@@ -184,14 +193,16 @@ package struct TokenTrials: Sendable {
         if let since = deathsSince, now - since < Self.countMilliseconds { served += 1 }
     }
 
-    /// Detects a mass refusal under light traffic: several deaths within a minute and no success in between.
+    /// Whether at least `deathsMin` tokens died within a minute, with no accepted push in between. This detects a mass
+    /// refusal under light traffic.
     private var haveOnlyDied: Bool { deathsInARow >= Self.deathsMin && dying.count >= Self.deathsMin }
 
     /// Whether there was a mass refusal within the last minute. Further deaths count as part of it.
     private func areStillDying(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.lookMilliseconds } ?? false }
 
-    /// Detects a mass refusal: most responses in the counting window were deaths, or several in a row were. All tokens
-    /// that died within the last minute then get another chance. Returns whether the mass refusal is new.
+    /// Checks for a mass refusal: most responses within `countMilliseconds` reported dead tokens, or several in a row
+    /// did. All tokens that died within the last minute are then kept for a retry. Returns true only when a new mass
+    /// refusal begins.
     package mutating func judgeDeaths(now: Int64) -> Bool {
         var areMany = haveOnlyDied || deathsInARow > Self.deathsMin && areStillDying(now: now)
         if let since = deathsSince, now - since >= Self.countMilliseconds {
@@ -212,8 +223,8 @@ package struct TokenTrials: Sendable {
         return isNews
     }
 
-    /// Treats a few deaths with no success as a possible mass refusal, since light traffic would show no more than
-    /// that.
+    /// Queues the tokens in `latest` for a retry when a few have died and no push was accepted. Under light traffic, a
+    /// mass refusal would look no different.
     ///
     /// Update tokens are retried until their minute in `dying` is over. A device token can be tried only with its next
     /// start.
@@ -227,13 +238,13 @@ package struct TokenTrials: Sendable {
         }
     }
 
-    /// The tokens of devices that died with many others since the last call.
+    /// Returns the device tokens that were found, since the last call, to have been refused together with many others.
     package mutating func takeMassRefused() -> [Destination] {
         defer { massRefused = [] }
         return massRefused
     }
 
-    /// Dead tokens that are to be forgotten now.
+    /// Removes and returns up to `batchMax` dead tokens whose grace period is over, for the caller to forget.
     package mutating func takeDead(now: Int64) -> [Destination] {
         var dead: [Destination] = []
         while dead.count < Self.batchMax, let first = dying.first, first.dueAt <= now {

@@ -2,18 +2,19 @@ import CarillonActivityTypes
 import CarillonDelivery
 import CarillonPrimitives
 
-/// Finds the device tokens and profiles that are long unused, a piece of the registry per turn. It searches when the
-/// registry is adopted and then once a day, since a node may own the registry for longer than tokens are kept.
+/// Finds the device tokens and profiles that have long been unused, scanning a piece of the device registry in each
+/// turn. A scan begins when this node adopts the registry and then once a day, since a node may own it for longer than
+/// tokens are kept.
 struct UnusedDeviceTokens {
     typealias Unused = (tokens: [Destination], profile: DeviceName?)
 
-    /// What is found is checked again after this time, by when a wrong clock has been corrected or has cost the node
-    /// its lease.
+    /// The delay before devices that seem unused are checked again and removed. By then, a wrong clock has been
+    /// corrected or has cost the node its lease.
     private static let secondLookMilliseconds: Int64 = 600_000
     private static let searchMilliseconds: Int64 = 86_400_000
 
     private let keepMilliseconds: Int64
-    /// Slots of devices.
+    /// The `DeviceTable` slots of the devices that seemed unused, and await their second check.
     private var found: [Int] = []
     /// How many slots the search has left to check.
     private var left = 0
@@ -30,7 +31,8 @@ struct UnusedDeviceTokens {
     /// Whether a search is under way or due, or has found something.
     func hasWork(now: Moment) -> Bool { left > 0 || !found.isEmpty || searchAt <= now.bootMilliseconds }
 
-    /// Checks the next piece of the table.
+    /// Scans up to `count` more slots of the table, and adds devices with an unused token or profile to `found`. Begins
+    /// a new scan if one is due.
     mutating func search(_ table: DeviceTable, atMost count: Int, now: Moment) {
         if left == 0, searchAt <= now.bootMilliseconds, found.isEmpty { beginSearch(of: table, now: now) }
         guard left > 0 else { return }
@@ -42,7 +44,8 @@ struct UnusedDeviceTokens {
         lookAt = now.bootMilliseconds + Self.secondLookMilliseconds
     }
 
-    /// Returns what is still unused at its second look.
+    /// Once `lookAt` has passed, checks up to `count` devices of `found` again, and returns their tokens and profiles
+    /// that are still unused.
     mutating func takeDue(of table: DeviceTable, atMost count: Int, now: Moment) -> [Unused] {
         guard !found.isEmpty, lookAt <= now.bootMilliseconds else { return [] }
         var (due, left): ([Unused], Int) = ([], count)
@@ -55,7 +58,8 @@ struct UnusedDeviceTokens {
         return due.reversed()
     }
 
-    /// A profile stays for as long as its device has a token in use.
+    /// The device's tokens that are older than `keepMilliseconds`, and its name if its profile is that old too and no
+    /// token remains. Nil if there is nothing to remove.
     private func unused(at slot: Int, of table: DeviceTable, now: Moment) -> Unused? {
         func isOld(_ milliseconds: Int64) -> Bool { now.age(ofStored: milliseconds) >= keepMilliseconds }
         let tokens = table.tokens(at: slot)

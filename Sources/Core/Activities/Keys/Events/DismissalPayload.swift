@@ -2,19 +2,22 @@ package import LiveActivity
 
 /// An end without an alert that removes the activity from the Lock Screen, by default at once.
 package struct DismissalPayload {
-    /// The dismissal date lies this far back, so that it has also passed on a phone whose clock is slow.
+    /// An immediate dismissal is dated this many seconds ago, so that the date has also passed on a phone whose clock
+    /// is slow.
     private static let pastSeconds: Int64 = 3_600
 
     package let bytes: [UInt8]
     package let layout: PayloadLayout = PayloadLayout(
         stampOffset: UInt16(#"{"aps":{"#.utf8.count), stampLength: 0, stampInsertion: .beforeMembers)
 
-    /// The dismissal date for a value of `dismiss_after_s`; nil if iOS decides.
+    /// The `dismissal-date` for a value of `dismiss_after_s`, in seconds since 1970. Nil for a negative value, which
+    /// leaves the time to iOS.
     package static func date(after seconds: Int32, nowSeconds: Int64) -> Int64? {
         seconds < 0 ? nil : seconds == 0 ? nowSeconds - pastSeconds : nowSeconds + Int64(seconds)
     }
 
-    /// Copies the content state of the payload `state`, unless the push would then be too large for APNs.
+    /// Builds the end, with the `content-state` of the payload `state` unless that would make it too large for APNs.
+    /// `afterSeconds` is the value of `dismiss_after_s`.
     package init(state: [UInt8]?, nowSeconds: Int64, afterSeconds: Int32 = 0) {
         var body = Array(#"{"aps":{"event":"end""#.utf8)
         if let date = Self.date(after: afterSeconds, nowSeconds: nowSeconds) {

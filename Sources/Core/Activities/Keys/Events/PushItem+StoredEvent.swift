@@ -17,8 +17,8 @@ extension PushItem {
             expiresAtMilliseconds: event.record.expiresAtMilliseconds, payload: payload, layout: layout)
     }
 
-    /// `apns-expiration`: 0 on a channel that stores nothing, because APNs refuses anything else there (Docs/APNs.md
-    /// 3.2).
+    /// The push's `apns-expiration`, in seconds since 1970. It is 0 for an event that is not to be stored, and on a
+    /// channel that stores nothing, where APNs refuses any other value (Docs/APNs.md 3.2).
     private static func expiration(
         of event: StoredEvent, _ keyState: KeyState, _ timestamp: Int64, _ storedSeconds: Int64
     ) -> Int64 {

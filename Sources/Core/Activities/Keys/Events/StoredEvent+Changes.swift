@@ -30,7 +30,7 @@ extension StoredEvent {
 
     package func leaveLane() { inLanes -= min(1, inLanes) }
 
-    /// Makes the outcome wait for destinations that the release did not count.
+    /// Adds `count` destinations that the event's outcome must wait for, beyond those counted when it was released.
     package func addDestinations(_ count: Int) { tally.offered += UInt32(count) }
 
     package func removeDestination() { tally.offered -= min(1, tally.offered) }
@@ -44,7 +44,8 @@ extension StoredEvent {
 
     package func noteFoundRunning() { foundRunning = true }
 
-    /// Settles a start that is not among its key's events, because it only added devices.
+    /// Marks as settled a start that is not in `KeyState.unsettled`, such as one that only added devices to a running
+    /// instance.
     package func settleAddedStart() { isSettled = true }
 
     package func narrowAudience(to audience: StartAudience) { record.fields.audience = audience.packed }
@@ -58,16 +59,17 @@ extension StoredEvent {
         record.fields = fields
     }
 
-    /// Moves an unsent start, together with its automatic end.
+    /// Reschedules an unsent start to `time`, in milliseconds since 1970, and shifts its automatic end with it.
     package func reschedule(to time: Int64, payload: [UInt8]) {
         if let idle = record.idleSeconds { record.fields.lifecycle?.idleEndSeconds = (time + 999) / 1_000 + idle }
         redate(to: time, payload: payload)
         dueAtMilliseconds = time
     }
 
-    /// Cancels an unsent start by retiring it as of `time`.
+    /// Cancels an unsent start at `time`, by expiring it for good (see `isRetired`).
     ///
-    /// Its not-before time becomes 0, which distinguishes it, in rows and exports, from a start retired by a restore.
+    /// Its not-before time becomes 0, which distinguishes it, in rows and exports, from a start that a restore has
+    /// expired.
     package func cancel(at time: Int64) {
         record.fields.acceptedAtMilliseconds = max(time, record.acceptedAtMilliseconds)
         expire()
@@ -79,15 +81,16 @@ extension StoredEvent {
 
     // MARK: Recovery
 
-    /// Retires a scheduled event and marks it as lost, so that it is reported and may be published again.
+    /// Marks a scheduled event as lost in a recovery. It is then never sent, is reported, and may be published again.
     package func markLost() { record.fields.expiresAtMilliseconds = EventRecord.lostExpiry }
 
-    /// Removes the mark that `markLost` has set. The event stays retired.
+    /// Undoes `markLost`, so that the event is no longer reported as lost. It is still never sent.
     package func clearLoss() { if isLost { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds } }
 
     package var isLost: Bool { record.isLost }
 
-    /// Renames a lost start, so that the start which replaces it can use the same event ID.
+    /// Changes the event ID of a start that was lost in a recovery, so that the start which replaces it can use the
+    /// original ID.
     package func giveUpID() { record.fields.eventID = Array("carillon-lost-\(originalSequence)".utf8) }
 
     // MARK: Handoff
@@ -100,6 +103,6 @@ extension StoredEvent {
 }
 
 extension EventRecordFields.Flags {
-    /// The priority was lowered from 10 to 5.
+    /// The event's priority was lowered from 10 to 5.
     fileprivate static let demoted: Self = Self(rawValue: 128)
 }

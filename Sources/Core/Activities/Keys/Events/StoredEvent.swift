@@ -31,11 +31,12 @@ package final class StoredEvent {
     }
 
     package internal(set) var record: EventRecord
-    /// How many offers that count for the receipt are in lanes.
+    /// How many offers of the event are in lanes without a final report. Offers to subscribers that joined after its
+    /// release are not counted.
     package internal(set) var inLanes: UInt32 = 0
     /// The ticket by which the lanes know the event's key and instance (see `Tickets`).
     var ticket: UInt64
-    /// The batch that makes the record's present version durable.
+    /// The number of the write batch that stores the record's current version. Offers wait for its commit.
     package internal(set) var batch: UInt64 = 0
     /// The batch whose commit acknowledges the event; 0 if the record was loaded from a row.
     package internal(set) var firstBatch: UInt64 = 0
@@ -45,28 +46,34 @@ package final class StoredEvent {
     var release: UInt64?
     /// Whether the timestamp may have reached a device, so that no other record may reuse it (rule S1).
     private(set) var mayHaveLeft: Bool
-    /// Whether the response to one of its requests was lost, or a former owner stored the intent to send it.
+    /// Whether a push of the event may have reached APNs unconfirmed: a response was lost, or a former owner wrote the
+    /// intent row to send it.
     var mayHaveArrived = false
-    /// Whether a former owner may have sent it although no intent row says so.
+    /// Whether a former owner may have sent the event without leaving a trace, because it needs no intent row
+    /// (`needsIntent`).
     var mayHaveLeftUnnoted = false
     private var offered: UInt32 = 0
-    /// When it was accepted, in milliseconds since boot; nil if that was before this node loaded the key.
+    /// When this node accepted the event, in milliseconds since boot; nil if the event was loaded from a row.
     package let acceptedHereAt: Int64?
-    /// Whether the record needs a fresh timestamp before its next offer, even if rule S2 does not yet call it stale.
+    /// Whether the record needs a fresh timestamp before its next offer, even if `TimestampRules.isStale` does not yet
+    /// say so.
     package internal(set) var isTooOld = false
-    /// Whether it is the *standing* record: the current state until the scheduled newest record is due.
+    /// Whether this is the *standing* record: the one in `KeyState.protected` that remains the current state until the
+    /// key's scheduled newest record is due.
     package internal(set) var stands = false
-    /// Whether it has a row of its own (`StoredKind.beside`) as the protected record.
+    /// Whether the event, while it is in `KeyState.protected`, is stored in a row of its own (`StoredKind.beside`).
     package internal(set) var isStored = false
     private var accepted: UInt32 = 0
 
-    /// The request that published it, if that came to this run of the node.
+    /// The connection and request that published the event; nil if it was loaded from a row.
     package let origin: UInt64?
     package let wantsReceipts: Bool
     package internal(set) var isSettled = false
-    /// Whether it was offered to subscribers outside `tally`, because they joined late or a former owner served them.
+    /// Whether the event was offered to subscribers that `tally` does not count, because they joined late or a former
+    /// owner served them.
     var wentToOthers = false
-    /// How many subscribers have it in their lanes and are held, so that a newer offer may have to wait for it.
+    /// How many subscribers have this event in their lane and may have to wait for it before they are offered a newer
+    /// one (see `Subscriber.isHeld`).
     var heldSubscribers: UInt32 = 0
 
     /// An event that a producer has just published.
@@ -97,28 +104,32 @@ package final class StoredEvent {
     package var originalSequence: UInt64 { record.originalSequence }
     package var sequence: UInt64 { record.version.sequence }
     package var isStart: Bool { record.event == .start }
-    /// Whether it is a start with an audience, which `CardLayer` sends and settles. Its key treats it as released from
-    /// the beginning.
+    /// Whether the event is a start with an audience, which `CardLayer` sends and settles. `KeyState` treats it as
+    /// already released, and never sends it.
     package var isPushToStart: Bool { record.hasAudience }
     package var isEnd: Bool { record.event == .end }
-    /// Whether it is a start, an end, or marked as important. These may use the reserve of the budgets.
+    /// Whether the event is a start, an end, or marked as important. Such events may use the reserve of the budgets.
     package var isImportant: Bool { record.important || record.event != .update }
-    /// Whether it must survive conflation by a plain update, by moving to `KeyState.protected`.
+    /// Whether a later plain update must not replace the event, which then moves to `KeyState.protected`. True for
+    /// ends, important updates, and updates that keep their alert.
     package var needsProtectedSlot: Bool { isImportant && !isStart || record.flags.contains(.keepsAlert) }
-    /// Whether it is protected only because of its alert, and so gives up the slot to any record that needs it.
+    /// Whether the event is protected only because of its alert, and so gives up `KeyState.protected` to any record
+    /// that needs that slot.
     package var yieldsProtectedSlot: Bool { record.flags.contains(.keepsAlert) && !stands }
-    /// Whether a change of owner could make the subscribers that it has not reached miss the event or its alert.
+    /// Whether the event has an alert or needs protection from conflation, so that a change of owner could cost the
+    /// subscribers that it has not reached yet the event or its alert. False for starts.
     var isFragile: Bool { !isStart && (record.layout.hasAlert || needsProtectedSlot) }
-    /// Whether it is sent only after an intent row is stored, so that a record without one was never sent. That lets a
-    /// later owner tell whether an event has expired unsent.
+    /// Whether an intent row must be stored before the event is sent: true for a start, an alert or an event with an
+    /// expiry. A later owner that finds no intent then knows that the event was never sent.
     package var needsIntent: Bool { isStart || record.layout.hasAlert || record.expiresAtMilliseconds != nil }
     package var isReleased: Bool { release != nil }
     package var isDeferred: Bool { !deferral.isEmpty }
-    /// Whether it is unreleased, or a subscriber that counts for its receipt still waits for an offer.
+    /// Whether the event is unreleased, or a subscriber that counts for its receipt still waits for an offer.
     var isUnsent: Bool { !isReleased || waitingCount > 0 }
-    /// Whether the event is unreleased or has found no subscriber. Without one it stays unsettled until one joins.
+    /// Whether the event is unsettled and has no destinations: it is unreleased, or was released with no subscriber. It
+    /// then stays unsettled until one joins.
     package var isUnoffered: Bool { !isSettled && tally.offered == 0 }
-    /// The timestamp, if it was certainly never sent.
+    /// The record's timestamp, which another record may reuse; nil if the record may have been sent.
     package var unusedTimestamp: Int64? { mayHaveLeft ? nil : record.timestampSeconds }
 
     package func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
@@ -144,34 +155,38 @@ package final class StoredEvent {
 
     // MARK: What few events have
 
-    /// When it may be released, in milliseconds since 1970.
+    /// The earliest time at which the event may be released, in milliseconds since 1970; `Int64.min` if it is not
+    /// scheduled.
     package internal(set) var dueAtMilliseconds: Int64 {
         get { rare?.dueAtMilliseconds ?? .min }
         set { (newValue == .min ? rare : madeRare())?.dueAtMilliseconds = newValue }
     }
 
-    /// `PublishInput.startsMax` of a start; nil if the record was loaded from a row.
+    /// For a start, its producer's limit on start records (`PublishInput.startsMax`). Nil if the event was loaded from
+    /// a row.
     package var startsMax: Int? { rare?.startsMax }
 
-    /// Whether a device of a start has the activity already, so that reaching no other device is not a failure.
+    /// For a start: whether one of its devices already had the activity. Reaching no other device is then not a
+    /// failure.
     package internal(set) var foundRunning: Bool {
         get { rare?.foundRunning ?? false }
         set { (newValue ? madeRare() : rare)?.foundRunning = newValue }
     }
 
-    /// Whether its lanes were asked to give it back for a handoff.
+    /// Whether the lanes were asked to give the event's offers back, because its shard is being handed off.
     package internal(set) var isRecalled: Bool {
         get { rare?.isRecalled ?? false }
         set { (newValue ? madeRare() : rare)?.isRecalled = newValue }
     }
 
-    /// Whether it was recalled so that the next owner alerts the remaining tokens. This owner never offers it again.
+    /// Whether a handoff has left the event's alert for the next owner to send to the remaining tokens. This owner
+    /// never offers the event again.
     package internal(set) var isPassedOn: Bool {
         get { rare?.isPassedOn ?? false }
         set { (newValue ? madeRare() : rare)?.isPassedOn = newValue }
     }
 
-    /// Whether its outcome is `expired`, which must stay true if the clocks are set back.
+    /// Whether the event was settled as `expired`. It then stays expired even if the clock is set back.
     var isSettledExpired: Bool {
         get { rare?.isSettledExpired ?? false }
         set { (newValue ? madeRare() : rare)?.isSettledExpired = newValue }
@@ -196,7 +211,8 @@ package final class StoredEvent {
 
     // MARK: The outcome
 
-    /// Most events are accepted for all their subscribers, so the other counts are among the rare fields.
+    /// The results for the event's destinations so far. Only `offered` and `accepted` are stored inline. The other
+    /// counts are usually zero, and are kept in `Rare`.
     package internal(set) var tally: Tally {
         get {
             var tally = rare?.tally ?? Tally()
@@ -213,20 +229,25 @@ package final class StoredEvent {
     /// How many subscribers count for the receipt and have neither an outcome nor an offer in a lane.
     var waitingCount: UInt32 { isSettled ? 0 : tally.outstanding - min(inLanes, tally.outstanding) }
 
-    /// Whether a request may have arrived unconfirmed, because its response was lost, is pending or is not tallied.
+    /// Whether a push of the event may have reached APNs without being counted as accepted: its response was lost or is
+    /// pending, or it went to a subscriber that `tally` does not count.
     var mayHaveArrivedAnywhere: Bool { mayHaveArrived || tally.unknown > 0 || inLanes > 0 || wentToOthers }
 
-    /// Whether every subscriber that counts has an outcome, so that the event can be settled.
+    /// Whether every subscriber that counts for the receipt has a result, so that the event can be settled. False if
+    /// there is no such subscriber, or the event is already settled.
     package var hasResponse: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
 
-    /// Whether every subscriber that counts was removed, or reported dead by APNs, before it received the event.
+    /// Whether every subscriber that counts for the receipt was removed, or reported dead by APNs, before it got the
+    /// event.
     var areAllGone: Bool { hasResponse && tally.gone == tally.offered }
 
-    /// Whether every subscriber that counts was removed before it received the event, and APNs refused none of them.
+    /// Whether every subscriber that counts for the receipt was removed before it got the event, and APNs refused none
+    /// of them.
     package var isDeserted: Bool { areAllGone && refusal.isEmpty }
 
-    /// One outcome for many subscribers: accepted if APNs took the event for any; else unknown if it may have; else
-    /// superseded or expired if that kept it from being sent; else failed, with the recorded refusal.
+    /// The event's outcome, combined from `tally`. The first of these that applies to any subscriber wins: accepted by
+    /// APNs, unknown, superseded, expired. Otherwise the event has failed, unless it is a start that found its card
+    /// running.
     package var outcome: EventOutcome {
         if tally.accepted > 0 { return .apnsAccepted }
         if tally.unknown > 0 { return .unknown }
@@ -236,7 +257,7 @@ package final class StoredEvent {
         return .failed(reason: refusal.isEmpty ? Self.subscribersLeft : refusal)
     }
 
-    /// The reason of an event that failed because all its subscribers were removed before they had it.
+    /// The failure reason of an event whose subscribers were all removed before they got it.
     static let subscribersLeft = "followers-left"
 
     /// Counts one subscriber's final outcome.
@@ -265,7 +286,8 @@ package final class StoredEvent {
         if outcome == .expired { tally.expired += count } else { tally.superseded += count }
     }
 
-    /// Whether an update that replaces this one inherits priority 10. Lanes apply the same rule to what they hold.
+    /// Whether an update that replaces this event inherits priority 10, because this is a due but unsent update of that
+    /// priority. Lanes apply the same rule to the pushes that they hold.
     package func passesOnPriority(now: Moment) -> Bool {
         publishedPriority == 10 && record.event == .update && isUnsent && isDue(now: now) && !isExpired(now: now)
     }

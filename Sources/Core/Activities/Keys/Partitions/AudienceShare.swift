@@ -3,25 +3,28 @@ package import CarillonActivityTypes
 /// What a key knows as one part of a split activity: as the activity itself, or as one of its partitions.
 package final class AudienceShare {
     package let split: AudienceSplit
-    /// Nil for the activity itself.
+    /// The shard of the partition that this key is; nil if the key is the activity itself.
     package let part: UInt16?
-    /// The other parts as last reported. A partition learns only their token count.
+    /// The totals of the split's other parts, as last reported. A partition learns only their token count.
     package var others: AudienceTotals = AudienceTotals()
     /// For a partition: whether its activity's timeline has an entry to come. Nil until the activity has said so.
     package var hasPendingEntry: Bool?
-    /// The results of settled events, whose counts a key does not keep.
+    /// The outcome and tally of each event that has settled in this part. They are kept for the activity to add up,
+    /// because a key's `RecentEvents` has no tallies.
     package private(set) var results: [EventReference: EventResult] = [:]
     /// Whether the key is queued for `SplitTable.takeChanged`.
     var hasChanged: Bool = false
-    /// Whether the queued change concerns more than the key's counts of tokens and cards.
+    /// Whether the change that is queued for `SplitTable.takeChanged` concerns more than the key's counts of tokens and
+    /// cards.
     var hasNews: Bool = false
 
-    /// The activity's starts that have settled here. Its `PartitionFeed` may not be tracking them yet.
+    /// For the activity itself: the starts that have settled in its own part. They are kept because `PartitionFeed` may
+    /// not be tracking them yet.
     private var settledStarts: [StoredEvent] = []
 
     init(_ split: AudienceSplit, part: UInt16?) { (self.split, self.part) = (split, part) }
 
-    /// Whether this is an activity that has left all devices to its partitions.
+    /// Whether this is the activity itself, and all its devices belong to its partitions.
     package var isEmpty: Bool { part == nil && split.residents.isEmpty }
 
     package func includes(_ home: UInt32) -> Bool { split.includes(home, in: part) }
@@ -43,10 +46,10 @@ package final class AudienceShare {
 }
 
 extension KeyState {
-    /// How many tokens the other parts of a split activity have for an instance.
+    /// How many tokens the other parts of a split activity have for the instance `asked`. 0 unless that is the newest.
     package func otherTokenCount(of asked: UInt32) -> Int { asked == instance ? share?.others.tokenCount ?? 0 : 0 }
 
-    /// How many tokens all parts have together, as far as this one knows.
+    /// How many tokens the instance `asked` has in all parts of the activity together, as far as this part knows.
     package func wholeTokenCount(of asked: UInt32) -> Int {
         subscribers.tokenCount(of: asked) + otherTokenCount(of: asked)
     }

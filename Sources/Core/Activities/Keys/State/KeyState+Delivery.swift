@@ -8,8 +8,7 @@ import LiveActivity
 /// The cause is not recorded. A newly registered token, an offer that a lane gave back, a restart and a channel that
 /// was created late are all handled alike (Docs/Decisions/0014).
 extension KeyState {
-    /// What a subscriber is to be offered at the key's next turn; nil if it has everything, or has to wait for its
-    /// lane.
+    /// The event to offer the subscriber at the key's next turn; nil if it lacks none, or must wait for its lane.
     func next(for subscriber: Subscriber, now: Moment) -> StoredEvent? {
         if let protected, isWanted(protected, by: subscriber, now: now) {
             guard subscriber.hasUnderWay(protected) else { return protected }
@@ -21,7 +20,7 @@ extension KeyState {
         return newest
     }
 
-    /// Whether a subscriber still needs one of the key's two records.
+    /// Whether a subscriber still needs `event`, which must be released, unexpired, and either `newest` or `protected`.
     ///
     /// A subscriber that joined after the protected record's release skips that record, unless it is the standing state
     /// or the last state of an earlier instance.
@@ -31,15 +30,16 @@ extension KeyState {
         return event === protected && (event.counts(subscriber) || event.stands || isApart(event))
     }
 
-    /// Whether the older record goes to other tokens than the newest, because it is of an earlier instance.
+    /// Whether `older` belongs to an earlier instance of an activity, and so goes to other tokens than the newest
+    /// record does.
     package func isApart(_ older: StoredEvent) -> Bool { !isChannel && older.record.instance != instance }
 
     /// Whether the newest record ends the older record's instance. An end never waits behind an older record.
     package func isEndedByNewest(_ older: StoredEvent) -> Bool { hasEnded && older.record.instance == instance }
 
-    /// Whether a subscriber must wait for its lane to deliver the older record before it is offered a newer one.
+    /// Whether the newest record must wait, for each subscriber, until its lane has delivered `older`.
     ///
-    /// A lane holds only one waiting item, so the newer record would replace the older.
+    /// A lane holds only one waiting item, so the newest record would replace `older`.
     func holdsBack(_ older: StoredEvent) -> Bool {
         older.needsProtectedSlot && !isApart(older) && !isEndedByNewest(older)
     }
@@ -53,29 +53,29 @@ extension KeyState {
 
     /// A key's request to `Admission` for permission to send.
     package struct Turn: Hashable {
-        /// In milliseconds since 1970.
+        /// The earliest time for the turn, in milliseconds since 1970; nil if it may come at once.
         package var notBefore: Int64?
         /// Whether the turn releases a record to its whole audience, instead of only serving `pendingSubscribers`.
         package var releases: Bool
-        /// Whether it may use the reserve of the budgets.
+        /// Whether the turn may use the part of the budgets that is reserved for important events.
         package var isUrgent: Bool
         package var charge: ChannelCharge = .broadcast
-        /// How many requests to APNs it causes.
+        /// How many requests to APNs the turn causes.
         package var cost: Int32
     }
 
-    /// The record that is to be released next; nil if both are released. The newest is not released while every
-    /// subscriber is held by the older one, so that it goes on conflating here and costs no budget.
+    /// The event to release next; nil if there is none. `newest` is not released while all its subscribers still wait
+    /// for their lanes to deliver `protected`, so that it keeps conflating and costs no budget.
     package var waiting: StoredEvent? {
         if let protected, !protected.isReleased { return protected }
         guard let newest, !newest.isReleased else { return nil }
         return heldCount > 0 && takerCount(of: newest) == 0 ? nil : newest
     }
 
-    /// How many subscribers cannot take the newest record yet.
+    /// How many subscribers cannot be offered `newest` yet, because their lanes must first deliver `protected`.
     var heldCount: Int { protected.map { holdsBack($0) ? Int($0.heldSubscribers) : 0 } ?? 0 }
 
-    /// How many subscribers could take a record now.
+    /// How many subscribers could be offered `event` now.
     private func takerCount(of event: StoredEvent) -> Int {
         let count = subscribers.count(of: event.record.instance)
         return event === newest ? max(0, count - heldCount) : count
@@ -85,7 +85,7 @@ extension KeyState {
 
     private var newestIsUrgent: Bool { newest.map { !$0.isReleased && ($0.record.important || $0.isEnd) } ?? false }
 
-    /// The turn that the key needs; nil if it has nothing to send.
+    /// What the key must request from `Admission` in order to send; nil if it has nothing to send.
     package func nextTurn(now: Moment) -> Turn? {
         guard let waiting, pendingSubscribers.isEmpty || waiting === protected || waiting.isDue(now: now) else {
             return turnForPendingSubscribers
@@ -118,8 +118,8 @@ extension KeyState {
         return Turn(notBefore: nil, releases: false, isUrgent: isUrgent, cost: Int32(clamping: pendingSubscriberCount))
     }
 
-    /// Releases a record to its audience, and returns the subscribers that can take it now. The others are held by the
-    /// older record, and become pending for this one once their lanes have reported.
+    /// Marks an event as released, and returns the subscribers that can be offered it now. The others must first get
+    /// `protected`, and are added to `pendingSubscribers` once their lanes have reported.
     @discardableResult package func release(_ event: StoredEvent, now: Moment) -> [Subscriber] {
         var lacking = audience(of: event)
         if !lacking.allSatisfy({ $0.lacks(event) }) { lacking.removeAll { !$0.lacks(event) } }
@@ -146,8 +146,9 @@ extension KeyState {
 
     // MARK: Reports
 
-    /// Applies a lane's report. `subscriber` is nil if the destination has left since the offer. Returns the event that
-    /// the report is about, unless that is settled and replaced.
+    /// Applies a lane's report to the subscriber's progress and the event's tally. `subscriber` is nil if the
+    /// destination has left since the offer. Returns the event that the report is about, or nil if that is settled and
+    /// replaced.
     package func take(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> StoredEvent? {
         let event = storedEvent(originalSequence: report.offer.event)
         let awaiting = subscriber?.awaits(report.offer) == true ? subscriber : nil
@@ -172,7 +173,8 @@ extension KeyState {
         return event
     }
 
-    /// One of the two records, or a replaced event that is not settled.
+    /// Finds an event by its `originalSequence` in `newest`, `protected` and `unsettled`; nil if it is settled and
+    /// replaced.
     package func storedEvent(originalSequence: UInt64) -> StoredEvent? {
         if newest?.originalSequence == originalSequence { return newest }
         return protected?.originalSequence == originalSequence

@@ -10,7 +10,8 @@ extension KeyState {
         subscriber.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [subscriber.destination]) }
     }
 
-    /// Whether a recall has stopped the retry after a lost response. The event must stay unsettled to be sent again.
+    /// Whether the report says that a response was lost, and a handoff's recall has stopped the lane from retrying. The
+    /// event must then stay unsettled, so that it is sent again.
     package func isReplayRecalled(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> Bool {
         guard report.outcome == .unknown, let subscriber, subscriber.awaits(report.offer),
             let event = subscriber.underWay
@@ -18,12 +19,15 @@ extension KeyState {
         return event.isRecalled && isWanted(event, by: subscriber, now: now)
     }
 
-    /// Whether a fragile event (`StoredEvent.isFragile`) is still being delivered and cannot be put back.
+    /// Whether an alert or important event (`StoredEvent.isFragile`) is still being delivered, and its release cannot
+    /// be undone for the next owner (see `recordToPutBack`).
     package var isSendingFragile: Bool {
         unsettled.contains { $0.isFragile && $0.tally.outstanding > 0 && $0 !== recordToPutBack }
     }
 
-    /// The deferred record whose release can be undone: it has reached no device, and no later record has an intent.
+    /// The alert or important event whose release a handoff can undo, so that the next owner sends it in full; nil if
+    /// there is none. Its only subscriber's lane has deferred it, it has reached no device, and no later event has an
+    /// intent row.
     package var recordToPutBack: StoredEvent? {
         unsettled.first {
             ($0 === newest || $0 === protected) && intended <= $0.originalSequence && $0.tally.outstanding > 0
@@ -32,9 +36,10 @@ extension KeyState {
         }
     }
 
-    /// Whether a fragile record has a single subscriber, for which it, or an older record ahead of it, was deferred.
+    /// Whether an alert or important event has a single subscriber, whose lane has deferred it or an older event ahead
+    /// of it.
     ///
-    /// A record with several subscribers is left alone, because a recall would delay those that APNs does accept.
+    /// An event with several subscribers does not qualify, because a recall would delay those that APNs does accept.
     private func isPutOffForOnlySubscriber(_ event: StoredEvent) -> Bool {
         guard event.isFragile, event.tally.offered == 1, !event.wentToOthers, !event.isPassedOn,
             event.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.ticket == event.ticket })
@@ -58,7 +63,7 @@ extension KeyState {
     /// A later event would invalidate the tokens' `UnalertedRow`s, so it has to wait for the next owner.
     package var isLeavingWithAlert: Bool { newest.map { $0.isPassedOn && $0.isImportant } ?? false }
 
-    /// Whether a record was passed on that is newer than this event.
+    /// Whether a handoff has left an alert for the next owner to send that is newer than the event `originalSequence`.
     package func hasPassedOn(after originalSequence: UInt64) -> Bool {
         newest.map { $0.isPassedOn && $0.originalSequence > originalSequence } == true
             || protected.map { $0.isPassedOn && $0.originalSequence > originalSequence } == true
@@ -73,11 +78,11 @@ extension KeyState {
             && (event === newest || event === protected && holdsBack(event) && !event.stands)
     }
 
-    /// The alerts that can be passed on and have no outcome, the older one first.
+    /// The unsettled alerts that a handoff can leave for the next owner to send (`mayPassOn`), the older one first.
     package var unfinishedAlerts: [StoredEvent] { unsettled.filter(mayPassOn) }
 
-    /// Releases the loaded protected event to these tokens alone, because any other may show a newer state. Tokens that
-    /// register from now on skip it.
+    /// Releases `older`, the protected event that was loaded from storage, only to the tokens in `unalerted`. Any other
+    /// token may already show a newer state. Tokens that register from now on skip it.
     package func releaseLoaded(_ older: StoredEvent, onlyTo unalerted: [Subscriber], now: Moment) {
         for subscriber in audience(of: older) { subscriber.settledThrough = older.originalSequence }
         for subscriber in unalerted { subscriber.settledThrough = 0 }

@@ -6,8 +6,8 @@ import Wire
 
 /// Which instance of a key an event or a token belongs to, and whether an event is a repeat.
 extension KeyState {
-    /// How long after an end its instance's event IDs still count as repeats, even in events for the next instance, in
-    /// milliseconds. A producer that lost its connection resends every unacknowledged event.
+    /// For how long after an end the ended instance's event IDs are still treated as duplicates, even in events for the
+    /// next instance, in milliseconds. A producer that lost its connection resends every unacknowledged event.
     static let repetitionMilliseconds: Int64 = 60_000
 
     /// Whether the newest instance has ended.
@@ -38,14 +38,15 @@ extension KeyState {
         event.event == .update && !hasEnded && scheduledTime(now: now) != nil
     }
 
-    /// Whether phones may show the newest instance without an end on its way. An end from a backup is not sent.
+    /// Whether phones may still show the newest instance, with no end being sent to them. That includes an end that is
+    /// scheduled for later, or that came from a backup and so is never sent.
     package func needsEnd(now: Moment) -> Bool {
         newest.map { !$0.isEnd || $0.isRetired || scheduledEnd(now: now) != nil } ?? false
     }
 
-    /// The instance that an event is for, as far as the newest record decides that.
+    /// The result of `chooseInstance`: the instance that an event belongs to, or why it has none.
     package enum InstanceChoice {
-        /// The key has had no event yet.
+        /// The key has had no event yet, and this event begins the given instance.
         case first(UInt32)
         case running(UInt32)
         /// The event begins the instance after the one that has ended, or that it replaces.
@@ -67,7 +68,7 @@ extension KeyState {
             guard hasEnded, asked == newest + 1 else { return .refused(refusal(ofFuture: asked, after: newest)) }
             return .next(asked)
         }
-        // An end from a backup is not sent, and only its producer can tell whether devices still need it.
+        // Accept a second end if the first came from a backup and so is never sent. Devices may still need one.
         if hasEnded, event.event == .end, !event.mayBeginInstance, self.newest?.isRetired == true {
             return .running(newest)
         }
@@ -103,9 +104,9 @@ extension KeyState {
         return Fault(.badField, "\(cause) set `instance` to \(next)\(alternative)", at: "instance")
     }
 
-    /// The recent event with the same ID, unless the ID is free again: a new instance may reuse the event IDs of an
-    /// earlier one, such as "goal-1" in the next match. A start with `replace` never does, or a late retry would end
-    /// the run that has followed it.
+    /// The recent event that `event` duplicates, found by its ID; nil if there is none or the ID is free again. A new
+    /// instance may reuse the IDs of an earlier one, such as "goal-1" in the next match. A start with `replace` may
+    /// not, or a late retry of it would end the run that has followed.
     package func earlierEvent(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
         guard let known = recent.find(id: event.eventID, instance: event.instance) else { return nil }
         if event.replaces { return known }
@@ -119,7 +120,7 @@ extension KeyState {
         event.mayBeginInstance && !event.replaces && hasEnded && repetitionLeft(now: now) == 0
     }
 
-    /// How much of `repetitionMilliseconds` is left after the end that is the newest record.
+    /// For how many more milliseconds the ended instance's event IDs count as duplicates. `newest` must be its end.
     private func repetitionLeft(now: Moment) -> Int64 {
         guard let newest else { return 0 }
         if let at = newest.acceptedHereAt { return max(0, Self.repetitionMilliseconds - (now.bootMilliseconds - at)) }
@@ -143,7 +144,8 @@ extension KeyState {
         return asked == newest || hasEnded && asked > newest && asked - 1 == newest
     }
 
-    /// Before the first event, the key's instance is the highest that a token has registered for.
+    /// Notes that a token has registered for an instance. Until the key's first event, `instance` is the highest such
+    /// number.
     package func noteToken(of registered: UInt32) {
         if newest == nil { instance = max(instance, registered) }
     }
@@ -156,6 +158,7 @@ extension KeyState {
 }
 
 extension PublishInput {
-    /// Whether the event begins a new instance if the key has ended, without giving its number.
+    /// Whether the event begins the next instance if the key has ended: it is a start or has `begins`, and names no
+    /// instance.
     fileprivate var mayBeginInstance: Bool { (begins || event == .start) && instance == nil }
 }

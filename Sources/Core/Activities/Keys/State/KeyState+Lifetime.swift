@@ -9,7 +9,8 @@ extension KeyState {
     private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
     private static let replacedEndID: [UInt8] = Array("carillon-replaced".utf8)
 
-    /// Records that the key is in use until `notBefore`, which defaults to the time when its newest record is due.
+    /// Records that the key is used now, which postpones forgetting it. If `notBefore` (by default that of the newest
+    /// record) is in the future, the idle time counts from then.
     package func noteUse(now: Moment, notBefore: Int64?) {
         lifetime.noteUse(now: now, notBefore: notBefore ?? newest?.record.notBeforeMilliseconds)
     }
@@ -21,7 +22,7 @@ extension KeyState {
     /// Records a request to delete the key's channel. Returns false if it is too early for another one.
     package func requestDeletion(now: Moment) -> Bool { deletion.request(now: now) }
 
-    /// Moves the automatic end; nil cancels it.
+    /// Sets the time of the automatic end, in seconds since 1970; nil cancels it.
     package func setIdleEnd(atSeconds seconds: Int64?) {
         newest?.record.fields.lifecycle?.idleEndSeconds = seconds ?? 0
     }
@@ -32,7 +33,8 @@ extension KeyState {
         return seconds * 1000
     }
 
-    /// The automatic end. It repeats the last state, unless that was never to be shown.
+    /// Builds the end that the owner publishes when the instance has been idle for too long; nil if the key has no
+    /// lifecycle. It repeats the last state, unless that has expired unsent or is never to be sent again.
     package func makeIdleEnd(now: Moment) -> PublishInput? {
         guard let newest, let lifecycle = newest.record.lifecycle else { return nil }
         let payload = DismissalPayload(
@@ -43,7 +45,7 @@ extension KeyState {
             event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
     }
 
-    /// The end that takes the cards of the newest instance away before `start` replaces it.
+    /// Builds the end that dismisses the newest instance's cards at once, before `start` replaces that instance.
     package func makeEnd(replacedBy start: PublishInput, now: Moment) -> PublishInput {
         let shown: StoredEvent? = current.flatMap { $0.isDue(now: now) && !$0.isExpired(now: now) ? $0 : nil }
         let payload = DismissalPayload(state: shown.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
@@ -52,7 +54,8 @@ extension KeyState {
             event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
     }
 
-    /// The refusal's detail for an event that comes after the end.
+    /// The detail of the fault for an event that comes after the end. It explains an automatic end, and is empty for
+    /// any other.
     var endedDetail: String {
         if wasEndedByTimeline { return "instance \(instance) was ended by its timeline" }
         guard newest?.record.eventID == Self.idleEndID else { return "" }

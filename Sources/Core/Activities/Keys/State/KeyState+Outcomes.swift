@@ -4,7 +4,8 @@ import Wire
 
 /// Tracks the outcomes of a key's events, and how long its devices have lacked the newest state.
 extension KeyState {
-    /// Whether an event can be settled. If all its subscribers have left, a token that came later may yet take it.
+    /// Whether the event has all its results and can be settled. If all its subscribers have left, it stays open while
+    /// a token that registered later may still get it.
     package func maySettle(_ event: StoredEvent) -> Bool {
         guard event.hasResponse else { return false }
         guard event.areAllGone, event === newest || event === protected
@@ -12,14 +13,14 @@ extension KeyState {
         return !subscribers.hasTokensBehind(event.record.instance)
     }
 
-    /// Replaces an outcome that says "not delivered" with `unknown` if a request may have arrived after all.
+    /// Returns `unknown` instead of an `outcome` that says "not delivered" if a push may have arrived after all.
     ///
     /// That includes tokens that were reported dead, because a delivered `end` kills its own token. Other refusals
     /// remain failures, because operators need their reasons. A lost channel remains a failure too, because only a
     /// failed event is sent again and has its outcome corrected.
     package func allowingForLostResponses(_ outcome: EventOutcome, of event: StoredEvent) -> EventOutcome {
         let mayHaveArrived = event.mayHaveArrived || event.mayHaveLeftUnnoted
-        // An outcome does not wait for the responses for tokens that joined after the release.
+        // Pushes to tokens that joined after the release are not in the tally, and may have arrived too.
         if outcome == .expired || outcome == .superseded, mayHaveArrived || event.wentToOthers { return .unknown }
         guard mayHaveArrived, outcome.isFailure else { return outcome }
         return isChannel || event.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
@@ -34,7 +35,8 @@ extension KeyState {
         unsettled.remove(event)
     }
 
-    /// Changes the remembered outcome of a version. Returns false if it is no longer remembered.
+    /// Changes the outcome in `recent` of the event whose newest version is `sequence`. Returns false if that event is
+    /// no longer remembered.
     @discardableResult package func correctOutcome(of sequence: UInt64, _ outcome: EventOutcome) -> Bool {
         recent.settle(sequence, outcome)
     }
@@ -61,42 +63,45 @@ extension KeyState {
             isDemoted: event?.isDemoted ?? false)
     }
 
-    /// How many subscribers have no outcome for the last released event; all tokens if no event is on its way.
+    /// How many subscribers still have no result for the latest event that is being sent. If none is being sent, the
+    /// number of tokens of the newest instance.
     package var unservedCount: Int {
         unsettled.last { $0.tally.offered > 0 }.map { Int($0.tally.outstanding) } ?? tokenCount
     }
 
-    /// The reason for the latest deferral of an unsettled event. Newer events wait behind it, without reports of their
-    /// own.
+    /// Why a lane last deferred one of the key's unsettled events; nil if none is deferred. The reason also explains
+    /// newer events, which wait behind that one without reports of their own.
     package var deferral: String? { unsettled.last(where: \.isDeferred)?.deferral }
 
     /// Whether a lane has yet to report on any event.
     package var awaitsReports: Bool { unsettled.contains { $0.inLanes > 0 } }
 
-    /// Whether a lane may have any offer of the key, also one that counts for no receipt.
+    /// Whether any lane may hold an offer of this key, including offers to late subscribers that no receipt waits for.
     package var hasOffersUnderWay: Bool { awaitsReports || subscribers.all.contains { $0.underWay != nil } }
 
-    /// The recalled record that a lane has given back, and that is yet to be offered again.
+    /// An event that a lane gave back after a handoff's recall, and that this owner must still offer again before the
+    /// handoff; nil if there is none.
     package var pendingBeforeHandoff: StoredEvent? {
         pendingSubscribers.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
     }
 
     // MARK: The unsent mark
 
-    /// Sets the *unsent mark*, the time since which devices have lacked the newest state. Returns false if the mark is
-    /// already that old or older.
+    /// Sets `unsentSinceMilliseconds` (the *unsent mark*), the time since which devices have lacked the newest state.
+    /// Returns false, and changes nothing, if it is already that early or earlier.
     package func markUnsent(since milliseconds: Int64) -> Bool {
         if let known = unsentSinceMilliseconds, known <= milliseconds { return false }
         unsentSinceMilliseconds = milliseconds
         return true
     }
 
-    /// Moves the mark to the time when a scheduled event became due.
+    /// Moves `unsentSinceMilliseconds` to the time when a scheduled event became due.
     package func postponeUnsent(to milliseconds: Int64) { unsentSinceMilliseconds = milliseconds }
 
     package func clearUnsent() { unsentSinceMilliseconds = nil }
 
-    /// Clears the mark that a new token has set, if that token has left again. No event's outcome would clear it.
+    /// Clears `unsentSinceMilliseconds` if only a new token lacked the state, and that token has left again. No event's
+    /// outcome would clear it.
     func clearUnsentIfNobodyWaits() {
         guard let newest, newest.isReleased, newest.isSettled || newest.isUnoffered,
             !subscribers.hasTokensBehind(instance)
@@ -104,15 +109,16 @@ extension KeyState {
         unsentSinceMilliseconds = nil
     }
 
-    /// What an event's outcome did to the unsent mark.
+    /// How settling an event has changed `unsentSinceMilliseconds`.
     package enum UnsentChange {
         case unchanged
         case cleared
-        /// The mark was cleared for an older event, and is to be set again for the newest.
+        /// It was cleared for an older event, and the caller must set it to `since` for the newest, which is unsettled.
         case newestIsPending(since: Int64)
     }
 
-    /// Clears the unsent mark if the event that was just settled ends the devices' wait.
+    /// Clears `unsentSinceMilliseconds` if devices no longer wait for a state now that `event` is settled, and returns
+    /// what changed.
     package func clearUnsent(after event: StoredEvent, _ outcome: EventOutcome) -> UnsentChange {
         // APNs does not know the channel, so the devices lack the state until there is a channel again.
         if isChannel, event.tally.gone > 0, event.tally.accepted == 0 { return .unchanged }

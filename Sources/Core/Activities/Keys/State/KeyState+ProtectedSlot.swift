@@ -5,12 +5,12 @@ import LiveActivity
 
 /// Decides which record occupies the protected slot, `KeyState.protected`.
 extension KeyState {
-    /// How long a settled end keeps its slot for tokens that registered late, in milliseconds. This is a safety bound,
-    /// so that no key is blocked for ever.
+    /// For how long after its acceptance an end cannot be displaced from the protected slot, even if all tokens have
+    /// it, so that tokens which register late still get it. In milliseconds.
     private static let lateTokensMilliseconds: Int64 = 60_000
 
-    /// Whether a record waits for its release, for the outcome of its offers, or, as an end, for tokens that have no
-    /// other state to show.
+    /// Whether subscribers still need the event: it is unreleased, its offers lack results, or it is an end and tokens
+    /// of its instance have had no state yet.
     package func isAwaited(_ event: StoredEvent) -> Bool {
         !event.isReleased || !event.isSettled && event.tally.outstanding > 0
             || event.isEnd && subscribers.hasTokensBehind(event.record.instance)
@@ -19,7 +19,7 @@ extension KeyState {
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
     package var standing: StoredEvent? { protected?.stands == true ? protected : nil }
 
-    /// Ends the standing state, and returns its record.
+    /// Makes the `standing` record an ordinary protected one, and returns it; nil if there is none.
     package func endStanding() -> StoredEvent? {
         defer { protected?.stands = false }
         return standing
@@ -28,7 +28,7 @@ extension KeyState {
     /// The record that devices are to show now.
     package var current: StoredEvent? { standing ?? newest }
 
-    /// Whether the slot holds an end that must not be displaced yet.
+    /// Whether `protected` is an end that must not be displaced yet.
     private func holdsEnd(now: Moment) -> Bool {
         guard let protected, protected.isEnd else { return false }
         return protected.isUnsent || protected.inLanes > 0 || isPendingForLateTokens(protected, now: now)
@@ -44,14 +44,14 @@ extension KeyState {
         return end.heldSubscribers > 0 && !hasEnded || pendingSubscribers.contains { next(for: $0, now: now) === end }
     }
 
-    /// Whether the record in the slot has yet to be handed to a lane for some subscriber.
+    /// Whether `protected` is unexpired and has yet to be handed to the lane of some subscriber.
     private func holdsUnsent(now: Moment) -> Bool {
         guard let protected, !protected.isExpired(now: now) else { return false }
         return protected.isUnsent
     }
 
-    /// Whether the record in the slot has reached one provider's subscribers, and waits only in the other's lanes. It
-    /// then gives way, so that a slow provider costs the other no event.
+    /// Whether `protected` has reached all subscribers of one provider (APNs or FCM), and waits at most in the other's
+    /// lanes. It then gives up its slot, so that a slow provider does not cost the other an event.
     private func waitsForOneProvider(now: Moment) -> Bool {
         guard let protected, !holdsUnsent(now: now) else { return false }
         var isDone: ByProvider<Bool?> = ByProvider { _ in nil }
@@ -79,7 +79,7 @@ extension KeyState {
     package func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
         if isOvertaken(by: next, now: now) { return .replaced }
-        // Otherwise only a new instance can follow an end, so one that is scheduled for later is kept and sent early.
+        // An event that is not due yet is dropped, except an end: a new instance follows it, so it is sent early.
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
         let stands = next.waits(now) && old.record.event == .update && next.audience == nil
         guard stands || old.needsProtectedSlot && isAwaited(old) else { return .replaced }
@@ -113,9 +113,10 @@ extension KeyState {
         for subscriber in audience(of: held) { markPending(subscriber, now: now) }
     }
 
-    /// The reason to refuse an event for now, or nil if there is none.
+    /// Why the event must be refused for now; nil if it can be accepted.
     ///
-    /// An event is refused if it would displace a record that must be kept while the protected slot is occupied.
+    /// It is refused if it would displace a newest record that must be kept, while `protected` holds another that must
+    /// be too.
     package func protectedSlotConflict(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
         guard let protected, !protected.yieldsProtectedSlot, let newest else { return nil }
         if beginsInstance {
@@ -132,14 +133,16 @@ extension KeyState {
 }
 
 extension PublishInput {
-    /// Whether it is an update that is protected from conflation by its alert alone.
+    /// Whether the event is an update that only its alert protects from conflation: it is not `important`, and
+    /// `conflates` is off.
     var keepsAlert: Bool { event == .update && layout.hasAlert && !important && !conflates }
 
-    /// Whether its alert replaces an older one. Offers of the older alert that are already in lanes are still sent.
+    /// Whether this event's alert replaces that of `older`, which is protected only by its alert. Offers of `older`
+    /// that are already in lanes are still sent.
     package func replacesAlert(_ older: StoredEvent, _ now: Moment) -> Bool {
         keepsAlert && !waits(now) && older.yieldsProtectedSlot
     }
 
-    /// Whether it is not to be sent yet.
+    /// Whether the event is scheduled for a time after `now`.
     package func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .min) > now.wallMilliseconds }
 }

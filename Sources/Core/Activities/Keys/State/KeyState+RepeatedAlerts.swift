@@ -9,17 +9,19 @@ import LiveActivity
 /// phones would see its state only after all plain updates. Android phones ignore a timestamp that they have already
 /// seen, so the next owner can safely send the alert to all of them.
 extension KeyState {
-    /// How far a renewed timestamp may lie after the alert's due time to prove that no earlier one was sent. A
-    /// timestamp that was sent is renewed only once it is stale, which takes longer.
+    /// If an alert's renewed timestamp is at most this many seconds after its due time, the alert was never sent with
+    /// an earlier one. A timestamp that was sent is renewed only once it is stale, which takes longer.
     private static let renewalSecondsMax: Int64 = TimestampRules.secondsOldMax - 2
 
-    /// Whether the alert needs a row when a newer record replaces it.
+    /// Whether an alert for Android phones must be stored when it moves to the protected slot, so that the next owner
+    /// can repeat it after a failover.
     func isWorthRepeating(_ alert: StoredEvent) -> Bool {
         alert.record.layout.hasAlert && alert.acceptedHereAt != nil && !alert.isStart
             && subscribers.count(of: alert.record.instance, at: .fcm) > 0
     }
 
-    /// The subscribers that get a loaded alert again; none if its timestamp could take a phone back to an older state.
+    /// The Android subscribers that get an alert again after it was loaded in a failover. Empty if its timestamp could
+    /// take a phone back to an older state.
     package func subscribersToRepeat(_ alert: StoredEvent, now: Moment) -> [Subscriber] {
         let (timestamp, dueAt): (Int64, Int64) = (alert.record.timestampSeconds, alert.record.dueAtMilliseconds)
         guard let newest, !newest.isStart, !newest.record.layout.hasAlert, holdsBack(alert), !alert.stands,

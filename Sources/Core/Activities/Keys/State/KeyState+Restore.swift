@@ -29,7 +29,8 @@ extension KeyState {
         lifetime.noteUse(stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min))
     }
 
-    /// Loads the protected event. Later versions and timestamps will exceed its own.
+    /// Loads the record of the protected slot. The key's later versions and timestamps will be higher than this
+    /// record's.
     package func restoreProtected(_ record: EventRecord) {
         guard newest != nil else { return }
         lastSequence = max(lastSequence, record.version.sequence)
@@ -54,7 +55,7 @@ extension KeyState {
         lastSequence = max(lastSequence, start.sequence)
     }
 
-    /// Loads a start from an export. Returns whether it is among the recent events, whose rows have then changed.
+    /// Loads a start from an export. Returns whether it is in `recent`, which has then changed and must be written.
     package func restore(importedStart start: StoredEvent, outcome: EventOutcome, replacing known: StoredEvent?) -> Bool
     {
         start.isSettled = outcome.isFinal
@@ -65,7 +66,8 @@ extension KeyState {
         return true
     }
 
-    /// Makes the newest record wait for its time again, if it has never left because it is not yet due.
+    /// Schedules the loaded newest record again, if it is not due yet and was never sent. A loaded protected update
+    /// then remains the current state until that time.
     package func resumeSchedule(now: Moment) {
         guard let newest, let due = newest.record.notBeforeMilliseconds, due > now.wallMilliseconds,
             recent.isPending(newest.sequence), !hasIntent(for: newest)
@@ -74,7 +76,8 @@ extension KeyState {
         if let protected { protected.stands = protected.record.event == .update }
     }
 
-    /// Gives the newest instance a ticket of its own, because the other loaded record is of an earlier one.
+    /// Gives the newest instance its own lane ticket (see `Tickets`). Call it if the loaded protected record belongs to
+    /// an earlier instance.
     package func resumeInstance(ticket: UInt64) {
         tickets.renew(ticket)
         newest?.ticket = ticket
@@ -86,7 +89,7 @@ extension KeyState {
         if instance > 1 { formerRepeatsUntil = now.bootMilliseconds + Self.repetitionMilliseconds }
     }
 
-    /// Removes the older of the loaded records, before any subscriber waits for it.
+    /// Removes and returns the loaded protected record. Call it only before any subscriber waits for that record.
     package func takeLoadedProtected() -> StoredEvent? { protected.take() }
 
     /// Whether the loaded protected record should still be sent.
@@ -115,21 +118,21 @@ extension KeyState {
 
     /// Whether a loaded record is settled.
     ///
-    /// If it is no longer among the recent events, a protected record counts as unsettled unless it stands, because
-    /// settling would have deleted its row.
+    /// If `recent` no longer has its outcome, the newest or standing record counts as settled. Any other protected
+    /// record counts as unsettled, because settling would have deleted its row.
     private func isLoadedSettled(_ event: StoredEvent) -> Bool {
         recent.outcome(ofSequence: event.sequence)?.isFinal ?? (event === newest || event.stands)
     }
 
-    /// Resumes the loaded records that have no outcome. Other events without one become `unknown`, since they may have
-    /// been sent. Returns whether there were any of those.
+    /// Adds the loaded records without an outcome to `unsettled`. Other events in `recent` that have no outcome become
+    /// `unknown`, since they may have been sent. Returns whether any became `unknown`.
     package func resumeEvents(mutant: Mutant? = nil) -> Bool {
         for case let event? in [protected, newest] where !event.isPushToStart {
             if isLoadedSettled(event) {
                 (event.isSettled, event.release) = (true, 0)
                 event.isSettledExpired = recent.outcome(ofSequence: event.sequence) == .expired
             } else {
-                // An intent that was not taken back says that a former owner may have sent the record.
+                // If the intent row covers the record, a former owner may have sent it.
                 event.mayHaveArrived = hasIntent(for: event)
                 let isStillToCome = event.dueAtMilliseconds > .min
                 event.mayHaveLeftUnnoted =

@@ -5,7 +5,7 @@ package import Wire
 
 /// How subscribers join and leave a key.
 extension KeyState {
-    /// Initializes a subscriber's progress from the key's two records.
+    /// Initializes a subscriber's progress from `protected` and `newest`.
     ///
     /// A record that may have been sent already is marked as sent, so that the subscriber gets it without its alert.
     /// With `hasSettled`, the subscriber does not get released records at all.
@@ -30,7 +30,7 @@ extension KeyState {
         markPending(subscriber, now: now)
     }
 
-    /// Takes a subscriber out of use. Events that it was still waiting for count it as gone.
+    /// Stops all offers to a subscriber that is leaving. Events that it was still waiting for count it as `gone`.
     func dismiss(_ subscriber: Subscriber, now: Moment) {
         for case let event? in [protected, newest] where event.waitingCount > 0 && event.counts(subscriber) {
             if isWanted(event, by: subscriber, now: now), !subscriber.hasUnderWay(event) { event.tally.gone += 1 }
@@ -38,7 +38,7 @@ extension KeyState {
         subscriber.finishOffer(mayHaveArrived: true)
         subscriber.settledThrough = .max
         guard subscriber.isPending else { return }
-        // Subscribers that have left must not fill the list while the key waits for its turn.
+        // Purge `pendingSubscribers` once most have left, or it could keep growing while the key waits for its turn.
         dismissedCount += 1
         if 2 * dismissedCount > pendingSubscribers.count { takePendingSubscribers(nil, now: now) }
     }
@@ -58,7 +58,8 @@ extension KeyState {
 
     package func setBehind(_ token: Subscriber, _ isBehind: Bool) { subscribers.setBehind(token, isBehind) }
 
-    /// The finished instance whose tokens the caller must remove to make room for those of `next`, if any.
+    /// If the key already has tokens of too many instances, returns the finished instance whose tokens the caller must
+    /// remove to make room for those of `next`. Otherwise nil.
     package func evictInstance(for next: UInt32) -> UInt32? {
         subscribers.evictInstance(for: next, newest: instance, ending: protected?.record.instance)
     }
@@ -90,7 +91,7 @@ extension KeyState {
             return destinations.contains(channel.destination) && (!startsAfresh || isAwaited)
         }
         for channel in subscribers.channels where !kept.contains(where: { $0 === channel }) {
-            // The response to this offer will not correct the outcome any more.
+            // The channel is dismissed with an offer in flight, which may arrive although no report will say so.
             if wasRefused, channel.underWay === current { current?.mayHaveArrived = true }
             dismiss(channel, now: now)
         }
@@ -106,8 +107,8 @@ extension KeyState {
         }
     }
 
-    /// Sets the destinations of one automatic channel of an activity. With `repeats`, a destination that already has
-    /// the current state is added as a new subscriber, and so gets it again.
+    /// Sets the subscribers that stand for `key`, a channel that Carillon created for this activity. With `repeats`,
+    /// one that already has the current state is replaced by a new subscriber, and so gets that state again.
     package func setChannels(_ wanted: [Subscriber], of key: Key, repeats: Bool, now: Moment) {
         let former: [Subscriber] = subscribers.channels.filter { ($0 as? ChannelSubscriber)?.key == key }
         let kept: [Subscriber] = wanted.map { fresh in

@@ -26,7 +26,8 @@ extension KeyState {
     /// When the owner publishes an event of its own. An instance is not idle while it has a pending entry.
     package var timerMilliseconds: Int64? { nextEntryMilliseconds ?? idleEndMilliseconds }
 
-    /// Returns the row that is to be written; nil if the key neither had nor gets a timeline.
+    /// Replaces the key's timeline, or removes it with nil. Returns the row or deletion to write; nil if the key
+    /// neither had nor gets a timeline.
     package func setTimeline(_ timeline: StoredTimeline?) -> RowContent? {
         guard timeline != nil || timelineRow != nil else { return nil }
         let row: RowContent = row(.timeline, timeline?.stored)
@@ -34,7 +35,7 @@ extension KeyState {
         return row
     }
 
-    /// Loads a row that is known to be well-formed.
+    /// Loads the timeline's row, which must be well-formed. It is ignored if the key has no event.
     package func restore(timeline row: RowContent) {
         if newest != nil { timelineRow = row.bytes }
     }

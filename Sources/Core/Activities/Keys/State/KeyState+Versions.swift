@@ -68,8 +68,9 @@ extension KeyState {
         return lastSequence
     }
 
-    /// Gives an unsent newest record the timestamp of the unsent alert that it displaces, or timestamps would run
-    /// ahead of the clock. Returns the timestamp that this frees.
+    /// Gives the newest record, if it was never sent, the timestamp `displaced` of an unsent alert that it replaces.
+    /// This keeps timestamps from running ahead of the clock. Returns the record's former timestamp, now unused, or nil
+    /// if nothing changed.
     package func inheritTimestamp(ofAlert displaced: Int64) -> Int64? {
         guard let newest, let unused = newest.unusedTimestamp else { return nil }
         if protected?.isTooOld == true { newest.isTooOld = true }
@@ -77,7 +78,8 @@ extension KeyState {
         return unused
     }
 
-    /// The timestamp of an end for a removed token. The token gets no later push, so the timestamp is not consumed.
+    /// The timestamp for an end that is sent to a token being removed. The token gets no later push, so the key's next
+    /// event may use the same timestamp.
     package func dismissalTimestamp(now: Moment) -> Int64 { timestamps.preview(.next, clockSeconds: now.wallSeconds) }
 
     private var startRule: KeyTimestamps.Rule {
@@ -87,7 +89,8 @@ extension KeyState {
     /// The timestamp of a start that is sent now. `noteStart` issues it, and must follow before the key changes.
     package func startTimestamp(now: Moment) -> Int64 { timestamps.preview(startRule, clockSeconds: now.wallSeconds) }
 
-    /// Issues the timestamp of a start that is sent with the state of the event `carried`.
+    /// Issues the timestamp of a start that is being sent. `carried` is the `originalSequence` of the event whose state
+    /// the start contains.
     ///
     /// Events that must still appear after the start are marked to get a higher timestamp. So is `omitted`, whose state
     /// did not fit into the start.
@@ -98,7 +101,8 @@ extension KeyState {
         }
     }
 
-    /// Like `noteStart`, for the starts of a former owner, the last of which was sent at `milliseconds`.
+    /// Accounts for the starts that a former owner sent up to `milliseconds` (since 1970). Later timestamps will exceed
+    /// theirs, and unsettled events whose timestamps do not are marked to get a fresh one.
     package func resumeStarts(sentUpTo milliseconds: Int64) {
         let timestamp: Int64 = milliseconds / 1000 - 1
         timestamps.resume(after: timestamp)

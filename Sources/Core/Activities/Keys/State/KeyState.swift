@@ -33,7 +33,7 @@ package final class KeyState {
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
     package internal(set) var stem: KeyStem
-    /// The producer that created the key; empty if a restart found only tokens.
+    /// The name of the producer that created the key. Empty if the key was loaded from token rows alone.
     package internal(set) var creator: [UInt8] = []
     package internal(set) var tickets: Tickets
     private var rare: Rare?
@@ -60,7 +60,7 @@ package final class KeyState {
     package internal(set) var offerCount: UInt64 = 0
     /// When the newest record was last released, in milliseconds since 1970.
     package internal(set) var releasedAtMilliseconds = Int64.min
-    /// The batch that the last offer waited for.
+    /// The number of the write batch whose commit the key's latest offer had to wait for.
     package private(set) var offeredBatch: UInt64 = 0
 
     // The fields of odd sizes come last, in groups that fill whole words, so that a key fits into 224 bytes
@@ -69,13 +69,13 @@ package final class KeyState {
     package internal(set) var lifetime = Lifetime()
     package let shard: UInt16
     package internal(set) var account: Account
-    /// True once its shard has moved away. `TokenTable` then hides its tokens.
+    /// True once the key's shard has moved to another node. `TokenTable` then hides the key's tokens.
     package internal(set) var hasLeft = false
 
     /// The turn that was requested from `Admission`, so that a fast producer does not cause a request per event.
     var asked: Turn?
 
-    /// Since when the devices lack the newest state, in milliseconds since boot.
+    /// The time since which devices have lacked the newest state, in milliseconds since boot; nil while they do not.
     package internal(set) var unsentSinceMilliseconds: Int64?
     /// False once the key is forgotten or its shard has moved away.
     package private(set) var isUsed = true
@@ -105,7 +105,7 @@ package final class KeyState {
     /// The key as it is encoded in its rows.
     package var rowKey: [UInt8] { Array(stem.bytes) }
 
-    /// A row that is stored under the key alone; nil makes a tombstone.
+    /// Builds a row of this `kind` whose row key is just this key's name. A nil `value` deletes the row.
     func row(_ kind: StoredKind, _ value: [UInt8]?) -> RowContent {
         RowContent(kind: kind.rawValue, joining: stem.bytes, value?[...])
     }
@@ -117,7 +117,8 @@ package final class KeyState {
         return row
     }
 
-    /// Makes the row of a record that is not the newest.
+    /// Builds the row (`StoredKind.beside`) of an event other than the newest. The event's record then shares that
+    /// row's bytes.
     package func moveIntoProtectedRow(_ event: StoredEvent) -> RowContent {
         var none: RecentEvents = RecentEvents()
         return event.record.moveIntoRow(.beside, key: stem.bytes, recent: &none)
@@ -126,30 +127,31 @@ package final class KeyState {
     /// The key of the newest instance, as shown in messages and responses.
     package var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
 
-    /// Whether the key is that of a channel which cannot be sent to now.
+    /// Whether this is a channel key that has no live APNs channel to send to.
     package var lacksChannel: Bool { isChannel && subscribers.channels.isEmpty }
 
     /// The tickets by which lanes may know the key.
     package var ticketsInLanes: [UInt64] { newest == nil ? [] : tickets.all }
 
-    /// Returns the batch that an offer must wait for, at least `batch`. On a slow disk an earlier record may still wait
-    /// for its intent, and the offer must not pass it.
+    /// Returns the write batch whose commit a new offer must wait for: `batch`, or that of the previous offer if it is
+    /// later. On a slow disk an earlier offer may still wait for its intent row, and must not be overtaken.
     @discardableResult package func queueOffer(after batch: UInt64) -> UInt64 {
         offeredBatch = max(offeredBatch, batch)
         return offeredBatch
     }
 
-    /// Numbers a new offer.
+    /// Advances `offerCount`, and returns it as the number of a new offer.
     @discardableResult package func numberOffer() -> UInt64 {
         offerCount += 1
         return offerCount
     }
 
-    /// Drops the key's records. Its tokens stay until their rows are deleted, which may take many turns.
+    /// Marks the key as no longer used, and drops its records. Its tokens stay until their rows are deleted, which may
+    /// take many turns.
     package func vacate() {
         isUsed = false
         (newest, protected, unsettled, pendingSubscribers, asked) = (nil, nil, UnsettledEvents(), [], nil)
-        // Queues may hold a vacated key for hours, and it must not hold its last payload.
+        // Queues may refer to this key for hours, so stop sharing the row that holds its last payload.
         stem.unshare()
         (recent, timelineRow) = (RecentEvents(), nil)
         unsentSinceMilliseconds = nil
@@ -180,7 +182,7 @@ package final class KeyState {
         set { madeRare().deletion = newValue }
     }
 
-    /// Nil unless the key is a part of a split activity.
+    /// The key's role in a split activity, as the activity itself or as a partition; nil if it is not split.
     package internal(set) var share: AudienceShare? {
         get { rare?.share }
         set { madeRare().share = newValue }
@@ -196,7 +198,7 @@ package final class KeyState {
 /// Key states are compared by identity, so that they can index tables of what only few keys have.
 extension KeyState: Hashable, Comparable {
     package static func == (left: KeyState, right: KeyState) -> Bool { left === right }
-    /// The order in which the keys were made here.
+    /// Orders keys by when they were created in this node's memory.
     package static func < (left: KeyState, right: KeyState) -> Bool { left.tickets.first < right.tickets.first }
     package func hash(into hasher: inout Hasher) { hasher.combine(tickets.first) }
 }

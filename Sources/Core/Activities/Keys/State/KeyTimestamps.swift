@@ -1,16 +1,17 @@
 /// The timestamps of one key, in seconds since 1970. A phone drops a push whose timestamp is not above the last one, so
 /// the order of a key's states depends on `issue`.
 package struct KeyTimestamps {
-    /// How a timestamp relates to the earlier ones (rule S1). None is behind the clock, except that of a start.
+    /// How a new timestamp is chosen (rule S1 in Docs/Internals/Architecture.md). It is never behind the clock, except
+    /// for a start.
     package enum Rule: Equatable {
-        /// Above all earlier ones.
+        /// A timestamp above all that the key has issued.
         case next
         /// Reuses a timestamp that was never sent, so that a fast producer does not run ahead of the clock.
         case reusing(Int64)
-        /// Like `reusing`, when no higher timestamp was sent either. Those become free again.
+        /// Like `reusing`, for when no higher timestamp was sent either. The higher ones can then be issued again.
         case rewinding(to: Int64)
-        /// Below every timestamp that is unsent or still to be issued. A start thus consumes none, however long it
-        /// takes to reach its audience, and phones accept the update that follows.
+        /// For a start: one second below the lowest timestamp that an unsent or future event can get. A start thus uses
+        /// up no timestamp, however long it takes to reach its audience, and phones accept the update that follows.
         case start(lowestUnsent: Int64?)
 
         package init(unused: Int64?) { self = unused.map(Rule.reusing) ?? .next }

@@ -3,7 +3,8 @@ package import CarillonPrimitives
 
 /// When a key was last used, which decides when it is forgotten.
 package struct Lifetime: Sendable {
-    /// The last event or registration in milliseconds: since boot if `wasUsedHere`, else since 1970, from stored rows.
+    /// The time of the last event or registration, in milliseconds. It counts from boot if `wasUsedHere`, and otherwise
+    /// from 1970, as loaded from a row.
     private var usedAt = Int64.min
     package private(set) var wasUsedHere = false
     /// Whether an age check is scheduled in `Retention.aging`.
@@ -14,7 +15,7 @@ package struct Lifetime: Sendable {
         wasUsedHere ? max(0, now.bootMilliseconds - usedAt) : now.age(ofStored: usedAt)
     }
 
-    /// Records an event or a registration. A scheduled event counts from when it is due, unless it is replaced.
+    /// Records an event or a registration as the key's last use. For a scheduled event, the time of use is `notBefore`.
     mutating func noteUse(now: Moment, notBefore: Int64?) {
         let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
         usedAt = now.bootMilliseconds + wait
@@ -27,18 +28,19 @@ package struct Lifetime: Sendable {
     }
 }
 
-/// The requests to the coordinator to delete a key's channel.
+/// Tracks when an owner last asked the coordinator to delete a key's ended channel.
 package struct ChannelDeletion: Sendable {
-    /// The least time between two requests, in milliseconds. Events are refused while one is under way, and the
-    /// coordinator may turn it down.
+    /// The least time between two requests to delete the channel, in milliseconds. They must be rare, because the key's
+    /// events are refused while one is under way, and the coordinator may turn it down.
     private static let intervalMilliseconds: Int64 = 3_600_000
-    /// How long a request may be under way.
+    /// For how long after a request the coordinator is assumed to be deleting the channel.
     private static let underWayMilliseconds: Int64 = 10_000
 
     /// When the coordinator was last asked, in milliseconds since boot.
     private var requestedAt: Int64?
 
-    /// Records a request. Returns false if it is too early for another one.
+    /// Records that the coordinator is asked to delete the channel. Returns false, and records nothing, if the last
+    /// request was within `intervalMilliseconds`.
     mutating func request(now: Moment) -> Bool {
         if let last = requestedAt, now.bootMilliseconds - last < Self.intervalMilliseconds { return false }
         requestedAt = now.bootMilliseconds

@@ -1,11 +1,14 @@
 /// The *tickets* of a key: the numbers that identify it to `Admission` and to the lanes.
 package struct Tickets: Sendable {
-    /// How many tickets of earlier instances are kept. A next instance waits for the ends before it, so lanes hold few.
+    /// How many tickets of earlier instances are kept. Lanes hold few of them, because a new instance waits until the
+    /// earlier ends are sent.
     private static let formerMax = 64
 
-    /// Identifies the key to `Admission`. Lower tickets with the same slot belong to a key that was forgotten.
+    /// The ticket that the key was created with, which identifies it to `Admission`. Lower tickets with the same
+    /// `KeyTable` slot belong to a key that was forgotten.
     package let first: UInt64
-    /// The tickets after the first, oldest first. Lanes held up by APNs may still contain the ends of their instances.
+    /// The tickets issued after `first`, one for each new instance, oldest first. Old ones are kept because lanes that
+    /// APNs holds up may still contain the ends of their instances.
     private var later: [UInt64] = []
 
     init(first: UInt64) { self.first = first }

@@ -1,9 +1,10 @@
-/// How old `aps.timestamp` may get, in whole seconds. `KeyTimestamps` issues it.
+/// The limit on the age of a push's `aps.timestamp`. `KeyTimestamps` issues the timestamps.
 package enum TimestampRules {
     /// How old a timestamp may be when its record is sent, in seconds (rules S2 and S3).
     static let secondsOldMax: Int64 = 10
 
-    /// Rules S2 and S3: whether a record must have a fresh timestamp before it is sent.
+    /// Whether a timestamp is older than `secondsOldMax`, so that its record needs a fresh one before it is sent (rules
+    /// S2 and S3).
     package static func isStale(_ timestamp: Int64, clockSeconds: Int64) -> Bool {
         clockSeconds - timestamp > secondsOldMax
     }

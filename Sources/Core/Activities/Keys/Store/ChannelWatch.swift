@@ -4,17 +4,18 @@ package import Wire
 
 /// Tracks which channels APNs has lost and which were replaced recently. Every node sees all channels.
 package struct ChannelWatch: Sendable {
-    /// How long a replacement is reported, in milliseconds. Apps need time to subscribe to the new channel.
+    /// For how long after its replacement a channel is reported as a problem, in milliseconds. Apps need time to
+    /// subscribe to the new channel.
     static let replacedMilliseconds: Int64 = 3_600_000
     /// Most replaced channels that are remembered; the oldest is dropped first.
     private static let replacedMax = 1_000
 
-    /// How often the coordinator is told of a channel that APNs does not know, in milliseconds.
+    /// The interval at which the coordinator is told again of channels that APNs did not know, in milliseconds.
     private static let reminderMilliseconds: Int64 = 30_000
 
     private struct Note: Sendable {
         var app: UInt16
-        /// In milliseconds since boot.
+        /// When the channel was seen to be lost or replaced, in milliseconds since boot.
         var at: Int64
     }
 
@@ -40,7 +41,8 @@ package struct ChannelWatch: Sendable {
     }
 
     mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
-        // Other changes, as by a repeated `create`, do not show that the coordinator has checked the channel.
+        // Only a new revision, state or ID shows that the coordinator has checked the channel. A repeated `create` does
+        // not.
         let isSame = entry?.revision == former?.revision && entry?.state == former?.state
         if !isSame || entry?.channelID != former?.channelID { suspected[key] = nil }
         guard let entry else {

@@ -23,10 +23,10 @@ package final class KeyStore {
 
     private var now: Moment { context.now }
 
-    /// Keys in memory.
+    /// How many activities and channels this node has in memory.
     package var keyCount: Int { states.count }
 
-    /// The channels of the cluster, by the name of their app.
+    /// How many channels the cluster has, by app name.
     package var channelCounts: [String: Int] { channels.countsByApp }
 
     /// Whether the channel exists and takes events.
@@ -35,7 +35,7 @@ package final class KeyStore {
     /// Whether the events of some key go to this APNs channel.
     package func servesChannel(_ channel: Destination) -> Bool { channels.serves(channel) }
 
-    /// Makes a new key; nil when the node is full or does not own the key's shard.
+    /// Creates the state of a new key. Returns nil if the node has `keysMax` keys or does not own the key's shard.
     package func makeKeyState(_ key: Key, app: UInt16) -> KeyState? {
         let shard = context.shards.shard(of: key)
         guard states.count < context.settings.keysMax || context.mutant == .namesBeyondLimit, context.shards.owns(shard)
@@ -55,7 +55,8 @@ package final class KeyStore {
         return keyState
     }
 
-    /// The refusal for a producer that has reached its limit of keys on this node; nil below the limit.
+    /// The fault for a producer that has already created its limit of `most` keys on this node; nil if it may create
+    /// another.
     package func refusalToBegin(_ producer: [UInt8], _ most: Int) -> Fault? {
         guard context.shards.hasReached(most, states.countsByCreator[producer]) else { return nil }
         return Fault(
@@ -79,12 +80,13 @@ package final class KeyStore {
         return (key, app)
     }
 
-    /// The state that a row's key stands for in this shard.
+    /// The state of the key that `rowKey` encodes; nil unless that key is in memory and belongs to `shard`.
     package func keyState(stored rowKey: [UInt8], in shard: UInt16) -> KeyState? {
         key(stored: rowKey).flatMap { states[$0.key] }.flatMap { $0.shard == shard ? $0 : nil }
     }
 
-    /// Finds or makes a stored key. `keysMax` does not apply, since the key was already acknowledged.
+    /// Finds or creates the state of the key that `rowKey` encodes. Nil if the key is invalid, or of an unknown app or
+    /// another shard. `keysMax` does not apply, since a stored key was already acknowledged.
     package func keyState(for rowKey: [UInt8], in shard: UInt16) -> KeyState? {
         guard let (key, app) = key(stored: rowKey) else { return nil }
         if let known = states[key] { return known.shard == shard ? known : nil }
@@ -95,10 +97,10 @@ package final class KeyStore {
 
     package func states(in shard: UInt16) -> [KeyState] { byShard[Int(shard)].keyStates }
 
-    /// Takes a key that is being forgotten off its shard's list.
+    /// Removes a key that is being forgotten from its shard's list of keys (`ShardKeys`).
     package func unlist(_ keyState: KeyState) { byShard[Int(keyState.shard)].forget(keyState, now: now) }
 
-    /// Empties the list of a shard that was given up, and returns its keys.
+    /// Removes and returns all keys in the list of a shard that this node has given up.
     package func unlistAll(in shard: UInt16) -> [KeyState] {
         defer { byShard[Int(shard)] = ShardKeys() }
         return states(in: shard)
@@ -118,7 +120,7 @@ package final class KeyStore {
 
     package func makeTicket(for keyState: KeyState) -> UInt64 { states.makeTicket(for: keyState) }
 
-    /// Returns false if the key has a creator already.
+    /// Records the producer that created the key. Returns false if one is recorded already.
     package func setCreator(_ producer: [UInt8], of keyState: KeyState) -> Bool {
         states.setCreator(producer, of: keyState)
     }
@@ -135,7 +137,8 @@ package final class KeyStore {
         context.outbox.emit(.channelLost(key))
     }
 
-    /// Repeats the reports that the coordinator has not acted on.
+    /// Tells the coordinator again about channels that APNs did not know and that it has not checked yet, if a reminder
+    /// is due.
     package func repeatLostChannels() {
         for key in channels.watch.takeReminders(now: now.bootMilliseconds) { context.outbox.emit(.channelLost(key)) }
     }

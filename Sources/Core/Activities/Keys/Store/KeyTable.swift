@@ -12,11 +12,11 @@ package import Wire
 ///
 /// It is a class, because a lookup in a struct would first copy all of its fields.
 package final class KeyTable {
-    /// The keys by the slots in their tickets.
+    /// The keys, indexed by slot (the low half of each of their tickets). A free slot is nil.
     package private(set) var slots: [KeyState?] = []
     /// How many keys each producer has created. After a restart a key counts against its last publisher.
     private(set) var countsByCreator = Holdings()
-    /// Finds a slot by the key's stem.
+    /// Finds a key's slot by the hash of its app, kind and name.
     private var index = HashIndex()
     private var freeSlots: [Int] = []
     private var lastSerial: UInt64 = 0

@@ -6,7 +6,7 @@ import CarillonRows
 /// Writes the rows of keys. Records and outcomes are encoded only at the end of a turn, so a key that changes many
 /// times in it costs one row.
 package final class KeyWriter {
-    /// When the outcomes get a batch of their own if no other row has come, in milliseconds since boot.
+    /// When unwritten outcomes are flushed even if there are no other rows to write, in milliseconds since boot.
     package private(set) var settlementDeadline: Int64 = .max
     private var records: [KeyState] = []
     private var settlements: [KeyState] = []
@@ -20,7 +20,7 @@ package final class KeyWriter {
 
     private var now: Moment { context.now }
 
-    /// The newest record of a key is to be written in this batch.
+    /// Schedules the key's newest record to be written at the end of this turn.
     package func touchRecord(_ keyState: KeyState) {
         keyState.newest?.batch = context.buffer.batchNumber
         context.shards.noteWrite(to: keyState.shard, batch: context.buffer.batchNumber)
@@ -29,8 +29,8 @@ package final class KeyWriter {
         records.append(keyState)
     }
 
-    /// Writes the protected event, if it is of use after a restart. Its offers wait for this batch anyway,
-    /// which holds the newest record's row.
+    /// Writes the row of the key's protected event, if it needs one (`isStored`). Either way, its offers wait for this
+    /// batch, which also holds the newest record's row.
     package func writeProtected(_ keyState: KeyState) {
         guard let protected = keyState.protected else { return }
         protected.batch = context.buffer.batchNumber
@@ -40,7 +40,7 @@ package final class KeyWriter {
         if protected.isReleased, !keyState.hasIntent(for: protected) { writeIntent(for: protected, of: keyState) }
     }
 
-    /// Records that the event may have been sent.
+    /// Writes the key's intent row, which says that this event and earlier ones may have been sent.
     package func writeIntent(for event: StoredEvent, of keyState: KeyState) {
         keyState.intended = event.originalSequence
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: event.originalSequence))
@@ -58,7 +58,7 @@ package final class KeyWriter {
         settlements.append(keyState)
     }
 
-    /// Emits an effect once everything that is known of a key is committed, its outcomes too.
+    /// Emits an effect once all changes to the key are committed, including outcomes that were waiting to be written.
     package func afterWrites(of keyState: KeyState, _ effect: OwnerEffect) {
         awaitSettlement(of: keyState)
         context.buffer.afterWrites(keyState.shard, effect)
@@ -71,7 +71,7 @@ package final class KeyWriter {
         hurrySettlements()
     }
 
-    /// The node is about to stop, so no outcome waits to be written any more.
+    /// Makes outcomes be written without delay from now on, because the node is about to stop.
     package func prepareToStop() {
         isStopping = true
         hurrySettlements()
@@ -95,7 +95,8 @@ package final class KeyWriter {
     }
 
     private func encodeNames() {
-        // Settlements go first, while `recordIsDirty` still shows which can be skipped: a record's row includes them.
+        // Outcomes go first. A key with `recordIsDirty` needs no settlement row, because its record's row has the
+        // outcomes.
         for keyState in settlements {
             keyState.settlementIsDirty = false
             guard keyState.isUsed, !keyState.recordIsDirty else { continue }

@@ -7,7 +7,7 @@ package import Wire
 /// The channels of the whole cluster, as this node has learned them from the coordinator's log.
 package struct KnownChannels {
     package var watch = ChannelWatch()
-    /// How many there are, by the name of their app.
+    /// How many channels the cluster has, by app name.
     private(set) var countsByApp: [String: Int] = [:]
     package private(set) var entries: [Key: ChannelEntry] = [:]
     /// How many keys send their events to each APNs channel.
@@ -15,7 +15,7 @@ package struct KnownChannels {
 
     package subscript(key: Key) -> ChannelEntry? { entries[key] }
 
-    /// `now` is in milliseconds since boot.
+    /// Stores the catalogue's entry for a channel, or removes it with nil. `now` is in milliseconds since boot.
     mutating func set(_ key: Key, to entry: ChannelEntry?, now: Int64) {
         watch.note(key, from: entries[key], to: entry, now: now)
         if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }
@@ -37,8 +37,9 @@ package struct KnownChannels {
         }
     }
 
-    /// Goes on reporting the channel of an adopted key if APNs did not know it for the current state. The former
-    /// owner's report may have been lost, and after an `end` no later event would make another.
+    /// Marks a loaded key's channels as suspected if its current event failed with `ChannelNotRegistered`, so that the
+    /// coordinator is told again. The former owner's report may have been lost, and after an `end` no later event would
+    /// cause another.
     mutating func resumeSuspicion(of keyState: KeyState, now: Moment) {
         guard keyState.isChannel, let current = keyState.current, !current.isExpired(now: now),
             keyState.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
@@ -55,7 +56,8 @@ package struct KnownChannels {
         return entries[keyState.key].map { $0.state != .deleting } ?? false
     }
 
-    /// The key's channel, and those that it had before and that devices may follow; none unless it is live.
+    /// The APNs channels that get the key's events: its current one, and the former ones that still exist. Empty unless
+    /// the channel is live.
     package func destinations(of key: Key, app: UInt16) -> [Destination] {
         guard let entry = entries[key], entry.state == .live, let id = entry.channelID else { return [] }
         return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }

@@ -3,13 +3,13 @@ import CarillonPrimitives
 
 /// The keys of one owned shard.
 struct ShardKeys {
-    /// A forgotten key's timestamp is not kept if it is more than this many seconds ahead of the clock. Forgetting a
-    /// key is thus the way to recover from a timestamp far in the future.
+    /// A forgotten key's last timestamp counts for `forgottenTimestamp` only if it is at most this many seconds ahead
+    /// of the clock. Forgetting a key is thus the way to recover from a timestamp far in the future.
     private static let keptTimestampLead: Int64 = 20
 
     private(set) var keyStates: [KeyState] = []
-    /// The highest timestamp of the keys forgotten here. A phone may still show such a key, and would drop the first
-    /// state after the key is reused if it had the same timestamp.
+    /// The highest timestamp of the shard's forgotten keys. New keys continue above it, because a phone may still show
+    /// a forgotten key, and would drop a state for the reused name that has the same timestamp.
     private var forgottenTimestamp: Int64 = 0
 
     /// Lists a new key, whose timestamps continue after those of the forgotten keys.

@@ -6,7 +6,7 @@ package final class ChannelSubscriber: Subscriber {
     /// The channel's name in the catalog.
     package let key: Key
     package let account: Account
-    /// Whether it is the second channel of its instance, which gets no alerts.
+    /// Whether this is the instance's second channel, for muted devices, which gets the events without their alerts.
     package var isMuted: Bool { key.isOfMutedChannel }
 
     package init(_ destination: Destination, key: Key, account: Account, instance: UInt32, since: UInt64) {
@@ -17,12 +17,14 @@ package final class ChannelSubscriber: Subscriber {
 }
 
 extension Key {
-    /// Ends the name of an automatic channel without alerts. The name of the other ends in a hexadecimal ID.
+    /// The suffix of the name of an activity's channel for muted devices. The name of its normal channel ends in a
+    /// hexadecimal ID.
     package static let mutedSuffix: String = "/muted"
 
     package var isOfMutedChannel: Bool { name.hasSuffix(Self.mutedSuffix) }
 
-    /// Whether it has the form `auto/ACTIVITY/ID`. A producer's own channel may begin with `auto/` too.
+    /// Whether the name has the form `auto/ACTIVITY/ID`, perhaps with `mutedSuffix`, as the channels do that Carillon
+    /// creates for activities. The prefix is not enough, because a producer's own channel may begin with `auto/` too.
     package var isOfAutomaticChannel: Bool {
         let parts: [Substring] = name.split(separator: "/").dropLast(isOfMutedChannel ? 1 : 0)
         return name.hasPrefix("auto/") && parts.last.map { $0.count >= 10 && UInt64($0, radix: 16) != nil } == true

@@ -20,7 +20,7 @@ package class Subscriber {
     package final class Flight {
         let storedEvent: StoredEvent
         let number: UInt64
-        /// What `sent` returns to if the offer certainly did not arrive.
+        /// The subscriber's `sent` before this offer. It is restored if the offer certainly did not arrive.
         let sentBefore: UInt64
 
         init(storedEvent: StoredEvent, number: UInt64, sentBefore: UInt64) {
@@ -34,32 +34,37 @@ package class Subscriber {
 
         static var forestallsStart: Marks { Marks(rawValue: 1) }
         static var hadLowPriority: Marks { Marks(rawValue: 2) }
-        /// The event at `sent` is pending, or was last offered, as a repeat.
+        /// The event at `sent` was already delivered, and is pending or was last offered as a repeat (see `rewind`).
         static var repeats: Marks { Marks(rawValue: 4) }
     }
 
-    /// Where pushes go. For a `TokenEntry` it must point into the token's row, and moves when that is rewritten.
+    /// The token or channel that pushes go to. For a `TokenEntry` it must share the bytes of the token's row, and so is
+    /// replaced whenever that row is rewritten.
     package internal(set) final var destination: Destination
     private var marks: Marks = []
     /// The key's `offerCount` when the subscriber joined.
     package let since: UInt64
-    /// The subscriber needs no event up to this one: APNs has given a final response, or a newer event has overtaken
-    /// it.
+    /// The `originalSequence` of the last event that the subscriber no longer needs, because APNs has given a final
+    /// response or a newer event has overtaken it.
     package internal(set) final var settledThrough: UInt64 = 0
-    /// Events up to this one may have arrived, so they are not sent with an alert again, and no older one may follow.
+    /// The `originalSequence` of the last event that may have reached the subscriber. That event is not sent with its
+    /// alert again, and no older one may follow it.
     package internal(set) final var sent: UInt64 = 0
     private var flight: Flight?
-    /// The caller that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for it.
+    /// A hash of the producer that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for
+    /// it.
     package internal(set) final var registrant: UInt32 = 0
     /// The subscriber's index among the tokens of its instance.
     var position: Int32 = 0
     /// The instance whose records it gets; nil for a subscriber of a channel key, which gets those of every instance.
     package let instance: UInt32?
-    /// Whether `flight` counts in `StoredEvent.heldSubscribers`.
+    /// Whether newer offers may have to wait for the one in `flight`. While true, the subscriber is counted in that
+    /// event's `heldSubscribers`.
     private var holds = false
     /// Whether it is in `KeyState.pendingSubscribers`.
     var isPending = false
-    /// Whether a row says that the token has received no state since it registered, or lacks a passed-on alert.
+    /// Whether a `StoredKind.behind` row says that the token has got no state since it registered, or lacks an alert
+    /// that a handoff passed on.
     ///
     /// After a load, subscribers without such a row are assumed to have every settled record.
     package internal(set) final var isBehind = false
@@ -70,15 +75,15 @@ package class Subscriber {
         self.since = since
     }
 
-    /// Whether it was taken out of use by `KeyState.dismiss`.
+    /// Whether `KeyState.dismiss` has stopped all offers to the subscriber.
     var hasLeft: Bool { settledThrough == .max }
 
-    /// Whether the record is meant for this subscriber at all.
+    /// Whether the event is an update or end of an instance that this subscriber follows.
     package final func follows(_ event: StoredEvent) -> Bool {
         !event.isStart && (instance == nil || instance == event.record.instance)
     }
 
-    /// Whether it has not had the record, and would not go back to an older state by getting it.
+    /// Whether the subscriber still needs the event, and would not go back to an older state by getting it.
     package final func lacks(_ event: StoredEvent) -> Bool {
         settledThrough < event.originalSequence && sent <= event.originalSequence && follows(event)
     }
@@ -87,7 +92,8 @@ package class Subscriber {
 
     package final func markSent(upTo event: UInt64) { sent = event }
 
-    /// Lets the subscriber get the events that it lacks with their alerts. None of them may have arrived before.
+    /// Resets `sent`, so that the subscriber gets the events that it lacks with their alerts. Call it only if none of
+    /// them can have arrived.
     package final func allowAlerts() { sent = 0 }
 
     /// Whether the token registered with an explicit instance above 1, which proves that its phone already has that
@@ -98,7 +104,7 @@ package class Subscriber {
 
     // MARK: Repeats
 
-    /// Whether its latest offer had priority 5.
+    /// Whether the subscriber's latest offer had priority 5.
     package final var hadLowPriority: Bool { marks.contains(.hadLowPriority) }
 
     package final func needsRepeat(_ event: StoredEvent) -> Bool {
@@ -120,15 +126,16 @@ package class Subscriber {
 
     // MARK: Offers
 
-    /// The record of the latest offer, while its lane has that.
+    /// The event of the subscriber's latest offer; nil once its lane has given the final report.
     package final var underWay: StoredEvent? { flight?.storedEvent }
 
     package final func hasUnderWay(_ event: StoredEvent) -> Bool { flight?.storedEvent === event }
 
-    /// Whether a newer offer would replace this record in the subscriber's lane.
+    /// Whether the subscriber's lane has `event` and has not given way, so that a newer offer could replace it there.
     func isHeld(by event: StoredEvent) -> Bool { hasUnderWay(event) && holds }
 
-    /// Whether no earlier offer can have delivered this record or a newer one.
+    /// Whether neither `event` nor a newer one can have reached the subscriber, apart from an offer of `event` that is
+    /// still in its lane.
     package final func isNew(to event: StoredEvent) -> Bool {
         guard let flight, flight.storedEvent === event else { return sent < event.originalSequence }
         return flight.sentBefore < event.originalSequence
@@ -137,7 +144,8 @@ package class Subscriber {
     /// Whether a report is about the latest offer.
     func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
 
-    /// Records an offer to this subscriber. `shared` is the flight of the previous subscriber of the same offer.
+    /// Records an offer to this subscriber. Pass the same `shared` for all subscribers of one offer, so that they can
+    /// reuse one `Flight`.
     package final func noteOffer(of event: StoredEvent, number: UInt64, sharing shared: inout Flight?) {
         giveWay()
         if shared?.sentBefore != sent { shared = Flight(storedEvent: event, number: number, sentBefore: sent) }
@@ -147,14 +155,15 @@ package class Subscriber {
         sent = event.originalSequence
     }
 
-    /// Lets newer records be offered although the lane still has this one.
+    /// Lets newer events be offered to the subscriber, although its lane still has the latest offer.
     package final func giveWay() {
         guard holds else { return }
         holds = false
         flight?.storedEvent.heldSubscribers -= 1
     }
 
-    /// The lane is done with the latest offer.
+    /// Ends the latest offer after its lane's final report. If it cannot have arrived, `sent` returns to its earlier
+    /// value.
     func finishOffer(mayHaveArrived: Bool) {
         giveWay()
         if !mayHaveArrived, let before = flight?.sentBefore { sent = before }
@@ -163,8 +172,8 @@ package class Subscriber {
 }
 
 extension [Subscriber] {
-    /// The subscribers in an order for sending. If a timestamp becomes stale before the last of them is reached, those
-    /// that were left out come first with the next event.
+    /// The subscribers sorted by `sent`, lowest first. If an event's timestamp becomes stale before all are reached,
+    /// those that were left out thus come first with the next event.
     package var furthestBehindFirst: [Subscriber] {
         guard contains(where: { $0.sent != self[0].sent }) else { return self }
         return Dictionary(grouping: self, by: \.sent).sorted { $0.key < $1.key }.flatMap(\.value)

@@ -14,17 +14,18 @@ package struct Subscribers {
         /// How many of the tokens are FCM's.
         var fcmCount: Int32 = 0
         var tokens: [Subscriber] = []
-        /// How many of them are behind.
+        /// How many of the tokens have `Subscriber.isBehind` set, because they lack the state.
         var behindCount = 0
-        /// Whether its tokens are being forgotten.
+        /// Whether `evictInstance` has chosen this instance, so that its tokens are being removed.
         var isLeaving = false
     }
 
     /// The maximum number of a key's instances whose tokens are kept.
     private static let groupsMax = 8
 
-    /// For a channel key, its APNs channel followed by former ones that devices may still follow; empty while the
-    /// channel is not live. For an activity, the channels that were created for its instances.
+    /// The subscribers that are channels. For a channel key: its APNs channel and then former ones that devices may
+    /// still follow, or none while the channel is not live. For an activity: the channels that were created for its
+    /// instances.
     package var channels: [Subscriber] = []
     private var groups: [Group] = []
 

@@ -7,11 +7,12 @@ package import Wire
 /// A registered update token. Its destination points into its stored row, from which it also reads its user, its device
 /// and its time.
 package final class TokenEntry: Subscriber {
-    /// A token's fields that are not in its row. The tokens of a producer share one object, and copy it on write.
+    /// A token's fields that are not in its row. All tokens of a producer share one `Notes`, until a token changes a
+    /// field and gets its own copy.
     package final class Notes {
         package struct Fields {
             let producer: [UInt8]
-            /// Set once the token has been registered again.
+            /// When the token was first registered. Nil until a second registration overwrites that time in its row.
             var followsSinceMilliseconds: Int64?
             var disputedSequence: UInt64 = 0
             var rejection: RejectionRecord?
@@ -30,13 +31,13 @@ package final class TokenEntry: Subscriber {
         }
 
         let fields: Fields
-        /// The shared notes that these are a changed copy of.
+        /// The producer's shared `Notes` that this is a changed copy of; nil if this is the shared one.
         let original: Notes?
 
         package init(_ fields: Fields, original: Notes? = nil) { (self.fields, self.original) = (fields, original) }
     }
 
-    /// The token's key. The two form a reference cycle, which `TokenTable` breaks.
+    /// The activity that the token subscribes to. The two form a reference cycle, which `TokenTable` breaks.
     package let keyState: KeyState
     private var notes: Notes
 
@@ -47,14 +48,15 @@ package final class TokenEntry: Subscriber {
         super.init(destination, instance: instance, since: keyState.offerCount)
     }
 
-    /// The row as the shard's table has it.
+    /// The token's encoded row, whose bytes the shard's table shares.
     package var stored: RowContent {
         RowContent(
             kind: StoredKind.token.rawValue, storage: destination.storage, keyCount: destination.addressRange.upperBound
         )
     }
 
-    /// Points into another copy of its row, so that its own can be freed. Any other row is ignored.
+    /// Makes the token use the bytes of `row`, so that its own copy can be freed. Does nothing unless `row` equals
+    /// `stored`.
     package func move(intoEqual row: RowContent) {
         if row == stored { destination = destination.moved(into: row) }
     }
@@ -83,7 +85,8 @@ package final class TokenEntry: Subscriber {
 
     package func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
 
-    /// Renews the registration, which overrides APNs reports that the token was dead at an earlier time.
+    /// Sets the token's registration time to now, and its environment if one is given. Reports from APNs that the token
+    /// was dead at an earlier time then no longer apply.
     package func renew(now: Moment, environment: Destination.Environment? = nil) {
         var row = row
         note { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
@@ -98,7 +101,8 @@ package final class TokenEntry: Subscriber {
         destination = destination.moved(into: row.stored(key: stored.key))
     }
 
-    /// Reads the user and the device in place, for a pass over a whole audience.
+    /// The token's user and device, read from its row without decoding the rest. It is cheap enough for a pass over a
+    /// whole audience.
     package var deviceParts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) {
         let bytes: [UInt8] = destination.storage.array
         let activity: Range<Int> = bytes.field(at: destination.addressRange.upperBound + 1)
@@ -108,7 +112,8 @@ package final class TokenEntry: Subscriber {
 
     // MARK: What few tokens have
 
-    /// The key's `lastSequence` when APNs first reported the token dead as of a time before its registration; else 0.
+    /// The key's `lastSequence` when APNs first reported the token dead as of a time before its registration, which
+    /// makes the report doubtful. 0 if there was no such report.
     package var disputedSequence: UInt64 {
         get { notes.fields.disputedSequence }
         set { note { $0.disputedSequence = newValue } }
@@ -124,12 +129,14 @@ package final class TokenEntry: Subscriber {
         var fields = notes.fields
         change(&fields)
         let shared = notes.original ?? notes
-        // All tokens of an app may be on trial at once, so those that pass return to the shared notes.
+        // Go back to the shared `Notes` when nothing differs, because all of an app's tokens may have had a copy for a
+        // retry.
         notes = fields.arePlain ? shared : Notes(fields, original: shared)
     }
 }
 
-/// The device that a token of an instance belongs to: a new token of the same device replaces it.
+/// Identifies the device that has an update token for one instance of an activity. A new token with the same
+/// `TokenOwner` replaces the old one.
 package struct TokenOwner: Hashable {
     package var keyState: KeyState
     package var instance: UInt32

@@ -3,11 +3,11 @@ import Wire
 
 /// The stored form of the link between an instance of an activity and the channel that was created for it.
 package struct ActivityChannelRow: Hashable {
-    /// `Key.nameBytes`.
+    /// The activity's key, encoded as `Key.nameBytes`.
     package var activity: [UInt8] = []
-    /// 0 once the activity is forgotten.
+    /// The instance that the channel was created for; 0 once the activity is forgotten.
     package var instance: UInt32 = 0
-    /// In milliseconds since 1970.
+    /// When the link was created, in milliseconds since 1970.
     package var createdAt: Int64 = 0
     package var deleteAt: Int64?
 

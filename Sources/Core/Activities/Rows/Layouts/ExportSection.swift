@@ -1,10 +1,12 @@
 package import Wire
 
-/// A list of an export that may span many pages. `record` returns nil for an entry that is left out.
+/// One list of records in an export, which may span many pages. `record` returns the entry at an index, or nil if that
+/// entry is left out.
 package struct ExportSection {
     package let id: UInt64
     package let count: Int
-    /// Lists that remove an entry by moving their last one into its slot are read from the end, so that none is missed.
+    /// Whether the export reads the list from its end. A list that removes an entry by moving its last one into the gap
+    /// must be read that way, or an entry could be missed.
     package var isReadBackward: Bool = true
     package let record: (Int) -> TransferRecord?
 

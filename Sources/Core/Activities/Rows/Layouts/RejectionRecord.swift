@@ -1,10 +1,10 @@
 package import CarillonActivityTypes
 import Wire
 
-/// The details of a token's refusal. They are stored in a row of their own, beside the token's.
+/// Why and when APNs refused an update token. It is stored in a row of its own, under the same key as the token's row.
 package struct RejectionRecord: Hashable, Sendable {
-    /// First byte of the stored form. The row shares the kind `behind`, where the single byte 1 marks a token that is
-    /// behind.
+    /// The row's first byte. It distinguishes the row from others of the kind `StoredKind.behind`, such as the single
+    /// byte 1 that marks a token which lacks the current state.
     static let layoutVersion: UInt8 = 2
 
     package var fault: TokenFault

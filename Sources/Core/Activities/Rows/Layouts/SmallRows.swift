@@ -1,21 +1,22 @@
 package import CarillonActivityTypes
 import Wire
 
-/// The stored forms of an alert's intent and of outcomes. They are small rows separate from the record, so that
-/// changing them does not rewrite a payload.
+/// Encodes and decodes a key's intent row (which alerts may have been sent) and its settlement row (its events'
+/// outcomes). They are separate from the record's row, so that changing them does not rewrite a payload.
 package enum SmallRows {
-    /// Version of both layouts.
+    /// The layout version of both the intent row and the settlement row.
     static let layoutVersion: UInt8 = 1
 
     package typealias Settled = (sequence: UInt64, outcome: EventOutcome)
 
-    /// An intent: alerts of events up to `originalSequence` may have been handed to APNs.
+    /// Encodes an intent row, which says that the events up to `originalSequence` may have been handed to APNs.
     package static func encodeIntent(originalSequence: UInt64) -> [UInt8] {
         var originalSequence = originalSequence
         return Coder.encode { codeIntent(&originalSequence, &$0) }
     }
 
-    /// Decodes an intent; nil if the bytes are invalid.
+    /// Decodes an intent row to the `originalSequence` of the last event that may have been sent; nil if it is
+    /// malformed.
     package static func decodeIntent(_ bytes: [UInt8]) -> UInt64? {
         var originalSequence: UInt64 = 0
         return Coder.decode(bytes) { codeIntent(&originalSequence, &$0) } ? originalSequence : nil
@@ -26,8 +27,9 @@ package enum SmallRows {
         coder.field(&originalSequence)
     }
 
-    /// Encodes the final outcomes among the recent events, by sequence. Those that the row of `record` already has are
-    /// left out, unless their sequence is above the record's, of which nothing else is stored.
+    /// Encodes a settlement row: the sequence and outcome of each settled event in `recent`. Outcomes that the row of
+    /// `record` already has are left out. Those with a sequence above the record's are always kept, because no other
+    /// row shows that the sequence was used.
     package static func encodeSettlement(_ recent: RecentEvents, beyond record: EventRecord? = nil) -> [UInt8] {
         let items = recent.outcomes(
             missingFrom: record?.recent ?? RecentEvents(), orAbove: record?.version.sequence ?? 0)
@@ -40,7 +42,7 @@ package enum SmallRows {
         }
     }
 
-    /// Decodes outcomes; nil if the bytes are invalid.
+    /// Decodes a settlement row to the sequence and outcome of each event; nil if it is malformed.
     package static func decodeSettlement(_ bytes: [UInt8]) -> [Settled]? {
         var settled: [Settled] = []
         let isValid = Coder.decode(bytes) { coder in

@@ -1,9 +1,10 @@
 import CarillonCoreTypes
 
-/// When a device was sent a start, and the activity's shard. The times move with their shard.
+/// The time of one start that was sent to a device, for the hourly limit. `shard` is that of the started activity,
+/// whose owner stores the time.
 package struct StartTime: Hashable, Sendable {
     package var shard: UInt16
-    /// In milliseconds since 1970.
+    /// When the start was sent, in milliseconds since 1970.
     package var milliseconds: Int64
     /// A hash of the producer that published the start; 0 if unknown.
     package var producer: UInt32

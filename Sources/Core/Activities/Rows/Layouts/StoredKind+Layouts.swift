@@ -3,7 +3,8 @@ package import CarillonCoreTypes
 import Wire
 
 extension StoredKind {
-    /// The highest version of this kind's layout. The codecs of higher layers take theirs from here.
+    /// The highest layout version of this kind of row that this release can read. The row encoders of higher layers
+    /// take their version from here.
     package var newestLayout: UInt8 {
         switch self {
         case .record, .beside: EventRecordFields.lifecycleLayoutVersion

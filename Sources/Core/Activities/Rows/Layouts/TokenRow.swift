@@ -3,28 +3,27 @@ import CarillonCoreTypes
 package import CarillonDelivery
 package import Wire
 
-/// The stored form of a registered token.
+/// The stored form of a registered update token.
 package struct TokenRow: Hashable {
-    /// Version of the layout.
     static let layoutVersion: UInt8 = 2
     /// Longest token in characters.
     package static let addressBytesMax = 512
 
-    /// `Key.nameBytes` of the activity.
+    /// The key of the activity that the token subscribes to, encoded as `Key.nameBytes`.
     package var activity: [UInt8]
     package var instance: UInt32
     package var registeredAtMilliseconds: Int64
     package var user: [UInt8]
     package var device: [UInt8]
-    /// Why it is in quarantine; nil when it is in use.
+    /// Why the token is in quarantine; nil while it is in use.
     package var fault: TokenFault?
     package var environment: Destination.Environment?
-    /// Whether the card was renewed, so that the token only awaits its end.
+    /// Whether a renewal has replaced the token's card, so that the token is kept only to be sent an end.
     package var isReplaced: Bool = false
     /// The producer that registered the token on this node; not stored.
     package var producer: [UInt8] = []
 
-    /// The row's key: kind, app, token.
+    /// Encodes the key of a token's row: the token's kind, the app's name and the token itself.
     package static func key(_ destination: Destination, app: String) -> [UInt8] {
         var (kind, app, address) = (destination.kind, app, destination.address)
         return Coder.encode { codeKey(&kind, &app, &address, &$0) }
@@ -60,7 +59,7 @@ package struct TokenRow: Hashable {
         return Coder.encode { copy.code(&$0) }
     }
 
-    /// The whole row.
+    /// The complete row, with `key` and the encoded value.
     package func stored(key: [UInt8]) -> RowContent {
         RowContent(kind: StoredKind.token.rawValue, key: key, value: bytes)
     }
@@ -96,7 +95,7 @@ package struct TokenRow: Hashable {
 }
 
 extension Destination {
-    /// The same token with its address in its row, whose key ends with it.
+    /// An equal destination that reads the token's bytes from the end of `row`'s key, instead of holding its own copy.
     package func moved(into row: RowContent) -> Destination {
         Destination(kind: kind, app: app, address: row.keyCount - addressRange.count..<row.keyCount, in: row.storage)
             .with(environment)

@@ -3,19 +3,22 @@ import Wire
 
 /// Records that an alert has certainly not reached a token, although the key's intent row says that it may have.
 ///
-/// The row has the kind `behind`. A release that does not know this layout reads it as the plain "behind" mark: it
-/// sends the state without the alert and then deletes the row. Such a release never sends the alert of an event with an
-/// intent, so the row stays true.
+/// The row has the kind `StoredKind.behind`. A release that does not know this layout takes it to mean only that the
+/// token lacks the state: it sends the state without the alert, and then deletes the row. Such a release never sends
+/// the alert of an event with an intent, so the row stays true.
 package struct UnalertedRow: Hashable, Sendable {
-    /// First byte of the stored form. The plain mark has 1, and a `RejectionRecord` 2.
+    /// The row's first byte. Other rows of the kind `StoredKind.behind` begin with 1 (the token lacks the state) or 2
+    /// (a `RejectionRecord`).
     static let layoutVersion: UInt8 = 3
 
     private var originalSequence: UInt64 = 0
-    /// A forgotten key numbers its events anew, so `originalSequence` alone could be that of another event.
+    /// When the alert's event was accepted. It identifies the event together with `originalSequence`, which starts over
+    /// if the key is forgotten and used again.
     private var acceptedAtMilliseconds: Int64 = 0
     /// Whether APNs had accepted a push for the token before.
     package private(set) var wasServed = false
-    /// The writer's epoch if the alert is in the protected slot, and 0 if it is the newest record.
+    /// If the alert is in the key's protected slot, the epoch of the owner that wrote this row. 0 if it is the newest
+    /// record.
     private var epoch: UInt64 = 0
 
     package init(_ record: EventRecord, wasServed: Bool, protectedIn epoch: UInt64 = 0) {
@@ -28,8 +31,9 @@ package struct UnalertedRow: Hashable, Sendable {
         originalSequence == record.originalSequence && acceptedAtMilliseconds == record.acceptedAtMilliseconds
     }
 
-    /// Whether the token has certainly been sent no newer state either. Only the very next owner can know that: one in
-    /// between may have sent the newest record and crashed before it had changed any row.
+    /// For an alert in the protected slot: whether the owner of epoch `present` can be sure that the token was not sent
+    /// a newer state either. Only the very next owner can, because one in between may have sent the newest record and
+    /// crashed before it changed any row.
     package func holdsForProtected(in present: UInt64) -> Bool { epoch > 0 && present <= epoch &+ 1 }
 
     package var bytes: [UInt8] {

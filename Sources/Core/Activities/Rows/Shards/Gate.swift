@@ -11,7 +11,7 @@ import Wire
 /// - `waiting` has exactly the shards whose queue is not empty, and `Queue.position` is each one's index in it.
 /// - `count` is the total length of all queues, and `stuckCount` that of the stuck shards' queues.
 struct Gate: Sendable {
-    /// The shard that an effect has to wait for after the first one.
+    /// For an effect that depends on two shards: the commit that it waits for after that of its first shard.
     struct Second: Sendable {
         var shard: UInt16
         var batch: UInt64
@@ -22,7 +22,7 @@ struct Gate: Sendable {
     private struct Item: Sendable {
         var batch: UInt64
         var next: Int32
-        /// Nil in a free slot of the pool.
+        /// The held effect; nil while this slot of the pool is free.
         var effect: OwnerEffect?
         var second: Second?
     }
@@ -33,14 +33,15 @@ struct Gate: Sendable {
         var count = 0
         /// The shard's index in `waiting`; -1 while the queue is empty.
         var position = -1
-        /// How many checks in a row have found effects waiting, with no commit in between.
+        /// How many consecutive calls of `watch`, a second apart, have found effects waiting with no commit in between.
         var looks = 0
 
         var isStuck: Bool { looks == Gate.looksMax }
     }
 
-    /// A shard is stuck after five to six seconds, by which time the gateway has timed out its first request. The gate
-    /// counts checks instead of time, so that a pause of the process counts as one second at most.
+    /// After this many checks without a commit, a shard counts as stuck. That takes five to six seconds, by which time
+    /// the gateway has timed out its first request. Checks are counted instead of time, so that a pause of the process
+    /// counts as one second at most.
     private static let looksMax = 6
     private static let lookMilliseconds: Int64 = 1_000
 
@@ -49,14 +50,14 @@ struct Gate: Sendable {
     private var queues = [Queue](repeating: Queue(), count: Int(Shard.registry) + 1)
     /// Shards whose queue is not empty.
     private var waiting: [UInt16] = []
-    /// Effects in all queues.
+    /// How many effects are held, over all shards.
     private(set) var count = 0
-    /// Those of them that wait for stuck shards.
+    /// How many of the held effects wait for stuck shards (see `isStuck`).
     private(set) var stuckCount = 0
-    /// When the next check is due, in milliseconds since boot.
+    /// When `watch` next checks for stuck shards, in milliseconds since boot.
     private var lookAt = Int64.min
 
-    /// Effects that wait for one shard.
+    /// How many effects wait for a commit of the shard.
     func count(of shard: UInt16) -> Int { queues[Int(shard)].count }
 
     /// The effects that wait for one shard, in order.
@@ -65,7 +66,7 @@ struct Gate: Sendable {
             .compactMap { items[Int($0)].effect }
     }
 
-    /// Whether effects wait for the shard and it has committed nothing for a long time.
+    /// Whether effects have been waiting for the shard for about six seconds, without any commit.
     func isStuck(_ shard: UInt16) -> Bool { queues[Int(shard)].isStuck }
 
     /// Checks for stuck shards about once a second. It needs no timer, because a node's other parts cause enough turns.
@@ -89,7 +90,8 @@ struct Gate: Sendable {
         if queues[number].isStuck { stuckCount += change }
     }
 
-    /// Holds an effect until `batch` is committed, or until the batch of the effect before it if that is later.
+    /// Holds an effect until the shard has committed `batch`. It never overtakes effects that are already held for the
+    /// shard.
     mutating func hold(_ effect: consuming OwnerEffect, _ shard: UInt16, until batch: UInt64, second: Second? = nil) {
         let number = Int(shard)
         let last = queues[number].last
@@ -129,8 +131,8 @@ struct Gate: Sendable {
         unused = -1
     }
 
-    /// Emits the effects that wait for the shard's batches up to `batch`. Those that also wait for a second shard go to
-    /// `seconds`.
+    /// Moves the effects that wait for the shard's batches up to `batch` into `effects`. Those that also wait for a
+    /// second shard go into `seconds` instead.
     mutating func open(
         _ shard: UInt16, upTo batch: UInt64, into effects: inout [OwnerEffect],
         seconds: inout [(effect: OwnerEffect, second: Second)]
@@ -154,7 +156,7 @@ struct Gate: Sendable {
         closeQueue(number)
     }
 
-    /// Takes everything out of a shard's queue.
+    /// Removes and returns all effects that wait for the shard.
     mutating func takeAll(_ shard: UInt16) -> [OwnerEffect] {
         var taken: [OwnerEffect] = []
         var seconds: [(effect: OwnerEffect, second: Second)] = []

@@ -13,7 +13,7 @@ package import Wire
 package final class OwnedShards {
     /// How many nodes share the shards, including nodes that are down.
     package var membersCount = 1
-    /// How often a shard was adopted or finished loading.
+    /// How many times `open` was called, that is, a shard was adopted or finished loading.
     package private(set) var openCount: Int = 0
     package private(set) var shardSeed: (UInt64, UInt64)
     private var states = [OwnedShardState](repeating: OwnedShardState(), count: Int(Shard.registry) + 1)
@@ -34,7 +34,6 @@ package final class OwnedShards {
         shardSeed = seed
     }
 
-    /// The shard of a key.
     package func shard(of key: Key) -> UInt16 { Wire.shard(of: key, seed: shardSeed) }
 
     /// Whether this node owns the shard. It may still be loading; see `serves`.
@@ -43,8 +42,8 @@ package final class OwnedShards {
     /// Whether all of the shard's writes are committed.
     package func isCommitted(_ shard: UInt16) -> Bool { states[Int(shard)].written <= states[Int(shard)].committed }
 
-    /// Whether a producer's `count` has reached its limit `most`. The limit assumes an even share of the shards, so it
-    /// grows in proportion while this node also serves the shards of nodes that are down.
+    /// Whether a producer's `count` on this node has reached the per-node limit `most`. The limit assumes an even share
+    /// of the shards, and is scaled up while this node owns more, as when other nodes are down.
     package func hasReached(_ most: Int, _ count: Int) -> Bool {
         guard count >= most else { return false }
         let share = Int(Shard.count)
@@ -54,7 +53,8 @@ package final class OwnedShards {
     /// Whether the shard is owned and all its rows are loaded.
     package func serves(_ shard: UInt16) -> Bool { owns(shard) && !states[Int(shard)].isReadAhead }
 
-    /// Takes ownership of a shard, or ends its read-ahead. Returns whether its rows are to be loaded.
+    /// Takes ownership of a shard, or marks one as served whose tokens were read ahead. Returns whether the adoption's
+    /// rows are to be loaded, which is false if the shard is already served.
     package func open(_ adoption: Adoption) -> Bool {
         guard Int(adoption.shard) < states.count else { return false }
         openCount += 1
@@ -74,13 +74,14 @@ package final class OwnedShards {
         (states[Int(shard)].epoch, states[Int(shard)].replicaCount) = (epoch, replicaCount)
     }
 
-    /// Whether this process has acknowledged an event. An uncommitted event is refused when its shard moves away; its
-    /// producer then sends it again, and may get receipts for that attempt.
+    /// Whether this process has acknowledged the event with this `origin` and `firstBatch`. An uncommitted event is
+    /// instead refused when its shard moves away; its producer then sends it again, and may get receipts for that
+    /// attempt.
     package func isAcknowledged(_ origin: UInt64?, _ firstBatch: UInt64, in shard: UInt16) -> Bool {
         origin != nil && firstBatch <= states[Int(shard)].committed
     }
 
-    /// Whether the shard is served here and not paused.
+    /// Whether the shard's keys may be released to send: it is served here and not paused for a handoff.
     package func releases(_ shard: UInt16) -> Bool { serves(shard) && !states[Int(shard)].isPaused }
 
     package func beginReadAhead(of shard: UInt16) { states[Int(shard)].isReadAhead = true }

@@ -6,32 +6,34 @@ package import Wire
 /// The rows that this node cannot use, kept until their app is added. They are counted by app on arrival, so that a
 /// health check need not decode them.
 package final class UnreadRows {
-    /// What one shard has of one app.
+    /// The counts of one app's unusable rows in one shard.
     private struct Share {
         var keyCount = 0
         var tokens = 0
-        /// When each event without an outcome counts as unsent, in milliseconds since 1970.
+        /// For each event without an outcome, the period during which it is reported as unsent, in milliseconds since
+        /// 1970.
         var unsent: [Range<Int64>] = []
     }
 
-    /// How long an event counts as unsent, in milliseconds. The limit lets a cluster become healthy again after an app
-    /// was removed on purpose.
+    /// For how long after it became due an event of an unconfigured app is reported as unsent, in milliseconds. The
+    /// limit lets a cluster become healthy again after an app was removed on purpose.
     static let unsentMilliseconds: Int64 = 3_600_000
 
     private var adoptions: [UInt16: Adoption] = [:]
     private var shares: [UInt16: [String: Share]] = [:]
     /// How many rows of each shard were left out because a newer release wrote them.
     private var newerCounts: [UInt16: Int] = [:]
-    /// The registry's rows, keyed by their tombstones (kind and key without a value), and each app's token count.
+    /// The unusable rows of the device registry, keyed by `RowContent.tombstone` (the row without its value).
+    /// `deviceCounts` has the number of tokens among them, by app.
     private var devices: [RowContent: RowContent] = [:]
     private var deviceCounts: [String: Int] = [:]
-    /// The keys of the channels' rows, by app.
+    /// The `Key.nameBytes` of the channels of unconfigured apps, by app name.
     private var channels: [String: Set<[UInt8]>] = [:]
 
     var isEmpty: Bool { adoptions.isEmpty && devices.isEmpty }
     package var newerCount: Int { newerCounts.values.reduce(0, +) }
 
-    /// The apps that the rows name, in no order.
+    /// The counts of each app that has unusable rows or channels here, in no particular order.
     package func apps(now: Moment) -> [UnknownApp] {
         var found: [String: UnknownApp] = [:]
         for shares in shares.values {
@@ -54,7 +56,7 @@ package final class UnreadRows {
 
     // MARK: Rows of shards
 
-    /// Keeps the rows of a shard that were left out.
+    /// Keeps the rows that could not be loaded from a shard, which are `unread.rows`, and counts them by app.
     package func keep(_ unread: Adoption, now: Moment) {
         adoptions[unread.shard] = unread
         var settlements: [[UInt8]: [UInt8]] = [:]
@@ -77,13 +79,14 @@ package final class UnreadRows {
 
     package func letGo(of shard: UInt16) { (adoptions[shard], shares[shard], newerCounts[shard]) = (nil, nil, nil) }
 
-    /// Removes and returns the rows of all shards, in the order of their numbers.
+    /// Removes and returns the kept rows, as one `Adoption` for each shard, sorted by shard.
     package func takeAdoptions() -> [Adoption] {
         defer { (adoptions, shares) = ([:], [:]) }
         return adoptions.values.sorted { $0.shard < $1.shard }
     }
 
-    /// When a stored record counts as unsent; nil if it has an outcome or that time has passed.
+    /// The period during which a stored record is reported as unsent, in milliseconds since 1970. Nil if the record has
+    /// an outcome or the period is over.
     private static func timeUnsent(_ row: RowContent, _ settlement: [UInt8]?, now: Moment) -> Range<Int64>? {
         guard let (record, stored) = EventRecord.decode(row) else { return nil }
         var recent = stored
@@ -98,7 +101,8 @@ package final class UnreadRows {
 
     // MARK: Devices and channels
 
-    /// Keeps a row of the registry, or drops it for a tombstone. A token counts for `tokenApp`.
+    /// Keeps an unusable row of the device registry, or drops the kept one if `row` is a deletion. If the row is a
+    /// token, `tokenApp` is the app under which it is counted.
     package func keepDevice(_ row: RowContent, tokenApp: String?) {
         let before = devices.count
         devices[row.tombstone] = row.hasValue ? row : nil
@@ -107,7 +111,7 @@ package final class UnreadRows {
 
     package func dropDevices() { (devices, deviceCounts) = ([:], [:]) }
 
-    /// Removes and returns the rows of the registry, in the order of their keys.
+    /// Removes and returns the kept rows of the device registry, sorted by key.
     package func takeDevices() -> [RowContent] {
         defer { dropDevices() }
         return devices.values.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }

@@ -34,16 +34,16 @@ package final class WriteBuffer {
     /// The number of effects that wait for a commit.
     package var heldBackCount: Int { gate.count }
 
-    /// The held effects that count against the limits of the whole node and the producers' credit. Those of stuck
-    /// shards are left out, up to `stuckEffectsMax`, because refusing or slowing other requests would not release them.
+    /// How many held effects count against the node's limits and the producers' credit. Up to `stuckEffectsMax` effects
+    /// of stuck shards are not counted, because refusing or slowing other requests would not release them.
     package var backlog: Int { gate.count - min(gate.stuckCount, stuckEffectsMax) }
 
     package var hasWrites: Bool { !writes.isEmpty }
 
     package var hasStuckShards: Bool { gate.stuckCount > 0 }
 
-    /// Refuses a request for a stuck shard. It uses the gateway's timeout code, because here too an earlier attempt may
-    /// have been accepted.
+    /// Refuses a request for a shard that has stopped committing. It uses `noAnswer`, like a timeout in the gateway,
+    /// because an earlier attempt of the request may have been accepted.
     package func refuseStuck(_ origin: UInt64) {
         guard !storeIsFailing else { return outbox.refuseNotStored(origin) }
         outbox.refuse(origin, .noAnswer, "too few replicas of the shard are confirming writes; run `carillon status`")
@@ -111,10 +111,11 @@ package final class WriteBuffer {
         }
     }
 
-    /// Emits the rows of this turn. Parts that collect changes must have written them before.
+    /// Emits this turn's rows as one `write` effect, and begins the next batch. Call it after `KeyWriter` and others
+    /// that defer their rows have flushed.
     package func closeBatch() {
         guard hasWrites else { return }
-        // The number may have been raised since a row was written.
+        // `raiseBatchNumber` may have changed the batch's number since these rows were added.
         for write in writes { shards.noteWrite(to: write.shard, batch: batchNumber) }
         outbox.emit(.write(writes, batch: batchNumber))
         (batchNumber, writes) = (batchNumber + 1, [])
@@ -128,8 +129,8 @@ package final class WriteBuffer {
         for item in seconds { holdFurther(item.effect, item.second) }
     }
 
-    /// Continues an effect whose first shard has committed. The second may still be uncommitted, or may have moved
-    /// away.
+    /// Handles an effect that waits for two shards, after the first has committed. It is emitted if the second has too,
+    /// held if not, and dropped if the second has moved away.
     private func holdFurther(_ effect: OwnerEffect, _ second: Gate.Second) {
         guard shards.owns(second.shard), shards[second.shard].adoption == second.adoption else {
             return drop(effect)
@@ -148,8 +149,8 @@ package final class WriteBuffer {
         if case .withdraw = effect { outbox.emit(effect) }
     }
 
-    /// Refuses events until the disk recovers, including those that wait for this batch or a later one. Other effects
-    /// keep waiting, because the rows will be written again.
+    /// Handles a failed write of `batch`: refuses the events whose acks wait for it or a later batch, and new events
+    /// until the disk recovers. Other effects keep waiting, because the rows will be written again.
     package func storeFailed(_ batch: UInt64) {
         outbox.counters.storeFailures += 1
         storeIsFailing = true
