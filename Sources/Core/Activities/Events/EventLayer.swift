@@ -65,8 +65,8 @@ package final class EventLayer {
         for keyState in keys.states.slots { keyState?.vacate() }
     }
 
-    /// Drops a key from the tables; later reports on it are ignored. Its shard's list, its tokens and its rows are
-    /// left to the caller.
+    /// Removes a key from all tables of this layer, so that later lane reports about it are ignored. The caller must
+    /// remove it from its shard's list of keys, and deal with its tokens and rows.
     package func vacate(_ keyState: KeyState) {
         scheduler.remove(keyState)
         monitor.remove(keyState)

@@ -5,7 +5,7 @@ package import CarillonKeys
 import CarillonRows
 import Wire
 
-/// What the callers' current rights and the settings say about an event that was accepted earlier.
+/// Checks of an already accepted event against the producers' current rights and the current settings.
 extension OwnerContext {
     package func mayPublish(_ keyState: KeyState, _ producer: [UInt8]) -> Bool {
         // Without certificates, producers are anonymous.
@@ -17,7 +17,8 @@ extension OwnerContext {
 
     package func mayLeave(_ record: EventRecord, _ keyState: KeyState) -> Bool { mayPublish(keyState, record.producer) }
 
-    /// Whether the key's creator or `registrant` may use the key, and `producer` may not.
+    /// Whether the key belongs to another producer: `producer` may not publish to it, but the key's creator or
+    /// `registrant`, who registered one of its tokens, may.
     package func isOfOtherProducer(_ keyState: KeyState, registrant: [UInt8]?, for producer: [UInt8]) -> Bool {
         guard rights != nil, keyState.isUsed, !mayPublish(keyState, producer) else { return false }
         return [keyState.creator, registrant ?? []].contains {
@@ -25,7 +26,8 @@ extension OwnerContext {
         }
     }
 
-    /// The feedback on an outcome; nil if none is due.
+    /// The `eventFailed` feedback for an event that has failed or expired; nil for other outcomes, or if feedback is
+    /// off.
     package func feedback(on outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) -> OwnerEffect? {
         guard outcome.isFailure || outcome == .expired, settings.emitsFeedback else { return nil }
         return .notice(.feedback(.eventFailed(keyState.receipt(for: event, outcome))))

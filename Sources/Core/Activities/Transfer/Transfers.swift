@@ -20,14 +20,15 @@ package final class Transfers {
     private struct Held {
         let origin: UInt64
         let response: TransferResponse
-        /// In milliseconds since boot.
+        /// When the request is refused if its shards have not committed, in milliseconds since boot.
         let deadline: Int64
         var commits: [Commit]
     }
 
     private static let timeoutMilliseconds: Int64 = 6_000
     private static let heldMax: Int = 16
-    /// Bounds the registry's rows of one turn, because they travel to the replicas in one message.
+    /// The most bytes of device rows that an import writes in one turn, because they travel to the registry's replicas
+    /// in one message.
     private static let registryBytesPerTurn: Int = 786_432
     private static let registryEffortPerTurn: Int = 4_000
 
@@ -98,6 +99,7 @@ package final class Transfers {
         respond()
     }
 
+    /// Sends the held responses whose shards have committed, in order, and refuses those that have moved or timed out.
     /// Call it after a commit.
     package func respond() {
         while let origin = held.first?.origin {
@@ -117,7 +119,7 @@ package final class Transfers {
         }
     }
 
-    /// A client confirms a complete export by sending its last cursor.
+    /// Records the time of the last complete export. A client confirms one by requesting the final cursor.
     private func noteExport(at cursor: ExportCursor) {
         if cursor.phase == .finished { context.outbox.counters.lastExportAt = context.now.wallMilliseconds }
     }

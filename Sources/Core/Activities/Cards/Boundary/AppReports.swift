@@ -15,8 +15,8 @@ package struct AppReports {
     let limits: StartLimits
     let editor: CardEditor
 
-    /// Records a new update token. If it is certainly of this instance, a start that has not arrived yet would begin a
-    /// second activity, so it is recalled.
+    /// Records in the device's `CardRecord` that its app has registered an update token. If the token is certainly for
+    /// this instance, a start that is still in its lane is recalled, because it would create a second card.
     package func noteToken(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
         guard input.deviceName.isNamed else { return }
         let (plan, isCertain) = (records[token.keyState], input.instance != nil || instance == 1)
@@ -34,7 +34,8 @@ package struct AppReports {
         if wasSending, isCertain { recall(ordinal, in: plan) }
     }
 
-    /// `known` is the owner of the token just removed; nil if the token was unknown.
+    /// Records that the app has ended the card on its device, or that the user has dismissed it. `known` is the device
+    /// and instance of the update token just removed; nil if that token was unknown.
     func noteEnd(_ end: ActivityEnd, of keyState: KeyState, _ input: RegisterInput, _ known: TokenOwner?) {
         if end == .dismissed, context.settings.emitsFeedback { emitDismissal(of: keyState, input, known) }
         // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
@@ -60,7 +61,8 @@ package struct AppReports {
         editor.apply(.reportedClosed(.dismissed), to: device, at: nil, in: plan)
     }
 
-    /// A sign-out takes the card off the phone, so the device may be started again if its user returns.
+    /// Records that a sign-out has taken the card off the phone, so that the device may be started again if its user
+    /// returns.
     package func noteSignOutEnd(of owner: TokenOwner) {
         guard let plan = records[owner.keyState], plan.instance == owner.instance,
             let ordinal = plan.ledger.ordinal(
@@ -69,7 +71,7 @@ package struct AppReports {
         editor.apply(.tokenSignedOut, at: ordinal, in: plan)
     }
 
-    /// Reports a dismissal, unless it is recorded already.
+    /// Emits `dismissed` feedback, unless the dismissal is already recorded or the activity's end has been sent.
     private func emitDismissal(of keyState: KeyState, _ input: RegisterInput, _ known: TokenOwner?) {
         let instance: UInt32 = known?.instance ?? input.instance ?? 1
         var device: DeviceName = input.deviceName
@@ -91,8 +93,9 @@ package struct AppReports {
         for request in editor.recallStarts(at: ordinal, in: plan) { request.storedEvent.noteFoundRunning() }
     }
 
-    /// Bounds dismissals, which are kept as long as the key. One that replaces a token counts against the token limit.
-    /// Those of unknown devices have their own limit, because a producer could invent any number.
+    /// Whether a `CardRecord` may be added just to remember a dismissal, which is kept as long as the key. One that
+    /// replaces a token counts against the token limit. Those of unknown devices have their own limit, because a
+    /// producer could invent any number.
     private func mayAddDismissal(_ keyState: KeyState, _ input: RegisterInput, hadToken: Bool) -> Bool {
         guard !context.shards.hasReached(input.tokensMax, records.countsByCreator[keyState.creator]) else {
             return false

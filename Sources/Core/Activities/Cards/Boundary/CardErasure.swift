@@ -6,7 +6,7 @@ import CarillonRows
 
 /// Finds and removes erased users in the tables of cards, an entry at a time.
 package struct CardErasure {
-    /// A table that names users.
+    /// One of the card layer's collections that contain user IDs. Scan it with `count(of:)` and `visit`.
     package struct Table {
         fileprivate let kind: Kind
     }
@@ -31,7 +31,7 @@ package struct CardErasure {
     let limits: StartLimits
     let reconciler: StartReconciler
 
-    /// The table of plans. Visiting a plan yields the tables of its requests and records.
+    /// The table of all `StartPlan`s. Visiting one yields the tables of its start requests and its card records.
     package var activities: Table { Table(kind: .plans) }
     package var startTimes: Table { Table(kind: .startTimes) }
 
@@ -44,7 +44,8 @@ package struct CardErasure {
         }
     }
 
-    /// Checks one entry. Start times are removed at once, in the shards for which `mayChange` is true.
+    /// Checks one entry of a table for erased users; nil if the caller has nothing to do. An erased device's start
+    /// times are removed right here, in the shards for which `mayChange` is true.
     package func visit(_ table: Table, at position: Int, mayChange: (UInt16) -> Bool) -> Finding? {
         switch table.kind {
         case .plans:
@@ -57,7 +58,8 @@ package struct CardErasure {
             return .erased(in: plan.keyState) { self.narrow(request, to: kept) }
         case .ledger(let plan):
             guard covers(plan.ledger[position]) else { return nil }
-            // Once the phone has signed out, only its records show that it was this guest.
+            // Also erase the record that the device ID had without a user, unless the phone is registered that way now.
+            // After a sign-out, nothing else links the two.
             let guest: DeviceName = plan.ledger.device(at: position).asGuest
             let former: Int? = registry.table.slot(of: guest) == nil ? plan.ledger.ordinal(of: guest) : nil
             return .erased(in: plan.keyState) {
@@ -87,13 +89,14 @@ package struct CardErasure {
         return registry.wasErased(user, since: request.storedEvent.record.acceptedAtMilliseconds)
     }
 
-    /// A record's time can advance by itself, so one dated after the erasure is kept only if its device is registered.
+    /// Whether a device's start record is to be erased. Its time can advance without the user, so one dated after the
+    /// erasure is erased too, unless the device is registered.
     private func covers(_ start: DeviceStart) -> Bool {
         guard let time = registry.erasureTime(of: start.name) else { return false }
         return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil
     }
 
-    /// Removes all other recipients from a request and from all rows that hold it.
+    /// Removes all but `recipients` from a start request, and rewrites the rows that hold it.
     private func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
         reconciler.narrow(request, to: recipients) { records.store(request) }
         if request.keyState.newest === request.storedEvent { writer.touchRecord(request.keyState) }

@@ -9,10 +9,10 @@ package struct CardExporter {
     let records: StartRecords
     let channels: ActivityChannels
 
-    /// The automatic channels of all shards, in no order.
+    /// The channels that Carillon has created for topic starts, in all of this node's shards and in no order.
     package var links: [(shard: UInt16, key: Key, row: ActivityChannelRow)] { channels.rows }
 
-    /// The audiences and start records of an instance.
+    /// The export sections of an instance's starts and start records, with three consecutive IDs from `firstID`.
     package func sections(of keyState: KeyState, instance: UInt32, firstID: UInt64) -> [ExportSection] {
         guard let plan = records[keyState], plan.instance == instance else { return [] }
         let key: Key = keyState.key

@@ -19,11 +19,13 @@ package struct CardImporter {
 
     private var now: Moment { context.now }
 
-    /// Whether the first audience of the activity is stored, on which its start records depend.
+    /// Whether the activity's first start (`StartPlan.anchor`) has its own row. Records of topic starts can be imported
+    /// only after that.
     package func hasAudience(_ keyState: KeyState) -> Bool { records[keyState]?.anchor?.storage == .ownRow }
 
-    /// Whether the line should replace a known start; nil if the start is unknown. An imported state that is a start
-    /// leaves a request without targets. A start that was cancelled, moved or published again stays as it is.
+    /// Whether an imported `audience` should replace the known start with the same event ID; nil if there is none. That
+    /// is needed because importing a state that is a start creates its `StartRequest` without targets. A start that was
+    /// cancelled, moved or published again stays as it is.
     package func completes(_ audience: TransferRecord.Audience, of keyState: KeyState, opens: Bool) -> Bool? {
         request(for: audience, of: keyState).map {
             let record: EventRecord = $0.storedEvent.record
@@ -49,7 +51,8 @@ package struct CardImporter {
         install(request, replacing: known)
     }
 
-    /// Returns false if the record needs an audience that has not been imported.
+    /// Adds an imported start record. Returns false, and adds nothing, if it is of a topic start whose audience has not
+    /// been imported.
     package func add(_ start: TransferRecord.Start, as state: StartState, to keyState: KeyState) throws(Fault) -> Bool {
         let status: StoredStatus = StoredStatus(
             state: state == .sending ? .unknown : state, marks: CardMarks(rawValue: start.marks),
@@ -75,7 +78,7 @@ package struct CardImporter {
         channels.noteEnd(of: keyState, at: end.dueAtMilliseconds)
     }
 
-    /// Writes what was added in this batch.
+    /// Writes the pages of the start records that were just imported, without the usual delay.
     package func flush() {
         records.flushSoon()
         records.flushIfDue()
@@ -85,7 +88,8 @@ package struct CardImporter {
         records[keyState]?.requests[EventID.mark(of: audience.event.id)]
     }
 
-    /// Picks a sequence number. Only the instance's first start keeps its own, as the key may have reused the others.
+    /// Picks the sequence number for an imported start. Only the instance's first start can keep its exported one,
+    /// because the key may have reused the others.
     private func freeSequence(for event: TransferRecord.Event, in keyState: KeyState) -> UInt64 {
         let isOwn: Bool =
             keyState.recent.find(id: event.id, instance: event.instance)?.sequence == event.version
@@ -118,7 +122,7 @@ package struct CardImporter {
 }
 
 extension StartTargets {
-    /// Nil if only the event names the recipient.
+    /// The targets of an exported start; nil if it is for one user or device, which its event already names.
     fileprivate init?(_ audience: TransferRecord.Audience) {
         let isSingle: Bool = !audience.event.user.isEmpty || !audience.event.device.isEmpty
         if isSingle, audience.topics.isEmpty, audience.recipients.isEmpty { return nil }

@@ -10,12 +10,13 @@ import Wire
 
 /// The checks and updates that cards need when an event is published or released.
 extension CardLayer {
-    /// Most open requests of one activity. A failover loads them in one turn.
+    /// The most `StartRequest`s that one activity may keep, because a failover loads them all in one turn.
     private static let requestsMax: Int = 200_000
 
     // MARK: Checks
 
-    /// The refusal of a start at a limit; nil below the limits.
+    /// Why a start is refused, if it exceeds a limit on records, memory or size, or needs all nodes to be upgraded;
+    /// else nil.
     package func limitFault(for event: PublishInput, _ keyState: KeyState?) -> Fault? {
         if limits.hasReached(event.startsMax, producer: event.producer, keyState) {
             let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
@@ -37,14 +38,16 @@ extension CardLayer {
             .producerLimit, "this node has reached its limit of \(most) topic starts; raise limits.topic_starts")
     }
 
-    /// How many records a topic start may add. For a large one, those that earlier starts have yet to add count too.
+    /// How many devices follow the start's topics, as an estimate of the start records that it will add. From 1,000 on,
+    /// the followers that the app's earlier starts have not reached yet are added.
     private func followerCount(of event: PublishInput) -> Int {
         let table: DeviceTable = registry.table
         let own: Int = (event.targets?.topics ?? []).reduce(0) { $0 + table.slots(following: $1, app: event.app).count }
         return own < 1_000 ? own : own + index.waitingCount(app: event.app, in: table, now: context.now)
     }
 
-    /// The refusal of a start for a running activity; nil if it adds to the audience or replaces a scheduled start.
+    /// Why a start for an activity that is already running is refused; nil if it adds devices to the audience, or
+    /// replaces a scheduled or lost start.
     package func refusal(toAdd event: PublishInput, to keyState: KeyState) -> Fault? {
         let remedy: String = "send an update, or begin a new run with `replace`"
         let running = Fault(.superseded, "the activity is already running; \(remedy)")
@@ -70,7 +73,7 @@ extension CardLayer {
         return Fault(.superseded, "the activity is already running, and this start adds nobody; \(remedy)")
     }
 
-    /// The start of the running instance that has the event's ID.
+    /// The running instance's earlier start with the same event ID, for detecting a retry; nil if there is none.
     package func earlierStart(withIDOf event: PublishInput, _ keyState: KeyState) -> (
         entry: RecentEvents.Entry, targets: StartTargets
     )? {
@@ -97,7 +100,7 @@ extension CardLayer {
 
     package func hasScheduledStart(_ keyState: KeyState) -> Bool { schedules.count(of: keyState) > 0 }
 
-    /// The newest record, or if that is a cancelled start, the latest start that still stands.
+    /// The key's newest event or, if that is a cancelled start, the latest start that is not retired.
     package func latestState(of keyState: KeyState) -> StoredEvent? {
         guard keyState.newest?.isCancelled == true, let plan = records[keyState] else { return keyState.newest }
         return plan.requests.all.map(\.value.storedEvent).filter { !$0.isRetired }.max {
@@ -114,7 +117,7 @@ extension CardLayer {
         let request = StartRequest(stored, options: options, targets: event.targets, in: plan)
         request.channelsMax = event.channelsMax
         if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
-        // A start that is the newest record is always the anchor, so it replaces a cancelled anchor.
+        // A start that is the key's newest event must be `StartPlan.anchor`, so it takes over from a cancelled one.
         let former: StartRequest? = keyState.newest === stored ? plan.anchor.take() : nil
         plan.anchor = plan.anchor ?? request
         records.store(request)
@@ -126,8 +129,8 @@ extension CardLayer {
         reconciler.open(request)
     }
 
-    /// Keeps a start durable whose only row is the newest record, which is about to be replaced. That happens only
-    /// during and right after an upgrade from 0.2.
+    /// Gives a start another row before a new event replaces the key's newest record, if that is the start's only row.
+    /// That happens only during and right after an upgrade from 0.2.
     package func preserveStart(of keyState: KeyState) {
         guard let start = records[keyState]?.anchor, start.storage == .newestRecord else { return }
         guard !context.featureLevel.supports(.audiences) else { return records.store(start) }
@@ -138,7 +141,8 @@ extension CardLayer {
         start.storage = .protectedRow
     }
 
-    /// The newest record is an end, which was just accepted or has become due.
+    /// Schedules the deletion of the activity's channels and, if its end is due, stops its starts. Call it when an end
+    /// has been accepted or has become due.
     package func noteEnd(of keyState: KeyState) {
         guard let plan = records[keyState] else { return }
         channels.noteEnd(of: keyState, at: keyState.newest?.dueAtMilliseconds ?? .min)

@@ -9,10 +9,10 @@ import LiveActivity
 
 /// Queries for `why` and the console. Times are in milliseconds since 1970.
 extension CardLayer {
-    /// Most starts of one activity that are looked at.
+    /// The most starts of one activity that these queries examine.
     private static let requestsMax: Int = 64
 
-    /// The activities whose audience includes the device, whether it has a record or not.
+    /// The activities whose audience includes the device, whether or not it has been started yet.
     package func activities(including device: DeviceName) -> [KeyState] {
         let plans: [StartPlan] = audiences.plans(including: device) + audiences.plans(awaitedBy: device)
         return plans.map(\.keyState).filter { registry.table.isServed(device, by: $0) }
@@ -20,21 +20,21 @@ extension CardLayer {
 
     package func topics(of keyState: KeyState) -> Set<[UInt8]> { records[keyState]?.topics ?? [] }
 
-    /// How many devices have each state and reason, in a time that does not depend on their number.
+    /// How many of the activity's devices have each `StartState` and reason. The cost does not depend on their number.
     package func startTotals(of keyState: KeyState) -> [(state: StartState, reason: String, count: Int)] {
         records[keyState]?.ledger.totals.filter { !$0.status.marks.contains(.elsewhere) }.map {
             ($0.status.state, $0.status.reason, $0.count)
         } ?? []
     }
 
-    /// When the first scheduled start is due; nil if any start has already become due.
+    /// When the activity's earliest scheduled start is due; nil if it has none, or if a start has already become due.
     package func scheduledTime(of keyState: KeyState) -> Int64? {
         guard schedules.count(of: keyState) > 0, let plan = records[keyState], !plan.mayHaveCards else { return nil }
         let open = plan.requests.prefix(Self.requestsMax).filter { !$0.value.isCancelled }
         return open.map(\.value.dueAt).min().flatMap { $0 > context.now.wallMilliseconds ? $0 : nil }
     }
 
-    /// Whether its starts were all cancelled, and no phone has begun it on its own.
+    /// Whether all of the activity's starts were cancelled, and no app has started it on its own.
     package func isCancelled(_ keyState: KeyState) -> Bool {
         guard let plan = records[keyState], plan.anchor?.isCancelled == true else { return false }
         return plan.ledger.isEmpty && schedules.count(of: keyState) == 0
@@ -85,14 +85,15 @@ extension CardLayer {
         return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .response
     }
 
-    /// When the current state goes stale on a device, or with nil on those that were started first.
+    /// The `stale-date` of the activity's current state as `device` has it, in milliseconds since 1970; nil if it has
+    /// none. Without a `device`, it is the date on the phones that were started first.
     package func staleTime(of keyState: KeyState, on device: DeviceName? = nil) -> Int64? {
         guard let record = keyState.current?.record, record.event != .end else { return nil }
         let plan: StartPlan? = records[keyState]
         let sent: CardRecord? = device.flatMap { plan?.ledger.ordinal(of: $0) }.flatMap { plan?.ledger.record(at: $0) }
         var start: Moment = context.now
         start.wallMilliseconds = sent?.card?.sentAt ?? sent?.since ?? plan?.anchor?.dueAt ?? 0
-        // A start that left after the state was published has a date of its own.
+        // A start that was sent after the state was published carries a stale date that counts from its own sending.
         let isLater: Bool = start.wallMilliseconds > record.acceptedAtMilliseconds
         let payload: [UInt8] = (isLater ? StaleDate.refreshed(in: record, now: start) : nil) ?? Array(record.payload)
         guard let date = RawObject(RawObject(payload)?["aps"] ?? [])?["stale-date"] else { return nil }

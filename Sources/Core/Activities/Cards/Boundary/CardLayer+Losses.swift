@@ -24,13 +24,14 @@ extension CardLayer {
         lostEvent(EventID.mark(of: eventID), in: keyState) != nil
     }
 
-    /// The lost start or newest event that has this `EventID.mark`.
+    /// The start or newest event whose ID has this hash (`EventID.mark`), if a recovery has dropped it; otherwise nil.
     package func lostEvent(_ mark: UInt64, in keyState: KeyState) -> StoredEvent? {
         event(mark, in: keyState).flatMap { $0.isLost ? $0 : nil }
     }
 
-    /// Notes that a partition has lost an event, which then counts as lost for the whole activity. One that is still
-    /// being sent here is left for a later report.
+    /// Marks a scheduled event as lost for the whole split activity, because a recovery has dropped it in one
+    /// partition. `mark` is its `EventID.mark`. An event that is not settled here yet is left for the partition's next
+    /// report.
     package func markLost(_ mark: UInt64, in keyState: KeyState) {
         guard let event = event(mark, in: keyState), event.isSettled, !event.isLost,
             event.record.notBeforeMilliseconds ?? 0 > 0
@@ -40,8 +41,8 @@ extension CardLayer {
         events.writer.touchRecord(keyState)
     }
 
-    /// Retires the lost starts that an accepted one replaces. Without cards they count as cancelled, so that the new
-    /// one begins the activity afresh.
+    /// Clears the loss of the dropped starts that a newly accepted start replaces. If no phone has a card, they count
+    /// as cancelled, so that the new one begins the activity afresh.
     package func clearLosses(replacedBy start: PublishInput, in keyState: KeyState) {
         guard let plan = records[keyState] else { return }
         for request in plan.lostStarts.replaced(by: start, in: plan) {
@@ -53,7 +54,7 @@ extension CardLayer {
             }
             store(request)
         }
-        // A partition may have sent the start that its activity has lost.
+        // Free the event ID if an earlier start has it. A partition may have sent a start that its activity has lost.
         guard let former = plan.requests.removeValue(forKey: EventID.mark(of: start.eventID)) else { return }
         reconciler.stop(former, as: .superseded)
         reconciler.review(former)

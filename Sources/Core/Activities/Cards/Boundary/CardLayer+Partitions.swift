@@ -9,10 +9,11 @@ extension CardLayer {
         records[keyState].map { ($0.ledger.count, $0.requests.count) } ?? (0, 0)
     }
 
-    /// The activities whose start records may have become too many for one key.
+    /// Returns and clears the list of activities that have just sent starts, and have enough devices to be split.
     package func takeGrown() -> [KeyState] { reconciler.takeGrown() }
 
-    /// The starts of the instance, as a new partition needs them. Closed ones start nobody there.
+    /// The instance's starts, as changes to send to a new partition. Closed ones are marked expired, so that they start
+    /// nobody there.
     package func changes(startsOf keyState: KeyState) -> [ActivityChange] {
         (records[keyState]?.requests.all.map(\.value) ?? []).filter { !$0.isCancelled }.map { request in
             var record: EventRecord = request.storedEvent.record
@@ -37,10 +38,11 @@ extension CardLayer {
         }
     }
 
-    /// The funnel's counts, in a time that depends on neither devices nor starts.
+    /// How many devices are at each stage of being started. It scans neither devices nor starts, so it is cheap.
     package func counts(of keyState: KeyState) -> StartFunnel { records[keyState]?.counts ?? StartFunnel() }
 
-    /// Nil if the event is no start that the instance keeps.
+    /// A start's outcome and tally in this part of a split activity; nil if the event is not one of the instance's
+    /// starts.
     package func result(ofStart event: EventReference, in keyState: KeyState) -> EventResult? {
         request(event, in: keyState).map { EventResult(.active, $0.reportedOutcome, $0.storedEvent.tally) }
     }

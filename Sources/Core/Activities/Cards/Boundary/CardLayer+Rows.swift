@@ -9,7 +9,8 @@ import CarillonRows
 extension CardLayer {
     // MARK: Loading
 
-    /// Returns the rows that a former owner had not finished deleting.
+    /// Restores the starts, start times and automatic channels from loaded rows. Returns the rows that a former owner
+    /// had not finished deleting.
     package func load(_ rows: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
         let orphans: [CardRemains] = loader.load(rows, &summary)
         for row in rows.startTimes { limits.load(row.times, of: row.name) }
@@ -17,7 +18,8 @@ extension CardLayer {
         return orphans
     }
 
-    /// Call it before the key's events are resumed. With `isPartial`, rows may have been lost.
+    /// Finishes loading a key's starts, and closes those that data loss has made unsafe. Call it before
+    /// `KeyRecovery.resume`. `isPartial` means that some of the shard's rows may have been lost.
     package func resume(_ keyState: KeyState, isPartial: Bool) {
         guard keyState.newest != nil else { return }
         loader.loadFromRecords(of: keyState)
@@ -27,7 +29,7 @@ extension CardLayer {
 
     // MARK: Handoff
 
-    /// Recalls the starts of a paused shard. Returns whether any is yet to come back.
+    /// Recalls a paused shard's starts from the lanes. Returns whether the lanes still have any.
     package func pause(_ shard: UInt16) -> Bool {
         records.flushSoon()
         sender.recall(in: shard)
@@ -36,7 +38,8 @@ extension CardLayer {
 
     package func isStarting(in shard: UInt16) -> Bool { sender.isSending(in: shard) }
 
-    /// Whether the shard has no start or fallback alert in a lane, and no unwritten record.
+    /// Whether the shard has no start or fallback notification in a lane, and no start record that has yet to be
+    /// written.
     package func isQuiet(_ shard: UInt16) -> Bool {
         !sender.isSending(in: shard) && !fallbacks.inFlight.hasAny(of: shard) && !records.hasUnwritten(in: shard)
     }
@@ -48,20 +51,22 @@ extension CardLayer {
             + added.filter { start in !start.isSettled && !keyState.unsettled.contains { $0 === start } }
     }
 
-    /// Drops what is in memory of a key that is forgotten or has moved.
+    /// Drops a key's starts and card records from memory, when it is forgotten or its shard has moved. The rows stay.
     package func unload(_ keyState: KeyState) {
         if let plan = records[keyState] { remove(plan) }
         sender.abandon(keyState)
     }
 
-    /// Call it after unloading the keys of these shards.
+    /// Drops the start times, fallback notifications and automatic channels of shards that have moved away. Call it
+    /// after unloading their keys.
     package func unload(shards moved: Set<UInt16>) {
         for shard in moved.sorted() { limits.unload(shard) }
         dropWithdrawn()
         channels.unloadMoved()
     }
 
-    /// Forgets the notifications of keys that are no longer served, once they are withdrawn from the lanes.
+    /// Forgets the fallback notifications of keys that this node no longer serves. Call it after withdrawing their
+    /// offers from the lanes.
     package func dropWithdrawn() { fallbacks.dropUnserved() }
 
     // MARK: Deletion
@@ -69,7 +74,8 @@ extension CardLayer {
     /// Whether a card of the activity is still to be renewed.
     package func isRenewing(_ keyState: KeyState) -> Bool { reviewer.isRenewing(keyState) }
 
-    /// Fallback alerts are not kept by key, and may outlast the starts of their instance.
+    /// Whether a lane may have a start or a fallback notification of the key. For notifications this errs towards true,
+    /// because they are not indexed by key and may outlast their instance.
     package func mayHaveOffers(of keyState: KeyState) -> Bool {
         !fallbacks.inFlight.isEmpty && (records[keyState] != nil || keyState.instance > 1)
             || sender.isSending(for: keyState)
@@ -108,7 +114,8 @@ extension CardLayer {
         }
     }
 
-    /// Leaves the rows to the shard's next owner.
+    /// Gives up deleting these rows, which the shard's next owner will do, and stops counting them against their
+    /// producer.
     package func abandon(_ rest: CardRemains) { records.countUndeleted(-rest.starts.count, of: rest.creator) }
 
     private func delete(_ plan: StartPlan) -> CardRemains {

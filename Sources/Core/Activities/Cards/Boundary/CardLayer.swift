@@ -99,10 +99,10 @@ package final class CardLayer {
 
     // MARK: Turns
 
-    /// Whether `followRegistry` has devices left.
+    /// Whether `followRegistry` has changed devices left to process in later turns.
     package var isBehindRegistry: Bool { reconciler.isBehindRegistry }
 
-    /// When the next turn is due, in milliseconds since boot.
+    /// When this layer next has work, in milliseconds since boot. Without `mayRelease`, only pending writes count.
     package func deadline(mayRelease: Bool) -> Int64 {
         guard mayRelease else { return records.flushAt }
         let starts: Int64 = min(reconciler.deadline, reviewer.deadline, channels.deadline)
@@ -116,7 +116,8 @@ package final class CardLayer {
         reconciler.follow(changed)
     }
 
-    /// Whether the list need not be stored: it `isPlain`, and the registry has an earlier one that is plain too.
+    /// Whether a phone's list of cards is *routine*, which means that it need not be stored. That is so if both it and
+    /// the device's stored list show only running cards that were started by push.
     package func isRoutine(_ list: CardList) -> Bool {
         guard context.knowsDevices, context.settings.cardPolicies[list.device.app] != nil, list.isPlain,
             let profile = registry.table.profileWithoutTopics(of: list.device)
@@ -124,13 +125,14 @@ package final class CardLayer {
         return profile.cards.allSatisfy { $0.isCurrent && $0.generation > 0 } && profile.cardsReportedAt > 0
     }
 
-    /// Handles a routine list, which every node gets and none stores.
+    /// Handles a phone's list of cards for which `isRoutine` is true. Every node gets such a list, and none stores it.
     package func hear(_ list: CardList) {
         reviewer.hear(list)
         resender.note(list)
     }
 
-    /// Asks the budgets for the starts and notifications that are due.
+    /// Does one turn's share of re-checking cards, and of asking `Admission` for the starts and fallback notifications
+    /// that are due.
     package func takeTurns() {
         reviewer.takeTurn()
         resender.takeTurn()
@@ -174,13 +176,14 @@ package final class CardLayer {
     /// Records the app's report that the activity is over on a device, which a dead token alone would not prove.
     package func noteEnd(_ end: ActivityEnd, _ input: RegisterInput, _ known: TokenOwner?) {
         guard let keyState = known?.keyState ?? events.keys.states[input.key], keyState.isUsed else { return }
-        // Several parts of a split activity may hear of it.
+        // Several parts of a split activity may get this report, and only the one that serves the device records it.
         guard known != nil || registry.table.isServed(input.deviceName, by: keyState) else { return }
         noteCreator(keyState, input.producer)
         reports.noteEnd(end, of: keyState, input, known)
     }
 
-    /// Stops the starts and fallback alerts that are still being tried for tokens that their users have lost.
+    /// Recalls the starts and fallback notifications that are still being tried for device tokens which their users no
+    /// longer have.
     package func recall(from lost: [Destination]) {
         for token in lost {
             fallbacks.recall(from: token)
@@ -188,6 +191,7 @@ package final class CardLayer {
         }
     }
 
-    /// The catalog's entry has changed. `isRevised` means that APNs may not have taken the last broadcast.
+    /// Updates an activity's subscribers after its automatic channel has changed in the channel catalog. `isRevised`
+    /// means that APNs may not have taken the last broadcast, which is then repeated.
     package func channelChanged(_ key: Key, isRevised: Bool) { channels.channelChanged(key, isRevised: isRevised) }
 }

@@ -12,7 +12,8 @@ package struct CardList: Sendable {
         (self.device, self.cards, self.reportedAt) = (device, cards, reportedAt)
     }
 
-    /// Whether it only shows pushed cards that run, one for each name. Nothing in it then has to outlast a failover.
+    /// Whether the list is complete, and shows only running cards that were started by push, one for each activity.
+    /// Nothing in it then has to outlast a failover.
     var isPlain: Bool {
         guard cards.count < ReportedCard.countMax, cards.allSatisfy({ $0.isCurrent && $0.generation > 0 }) else {
             return false

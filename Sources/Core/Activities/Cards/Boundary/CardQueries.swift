@@ -15,13 +15,13 @@ package struct CardQueries {
     let sender: StartSender
     let collector: FactCollector
 
-    /// How many starts await their update token.
+    /// How many devices were sent a start and have yet to register an update token.
     package var pendingCount: Int { records.awaitedCount }
 
     /// The shards that have starts in the lanes.
     package var busyShards: [UInt16] { sender.shards }
 
-    /// The starts that are withheld for lack of rights.
+    /// The starts that are withheld because their producer has lost the right to send them.
     package var holds: [KeyHolds.Hold] { Array(conditions.withheldStarts.values) }
 
     /// How many followers wait for the app's topic starts, apart from those in the lanes.
@@ -47,13 +47,14 @@ package struct CardQueries {
     /// Whether a start was published for the newest instance.
     package func wasStarted(_ keyState: KeyState) -> Bool { records[keyState]?.anchor != nil }
 
-    /// The started device that a registration means, which may leave out the user.
+    /// The full name of the started device that a registration refers to, even if that leaves out the user; nil if the
+    /// device has no start record.
     package func startedDevice(meantBy device: DeviceName, in keyState: KeyState) -> DeviceName? {
         records[keyState].flatMap { $0.ordinal(meantBy: device).map($0.ledger.device) }
     }
 
-    /// The decision about a device, whether it is in the audience or not. Nil if the activity has had no start, or
-    /// if another of its parts decides.
+    /// Explains why a device has or lacks a card, whether it is in the audience or not. Nil if the activity has had no
+    /// start, or if another part of a split activity serves the device.
     package func explain(_ device: DeviceName, in keyState: KeyState) -> CardExplanation? {
         guard let plan = records[keyState], plan.anchor != nil || plan.ledger.ordinal(of: device) != nil else {
             return nil
@@ -69,7 +70,8 @@ package struct CardQueries {
         return result
     }
 
-    /// Whether the device's record shows that a card which ran at `listedAt` has stopped.
+    /// Whether the device's `CardRecord` shows that a card which its phone listed as running at `listedAt` has since
+    /// stopped.
     package func hasStopped(_ generation: UInt16, on device: DeviceName, in key: KeyState, listedAt: Int64, now: Int64)
         -> Bool
     {
@@ -79,7 +81,7 @@ package struct CardQueries {
 
     package func funnel(of keyState: KeyState) -> StartFunnel? { records[keyState]?.funnel }
 
-    /// Nil if no start has this event ID.
+    /// The outcome and tally of the activity's start with this event ID; nil if it has no such start.
     package func status(of eventID: [UInt8], instance: UInt32?, in keyState: KeyState) -> StatusResponse? {
         guard let plan = records[keyState], instance ?? plan.instance == plan.instance,
             let request = plan.requests[EventID.mark(of: eventID)]

@@ -1,6 +1,6 @@
 /// The rows of an instance's cards that are still to be deleted.
 package struct CardRemains {
-    /// `Key.nameBytes`.
+    /// The activity's `Key.nameBytes`.
     let rowKey: [UInt8]
     package let shard: UInt16
     /// The producer that the starts count against until they are deleted.

@@ -74,7 +74,8 @@ package struct CardRequests {
         records.flush(plan)
     }
 
-    /// Every part of a split activity records the end of a user's cards, since the user's next device may be its own.
+    /// Whether this part of a split activity is responsible for the device. The other parts still record the end of a
+    /// user's cards, since the user's next device may fall to them.
     private func isServed(_ facts: CardFacts, _ plan: StartPlan) -> Bool {
         facts.seen.hasToken || registry.table.isServed(facts.name, by: plan.keyState)
     }
@@ -92,7 +93,8 @@ package struct CardRequests {
         }
     }
 
-    /// The ordinal of the device's record. A device without a record gets a closed one.
+    /// The position of the device's `CardRecord` in the ledger. A device without one gets one in the phase
+    /// `closed(.ended)`.
     private func ordinal(of facts: CardFacts, in plan: StartPlan) -> Int {
         if let known = plan.ledger.ordinal(of: facts.name) { return known }
         let marks: CardMarks = [facts.wanted.isByTopic ? .ofTopic : [], isServed(facts, plan) ? [] : .elsewhere]
@@ -111,9 +113,10 @@ package struct CardRequests {
     private func restart(_ facts: CardFacts, _ input: CardInput, _ plan: StartPlan) -> Bool {
         let isRevoked: Bool = facts.rules.isRevoked
         let isReachable: Bool = facts.request != nil && facts.device != nil && isServed(facts, plan)
-        // A user's restart lifts the end for devices without a record too, so those need none.
+        // A restart for a whole user also lifts the producer's end for devices without a record, so do not add one.
         let needsRecord: Bool = isRevoked && (input.name.isNamed || plan.ledger.ordinal(of: facts.name) != nil)
-        // The card then returns when the device follows its topic again. Until then, no list changes its record.
+        // Restart a card that was closed on the phone even if the device is outside the audience now, so that it
+        // returns when the device follows the topic again. Until then, the phone's lists do not update its record.
         var wasRefused: Bool = facts.sent.phase.isClosed && facts.sent.card != nil
         if facts.sent.phase.mayHaveCard, case .closed = Sighting(facts.sent, facts.seen) { wasRefused = true }
         guard isReachable || needsRecord || wasRefused, !isRevoked || !input.producer.isOfPhones else { return false }

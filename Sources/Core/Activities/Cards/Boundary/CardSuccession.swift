@@ -24,7 +24,8 @@ package struct CardSuccession {
         return CardRules.decideRole(ofToken: input.generation, sent, isForeign: isForeign)
     }
 
-    /// Records a successor, in the same batch as its token. Returns the token that it replaces.
+    /// Records that the update token of a card which replaces another has arrived. Call it in the batch that stores the
+    /// token. Returns the old card's token, which is to be ended; nil if there is none.
     package func confirm(_ input: RegisterInput, in keyState: KeyState) -> TokenEntry? {
         guard let plan = records[keyState], plan.instance == keyState.instance,
             let ordinal = ordinal(of: input.deviceName, in: plan)
@@ -33,7 +34,8 @@ package struct CardSuccession {
         return tokens.tokenToEnd(of: plan.ledger.device(at: ordinal), instance: plan.instance, keyState)
     }
 
-    /// Whether a removal concerns only a replaced card, or the card of a forgotten activity with the same name.
+    /// Whether an app's removal of an update token concerns only a replaced card, or the card of a forgotten activity
+    /// with the same name, and so must not close the current card.
     package func isOfOldCard(_ input: RegisterInput, _ end: ActivityEnd?, in keyState: KeyState?) -> Bool {
         guard let keyState, let plan = records[keyState], plan.ledger.hasCards || input.generation != nil else {
             return false
@@ -41,7 +43,7 @@ package struct CardSuccession {
         let row: TokenRow? = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
         let device: DeviceName = row?.deviceName(app: input.destination.app) ?? input.deviceName
         guard plan.instance == row?.instance ?? input.instance ?? keyState.instance else { return false }
-        // A guest who has just signed in reports cards whose record has not moved yet.
+        // A phone that has just signed in may report cards whose record is still under its device ID without a user.
         let guest: Int? = plan.ledger.ordinal(of: DeviceName(app: device.app, user: [], device: device.device))
         if let generation = input.generation, generation > 0, row == nil, device.isNamed, plan.hasAllRecords {
             let own: [CardRecord] = [plan.ordinal(meantBy: device), guest].compactMap { $0.map(plan.ledger.record) }
@@ -61,7 +63,7 @@ package struct CardSuccession {
         return collector.facts(of: plan.ledger.device(at: ordinal), in: plan).rules.isOfOldCard(removal)
     }
 
-    /// Nil unless the device has a record with a card.
+    /// The position of the device's `CardRecord` in the ledger; nil unless it has one with a `Card`.
     private func ordinal(of device: DeviceName, in plan: StartPlan) -> Int? {
         guard plan.ledger.hasCards, device.isNamed, let ordinal = plan.ordinal(meantBy: device) else { return nil }
         return plan.ledger.card(at: ordinal) == nil ? nil : ordinal

@@ -9,7 +9,7 @@ import Wire
 
 /// Lists, moves, cancels and replaces scheduled starts.
 package struct ScheduleEditor {
-    /// Most starts that one request changes, because it does so in one turn.
+    /// The most starts that one request may move or cancel, because it does so in one turn.
     private static let changesMax: Int = 10_000
 
     let context: OwnerContext
@@ -28,7 +28,7 @@ package struct ScheduleEditor {
 
     package func count(of keyState: KeyState) -> Int { timetable.count(of: keyState) }
 
-    /// The earliest first.
+    /// Up to `count` of the activity's scheduled starts that are not due yet, the earliest first.
     package func starts(of keyState: KeyState, atMost count: Int = .max) -> [ScheduledStart] {
         timetable.requests(of: keyState, atMost: count).map { request in
             let record: EventRecord = request.storedEvent.record
@@ -40,7 +40,8 @@ package struct ScheduleEditor {
 
     // MARK: Moving and cancelling
 
-    /// Returns how many starts it has changed. It refuses those that are due within `margin` milliseconds.
+    /// Moves or cancels the scheduled starts that `input` selects, and returns how many there were. Throws if any is
+    /// due within `margin` milliseconds.
     package func apply(_ input: ScheduleInput, margin: Int64 = 0) throws(Fault) -> Int {
         let requests: [StartRequest] = try find(input)
         guard requests.allSatisfy({ $0.dueAt > now + margin }) else {
@@ -54,7 +55,7 @@ package struct ScheduleEditor {
             for request in requests { try checkMove(of: request, to: time) }
             for request in requests where request.dueAt != time { move(request, to: max(time, now)) }
         case .cancel:
-            // An overdue idle end would otherwise come before the producer's next start.
+            // Restart the idle timer, or an overdue automatic end would come before the producer's next start.
             if let last = requests.last { timetable.restartTimers(for: last, at: now) }
             requests.forEach(cancel)
         }
@@ -139,7 +140,7 @@ package struct ScheduleEditor {
 
     private func reschedule(_ request: StartRequest, to time: Int64) {
         let event: StoredEvent = request.storedEvent
-        // The stale date counts from the next timeline entry, which does not move forward with the start.
+        // With a timeline, the stale date counts from its next entry, which stays put if the start is moved earlier.
         let since: Int64 = request.keyState.hasPendingEntry ? max(time, request.dueAt) : time
         event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: since))
         guard request.keyState.newest === event else { return }
@@ -149,7 +150,7 @@ package struct ScheduleEditor {
 
     // MARK: Replacing
 
-    /// The scheduled start that has exactly the audience of this one.
+    /// The scheduled start that `start` replaces, because it has exactly the same audience; nil if there is none.
     func request(replacedBy start: PublishInput, _ keyState: KeyState) -> StartRequest? {
         guard count(of: keyState) > 0, context.featureLevel.supports(.cardControl),
             let targets = start.targets ?? start.audience.map(StartTargets.init)
@@ -174,13 +175,15 @@ package struct ScheduleEditor {
         return endFault(of: keyState, startingAt: time)
     }
 
-    /// Cancels the start that an accepted one replaces. Returns `replacesState`.
+    /// Cancels the scheduled start that a newly accepted one replaces, if any. Returns whether the new start also
+    /// becomes the activity's state (see `replacesState`).
     package func makeWay(for start: PublishInput, in keyState: KeyState) -> Bool {
         defer { request(replacedBy: start, keyState).map(cancel) }
         return replacesState(start, in: keyState)
     }
 
-    /// Whether a start for the running instance replaces its state, as it does if no device has or awaits that state.
+    /// Whether a start for the running instance becomes its newest state, instead of only adding to the audience. It
+    /// does if all earlier starts are cancelled or replaced by it, and no device has the present state.
     package func replacesState(_ start: PublishInput, in keyState: KeyState) -> Bool {
         let former: StartRequest? = request(replacedBy: start, keyState)
         let lost: [StartRequest] = records[keyState].map { $0.lostStarts.replaced(by: start, in: $0) } ?? []

@@ -12,7 +12,8 @@ package struct StagedCards {
 
     package init() {}
 
-    /// Adds a row that belongs to push-to-start. Returns false if it is unusable.
+    /// Decodes and keeps a row of starts, start times or an automatic channel. Returns false if it is corrupt, of an
+    /// unknown app or of another kind.
     package mutating func addStartRow(
         _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8], in shard: UInt16, apps: [String: UInt16]
     ) -> Bool {
@@ -33,7 +34,8 @@ package struct StagedCards {
         return true
     }
 
-    /// The activity of a row that `addStartRow` takes without looking at its app; nil for other rows.
+    /// The `Key.nameBytes` of the activity that a `start` or `startPlan` row belongs to; nil for other rows.
+    /// `addStartRow` does not check the app of these two kinds.
     package static func activity(of kind: StoredKind, _ key: [UInt8], _ value: [UInt8]) -> [UInt8]? {
         switch kind {
         case .start: DeviceStartRows.decodeStart(key: key, value: value)?.activity

@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 
-/// A read-only view of an instance's starts, oldest first. Do not keep it, or the next change copies the ledger.
+/// A read-only view of an instance's start records, one for each device, oldest first. Do not keep it, or the next
+/// change copies the whole `StartLedger`.
 package struct StartList: RandomAccessCollection {
     private let ledger: StartLedger
 

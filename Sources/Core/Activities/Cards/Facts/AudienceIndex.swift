@@ -12,7 +12,7 @@ final class AudienceIndex {
     }
 
     private var byTopic: LargeMap<Topic, [StartRequest]> = LargeMap()
-    /// An empty device stands for all devices of the user.
+    /// The requests that name each user or device. A key with an empty device ID stands for all devices of the user.
     private var byRecipient: LargeMap<DeviceName, [StartRequest]> = LargeMap()
     private(set) var topicRequestCount: Int = 0
 

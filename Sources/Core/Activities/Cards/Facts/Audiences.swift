@@ -32,7 +32,7 @@ final class Audiences {
         }
         request.isWatched = true
         index.add(request)
-        // Another topic can mute or unmute a card on a channel.
+        // A new topic can change whether a device has muted the activity, and so which channel its card belongs on.
         if registry.table.hasMutes, !plan.topics.isSuperset(of: request.targets.topics) {
             schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
         }
@@ -50,7 +50,7 @@ final class Audiences {
         request.isWatched = false
     }
 
-    /// Unwatches the request, and removes from its plan the topics that no other request has.
+    /// Removes a start request from the index, and from its plan the topics that no other request has.
     func forget(_ request: StartRequest) {
         let plan: StartPlan = request.plan
         unwatch(request)
@@ -66,7 +66,8 @@ final class Audiences {
         Self.plans(of: index.requests(including: name, in: registry.table))
     }
 
-    /// The plans whose first pass includes the device but has not reached it yet.
+    /// The `StartPlan`s of activities with a start that is still going through its audience, and has yet to reach this
+    /// device.
     func plans(awaitedBy name: DeviceName) -> [StartPlan] {
         let passing: [StartRequest] = open.requests(including: name, in: registry.table).filter { !$0.outcome.isFinal }
         return Self.plans(of: passing).filter { $0.ledger.ordinal(of: name) == nil }
@@ -76,7 +77,8 @@ final class Audiences {
         Self.plans(of: topics.flatMap { index.requests(topic: $0, app: app) })
     }
 
-    /// The start that the device's card came from if that still includes it, or else the earliest open one that does.
+    /// The start request that applies to a device: the one that its card came from if that still includes it, or else
+    /// the earliest one that does, preferring open ones. Nil if none includes it.
     func request(including name: DeviceName, card: Card?, in plan: StartPlan) -> StartRequest? {
         let table: DeviceTable = registry.table
         if let own = card.flatMap({ plan.requests[$0.request] }), own.targets.stillIncludes(name, in: table) {

@@ -10,10 +10,11 @@ import Wire
 
 /// Collects the facts about a device and an activity, for `CardRules`. It decides and changes nothing.
 final class FactCollector {
-    /// For how long a registration shows that a first start is not needed, in milliseconds. Few apps report that a
-    /// user has closed an activity.
+    /// An update token that was registered less than this many milliseconds before a start shows that the device has
+    /// the card already. An older one does not, because few apps report that a user has closed a card.
     private static let runningMilliseconds: Int64 = 600_000
-    /// Allows for a start that left before this node heard of a change, and for another node's clock.
+    /// The tolerance when the time of a sign-out, unfollow or list is compared with that of a start. The start may have
+    /// left before this node heard of the change, and nodes' clocks differ.
     private static let lagMilliseconds: Int64 = 60_000
 
     private let context: OwnerContext
@@ -32,7 +33,8 @@ final class FactCollector {
         projects = ProjectRetests(context: context)
     }
 
-    /// Asks the rules. The hourly limit is costly to count, so that is done only for a device that would be started.
+    /// Runs `CardRules` on the facts, and applies the device's hourly limit of starts. That is costly to count, so it
+    /// is done only for a device that may need a start.
     func decision(on facts: CardFacts) -> CardDecision {
         let decision: CardDecision = facts.rules.decide()
         let mayNeedStart: Bool = if case .start = decision.action { true } else { facts.seen.isFull }
@@ -44,7 +46,8 @@ final class FactCollector {
         return rules.decide()
     }
 
-    /// The facts that all devices of `request` share. With nil, they are those of a device that no start includes.
+    /// The part of `Wanted` that all devices of `request` share. With nil, it is that of a device that no start
+    /// includes.
     func wanted(by request: StartRequest?, in plan: StartPlan) -> Wanted {
         var wanted: Wanted = Wanted(
             policy: context.settings.cardPolicies[plan.ledger.app],
@@ -58,14 +61,15 @@ final class FactCollector {
         return wanted
     }
 
-    /// Collects all facts. `stranger` is the audience status of a device that has no record and is in no start.
+    /// Collects everything that `CardRules` needs to know about a device and an activity. `stranger` is the
+    /// `Wanted.Audience` to assume if the device has no `CardRecord` and no start includes it.
     func facts(of name: DeviceName, in plan: StartPlan, stranger: Wanted.Audience = .never) -> CardFacts {
         let ordinal: Int? = plan.ledger.ordinal(of: name)
         let sent: CardRecord = ordinal.map(plan.ledger.record) ?? CardRecord()
         let request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
         var wanted: Wanted = wanted(by: request, in: plan)
         if request == nil { wanted.audience = ordinal == nil ? stranger : departure(of: name, sent, from: plan) }
-        // A start that is not due yet does not keep the card of an ended topic.
+        // A device that has left a topic and asked to end its cards loses this one, even if a later start includes it.
         if wanted.stage == .scheduled, sent.phase.mayHaveCard, departure(of: name, sent, from: plan) == .dropped {
             wanted.audience = .dropped
         }
@@ -77,7 +81,7 @@ final class FactCollector {
         {
             facts.rules.wanted.audience = .signedOut
         }
-        // The sign-out of a device that had left the audience reaches its record only when the device returns.
+        // If a device signs out while outside the audience, its record is not updated until it returns, so check now.
         if sent.phase.mayHaveCard, !facts.seen.hasToken, registry.hasEndedCards(of: name, since: sent.since) {
             facts.rules.wanted.audience = .signedOut
         }
@@ -143,7 +147,7 @@ final class FactCollector {
             wanted.hasRoom = token != nil || tokens.hasRoom(for: own.destination, plan.keyState, plan.instance)
         }
         if let token {
-            // A subscriber that a start has registered is of no use once the device has another token.
+            // An Android subscriber counts only while it has the device's current FCM token.
             if token.deviceToken.map({ $0 == device?.token?.destination ?? $0 }) != false {
                 seen.tokenSince = tokens.active[token]?.followsSinceMilliseconds
             }
@@ -203,7 +207,7 @@ final class FactCollector {
             isComplete: profile.cards.count < ReportedCard.countMax)
     }
 
-    /// Whether the app has begun the instance itself on the device.
+    /// Whether an update token shows that the app has started this instance on the device itself.
     private func runsAlready(on device: DeviceName, _ request: StartRequest, _ isFirstPass: Bool) -> Bool {
         guard request.keyState.tokenCount > 0 else { return false }
         guard request.isSingle, request === request.plan.anchor else {
@@ -225,7 +229,8 @@ final class FactCollector {
         tokens.active[TokenOwner(keyState: keyState, instance: keyState.instance, user: user, device: device.device)]
     }
 
-    /// The record of a former name of the phone that the device may inherit.
+    /// The ledger position of a `CardRecord` that the phone had under a former user or device ID, and that the device
+    /// may inherit; nil if there is none.
     func formerOrdinal(of facts: CardFacts, in plan: StartPlan) -> Int? {
         guard plan.ledger.hasAnonymous || facts.device?.hasCardFields == true else { return nil }
         let stored: [StartTargets.Recipient] = registry.table.profileWithoutTopics(of: facts.name)?.formerNames ?? []
@@ -235,7 +240,8 @@ final class FactCollector {
                 !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
             else { continue }
             let record: CardRecord = plan.ledger.record(at: ordinal)
-            // A sign-out takes the card away, and the phone's next user is not the guest.
+            // Skip a record from before a sign-out, which took the card away. Nor does the phone's next user inherit
+            // what it had without a user.
             let isOver: Bool = record.phase.mayHaveCard || former.user.isEmpty && !stored.contains(guest)
             if isOver, registry.hasEndedCards(of: former, since: record.since) { continue }
             if CardRules.isWorthInheriting(record) { return ordinal }
@@ -245,7 +251,7 @@ final class FactCollector {
 
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
     func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
-        // A guest's card may be about to pass to this user, unless it has passed to another.
+        // A card that the phone got without a user may be about to pass to this user, unless another has inherited it.
         let guest: Int? = plan.ledger.ordinal(of: name.asGuest)
         return plan.ledger.ordinal(of: name) == nil
             && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false && plan.hasAllRecords

@@ -10,16 +10,18 @@ import CarillonRows
 /// refusal. So after a restart or failover, a few trial starts (*scouts*) go first. If FCM accepts one, it has changed.
 final class ProjectRetests {
     private static let scoutsMax: Int = 16
-    /// Activities that are loaded within so many milliseconds share their scouts.
+    /// Activities that are loaded within this many milliseconds share one allowance of `scoutsMax` trial starts.
     private static let loadMilliseconds: Int64 = 10_000
 
-    /// By app: the load that the latest scouts were for, in milliseconds since 1970, and how many have left.
+    /// For each app, how many trial starts have been sent, and when their activities were loaded, in milliseconds since
+    /// 1970.
     private var scouts: [UInt16: (loadedAt: Int64, count: Int)] = [:]
     private let context: OwnerContext
 
     init(context: OwnerContext) { self.context = context }
 
-    /// Whether a start has failed for want of the right service account, which this node may have.
+    /// Whether the device's start is worth repeating, because it failed for lack of the right Firebase service account,
+    /// and this node may have that.
     func mayHaveGainedKey(since sent: CardRecord, for token: DeviceToken, _ request: StartRequest?) -> Bool {
         guard context.settings.androidApps.contains(token.destination.app) else { return false }
         // A node that stops may have stored the token's refusal, and not yet the start's.
@@ -27,7 +29,7 @@ final class ProjectRetests {
         guard case .failed(.refused(let reason)) = sent.phase else { return false }
         if reason == FCMClassifier.notConfigured { return true }
         guard reason == FCMClassifier.otherProject || reason == TokenFault.wrongTopic.name else { return false }
-        // FCM has accepted the token for another activity, or the app has registered again.
+        // A token without a fault has since been accepted for another activity, or registered again.
         return token.fault == nil || isDue(token, refusedAt: sent.since, request)
     }
 
@@ -39,7 +41,7 @@ final class ProjectRetests {
         return sentScouts(of: app, loadedAt: loadedAt).count < Self.scoutsMax
     }
 
-    /// Call it when a start leaves for a token of another project.
+    /// Counts a trial start. Call it when a start is sent to a token that FCM has refused as being of another project.
     func noteTrial(of request: StartRequest) {
         guard let loadedAt = request.loadedAt else { return }
         var sent: (loadedAt: Int64, count: Int) = sentScouts(of: request.plan.ledger.app, loadedAt: loadedAt)
@@ -47,7 +49,8 @@ final class ProjectRetests {
         scouts[request.plan.ledger.app] = sent
     }
 
-    /// Call it when FCM accepts such a start. That shows a change of project, unless one is known since the load.
+    /// Notes that the app's Firebase project has changed, unless that is known since the request was loaded. Call it
+    /// when FCM accepts a start for a token that it had refused as being of another project.
     static func noteAccepted(_ request: StartRequest, in context: OwnerContext) {
         let app: UInt16 = request.plan.ledger.app
         if let known = context.projectChangedAt[app], known.wallMilliseconds >= request.loadedAt ?? .min { return }
@@ -59,7 +62,8 @@ final class ProjectRetests {
         return known
     }
 
-    /// Ignores a `time` in the future, as after the clock was set back, or the start would be repeated until then.
+    /// Whether `refusedAt` is before `time`. False if `time` is nil or in the future, as after the clock was set back,
+    /// or the start would be repeated until then.
     private func precedes(_ refusedAt: Int64, _ time: Int64?) -> Bool {
         time.map { refusedAt < $0 && $0 <= context.now.wallMilliseconds } ?? false
     }

@@ -1,11 +1,12 @@
-/// What the phones' routine lists have said about one activity, in eight bytes for each record. It is not stored.
+/// What each phone's latest unstored list of cards (see `CardLayer.isRoutine`) says about one activity, indexed by the
+/// position of its `CardRecord`. It is kept only in memory, in eight bytes for each record.
 struct RoutineLists {
     struct Entry: Equatable {
-        /// In milliseconds since 1970.
+        /// When the phone sent the list, in milliseconds since 1970.
         let reportedAt: Int64
-        /// 0 if the list lacks the card.
+        /// The generation of the activity's card in the list; 0 if the list lacks the card.
         let generation: UInt16
-        /// False if the list has no statuses.
+        /// Whether the list says that the card is running. False if it lacks the card or gives no status.
         let isRunning: Bool
     }
 

@@ -28,15 +28,15 @@ final class EventFallbacks {
 
     private static let recordsPerStep: Int = 1_024
     private static let recordsPerTurn: Int = 4_096
-    /// What a step costs apart from its records, counted in records.
+    /// The fixed cost of each call of `step`, which is charged against `recordsPerTurn`.
     private static let stepCost: Int = 8
-    /// A pass pauses while the lanes have this many of its notifications.
+    /// The search for an event's devices without a card pauses while the lanes have this many of its notifications.
     private static let windowMax: Int = 4_096
     private static let pauseMilliseconds: Int64 = 20
 
     /// The passes that wait for their next step, by the boot clock.
     private var waiting: TimeLine<Pass> = TimeLine()
-    /// The records that wait for the app's budget, by ticket.
+    /// The devices whose notifications wait for the app's budget, by `Admission` ticket.
     private var chunks: [UInt64: (pass: Pass, devices: [DeviceName])] = [:]
     private var passCounts: [KeyState: Int] = [:]
     private var serial: UInt64 = 0
@@ -62,10 +62,11 @@ final class EventFallbacks {
 
     private var now: Moment { context.now }
 
-    /// In milliseconds since boot.
+    /// When `takeTurns` next has work, in milliseconds since boot; `.max` if it has none.
     var deadline: Int64 { waiting.first.map { max($0.milliseconds, now.bootMilliseconds + 1) } ?? .max }
 
-    /// Whether notifications would be lost if the next instance replaced the plan now.
+    /// Whether fallback notifications of this instance are still to be sent, and would be lost if the next instance
+    /// began now.
     func needs(_ plan: StartPlan) -> Bool {
         guard passCounts[plan.keyState] == nil else { return true }
         guard let end = plan.keyState.newest, end.record.flags.contains(.fallback) else { return false }
@@ -74,7 +75,8 @@ final class EventFallbacks {
                 || plan.ledger.totals.contains { $0.status.state != .joined && $0.status.state != .channel })
     }
 
-    /// Begins the pass of an event that has just been released for the first time.
+    /// Begins looking for the devices without a card, to send them the alert of an event that has just been released
+    /// for the first time.
     func begin(_ event: StoredEvent, of keyState: KeyState) {
         guard let plan = records[keyState], plan.instance == event.record.instance,
             !FallbackWalk(plan, for: event).isFinished,
@@ -85,7 +87,7 @@ final class EventFallbacks {
             keyState.queueOffer(after: context.buffer.batchNumber)
         }
         let pass = Pass(FallbackEvent(event, of: keyState), plan, payload)
-        // The pass counts as a notification until it is over, so that the event is not settled before.
+        // Count the search itself as an open notification, so that the event is not settled before it is over.
         pass.event.open()
         passCounts[keyState, default: 0] += 1
         resume(pass)
@@ -96,7 +98,7 @@ final class EventFallbacks {
         while left > 0, let pass = waiting.takeDue(now.bootMilliseconds) { left -= Self.stepCost + step(pass) }
     }
 
-    /// Sends the chunk that the budget has released, if the ticket is that of a chunk.
+    /// Sends the fallback notifications that waited for the app's budget under this ticket, if there are any.
     func release(_ ticket: UInt64) {
         guard let (pass, devices) = chunks.removeValue(forKey: ticket) else { return }
         defer { resume(pass) }
@@ -105,7 +107,7 @@ final class EventFallbacks {
         var item = PushItem(
             pass.event.storedEvent, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
             timestamp: now.wallSeconds, storedSeconds: storedSeconds)
-        // In a lane, an end would replace the notification before it.
+        // Send an end's notification as an update, because in a lane an end would replace the notification before it.
         (item.event, item.important, item.isBulk) = (
             .update, true, max(pass.plan.ledger.count, 8 * devices.count) > Self.recordsPerStep
         )
@@ -122,7 +124,8 @@ final class EventFallbacks {
         }
     }
 
-    /// Returns how many records it has checked.
+    /// Checks the next devices of a pass, and asks for the budget to notify those without a card. Returns how many it
+    /// has checked.
     private func step(_ pass: Pass) -> Int {
         let keyState: KeyState = pass.event.keyState
         guard isWanted(pass), !pass.walk.isFinished else {

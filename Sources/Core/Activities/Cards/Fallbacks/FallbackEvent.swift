@@ -8,7 +8,7 @@ import CarillonKeys
 final class FallbackEvent {
     let keyState: KeyState
     let storedEvent: StoredEvent
-    /// Set for a start.
+    /// The start whose alert the notifications carry; nil if the event is an update or an end.
     let request: StartRequest?
     /// How many notifications have no result yet.
     private(set) var openCount: Int = 0

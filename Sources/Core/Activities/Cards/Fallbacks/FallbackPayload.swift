@@ -21,7 +21,7 @@ struct FallbackPayload {
     ]
 
     let bytes: [UInt8]
-    /// The sender inserts a timestamp into every payload. An ordinary notification ignores it.
+    /// Where `Sender` inserts a timestamp, as it does into every payload. An ordinary notification ignores it.
     let layout: PayloadLayout = PayloadLayout(
         stampOffset: UInt16(#"{"aps":{"#.utf8.count), stampLength: 0, stampInsertion: .beforeMembers)
 
@@ -59,7 +59,7 @@ struct FallbackPayload {
         }
     }
 
-    /// Of several fields with one name, the first wins.
+    /// Builds a field whose value is a JSON object of `fields`. Of several with the same name, the first wins.
     private static func object(_ name: String, _ fields: [Field]) -> Field {
         var seen: Set<String> = []
         let members: [[UInt8]] = fields.filter { seen.insert($0.name).inserted }.map {

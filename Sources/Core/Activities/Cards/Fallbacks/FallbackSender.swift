@@ -29,7 +29,8 @@ final class FallbackSender {
         self.settler = settler
     }
 
-    /// Queues a start's alert for a device's record. Returns false if there is no alert or no token to send it to.
+    /// Queues a start's alert as an ordinary notification for the device at `ordinal` in the ledger. Returns false if
+    /// there is no alert, the start is closed, or the device has no usable token.
     @discardableResult func add(_ ordinal: Int, of request: StartRequest) -> Bool {
         let device = request.plan.ledger.device(at: ordinal)
         guard request.storedEvent.record.layout.hasAlert, request.closure == nil,
@@ -48,7 +49,8 @@ final class FallbackSender {
         return true
     }
 
-    /// Offers the queued alerts once their records are committed, so that a restart does not repeat them.
+    /// Offers the queued notifications to the lanes once the devices' `CardRecord`s are committed, so that a restart
+    /// does not repeat them.
     func sendQueued() {
         guard !due.isEmpty else { return }
         for (event, devices) in due {

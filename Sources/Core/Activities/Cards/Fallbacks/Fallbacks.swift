@@ -19,7 +19,7 @@ struct Fallbacks {
     /// The pause before alerts that found no room are offered again, in milliseconds.
     private static let pauseMilliseconds: Int64 = 1_000
 
-    /// A lane holds two alerts, so a token has few for each ticket.
+    /// The notifications in flight to each token. The lists stay short, because a lane holds at most two.
     private var byToken: [Destination: [Fallback]] = [:]
     private var waiting: [LaneReport] = []
     private var dueAt = Int64.min
@@ -30,7 +30,8 @@ struct Fallbacks {
         byToken[token, default: []].append(Fallback(event: event, destination: token, item: item))
     }
 
-    /// Returns the event of the report's alert; nil if the alert is unknown or is to be offered again.
+    /// Applies a lane's report, and returns the event whose notification it is about; nil if that is unknown, or is to
+    /// be offered again because the lane had no room.
     mutating func settle(_ report: LaneReport) -> FallbackEvent? {
         guard var alerts = byToken[report.destination], let index = alerts.firstIndex(where: { $0.isMeant(by: report) })
         else { return nil }

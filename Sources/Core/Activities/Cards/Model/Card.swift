@@ -11,35 +11,41 @@ struct Card: Hashable, Sendable {
         case restarted
     }
 
-    /// `EventID.mark` of the start request that holds the attributes.
+    /// The hash of the start's event ID (`EventID.mark`). It identifies the `StartRequest` that has the card's
+    /// attributes.
     var request: UInt64 = 0
     var sentAt: Int64 = 0
     /// When APNs stops trying to deliver the start.
     var expiresAt: Int64 = 0
-    /// 0 for a card that the app started itself.
+    /// Numbers the starts that the device has had for this instance, from 1. It is 0 if the app started the card
+    /// itself.
     var generation: UInt16 = 0
     /// The highest generation that is taken to have reached the phone. Cards of lower generations have been replaced.
     var confirmed: UInt16 = 0
     /// How many starts the current renewal has sent; 0 if none is in progress.
     var attempts: UInt8 = 0
     var isOnChannel: Bool = false
-    /// Whether its channel is the one without alerts.
+    /// Whether the card is on the activity's muted channel, which gets events without their alerts.
     var isMuted: Bool = false
-    /// The lowest generation that is not retired. The phone's reports about lower ones are ignored.
+    /// The lowest generation that is still valid. Lower ones are *retired*, and the phone's reports about them are
+    /// ignored.
     var floor: UInt16 = 0
     /// How many times in a row a lost start has been repeated.
     var repeats: UInt8 = 0
-    /// Whether an older card stays until this one has its token, outside of a renewal.
+    /// Whether an older card stays on the phone until this one's update token arrives. A renewal uses `attempts`
+    /// instead.
     var hasPredecessor: Bool = false
     var fate: Fate = .unchanged
 
     var isRetired: Bool { fate != .unchanged }
     var isRenewing: Bool { attempts > 0 }
     var isReplacing: Bool { isRenewing || hasPredecessor }
-    /// Whether the phone has shown that it has this generation, or else the one that it replaces.
+    /// Whether this generation is confirmed to have reached the phone, or is the first attempt to replace an earlier
+    /// card outside of a renewal.
     var wasSeen: Bool { confirmed == generation || hasPredecessor && attempts == 0 && repeats == 0 }
 
-    /// Whether a pushed card of this generation has been retired.
+    /// Whether generation `other` is below `floor`, and so no longer valid. Never true for 0, a card that the app
+    /// started.
     func hasRetired(_ other: UInt16) -> Bool { other > 0 && other < floor }
 
     /// Returns the card with its own generation and all lower ones retired.
@@ -54,7 +60,7 @@ struct Card: Hashable, Sendable {
     func following(_ former: Card?, for purpose: StartPurpose) -> Card {
         var card: Card = self
         guard let former, purpose != .first else {
-            // Generations that the record has not sent are those of an earlier activity of this name.
+            // If generations were skipped, the phone has them from an earlier activity of this name, so retire them.
             let skipsGenerations: Bool = Int(generation) > Int(former?.generation ?? 0) + 1
             card.floor = skipsGenerations || former?.floor ?? 0 > 0 ? generation : 0
             return card
@@ -67,7 +73,8 @@ struct Card: Hashable, Sendable {
         return card
     }
 
-    /// Returns the card after the phone has listed it. A predecessor stays until the new card's token arrives.
+    /// Returns the card as it is once the phone has listed it as running: its attempts and repeats are over. A card
+    /// that it replaces stays until this one's update token arrives, unless this one is on a channel.
     func listed() -> Card {
         var card: Card = self
         (card.hasPredecessor, card.attempts, card.repeats) = (isReplacing, 0, 0)

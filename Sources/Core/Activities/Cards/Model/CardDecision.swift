@@ -32,10 +32,10 @@ struct CardDecision: Equatable {
     }
 }
 
-/// Why a device gets a start. In all cases but the first, an older card may be on the phone and is removed later.
+/// Why a device gets a start. Except for `first`, an older card may be on the phone, and is removed later.
 enum StartPurpose: Hashable {
     case first
-    /// The phone has reported that it lacks the previous start.
+    /// The previous start is sent again, because the phone's list lacks its card or it did not subscribe the device.
     case repeated
     case replacement
     case renewal(attempt: UInt8)

@@ -9,18 +9,19 @@ enum CardEvent: Equatable {
     case chosen
     /// No start can be sent.
     case blocked(StartFailure)
-    /// The app has started the card itself. The `Card` lets it be renewed.
+    /// The app has started the card itself. The `Card`, if there is one, is tracked so that it can be renewed.
     case adopted(Card?)
     /// The device inherits the record that its phone had under a former user or device ID.
     case inherited(CardRecord, keepsCard: Bool)
 
     // A start is under way.
 
-    /// The start is handed to a lane. A card with generation 0 is not tracked.
+    /// The start is handed to a lane. If the `Card` has generation 0, the record does not keep it.
     case offered(Card, StartPurpose)
-    /// The lane has reported on it. With `subscribes`, no update token will follow.
+    /// The lane has reported on the start. `subscribes` means that the start itself subscribes the device, as on
+    /// Android, so no update token will follow.
     case answered(StartAnswer, StartPurpose, subscribes: Bool)
-    /// No report will come, as after a crash.
+    /// The lane's report on the start will never come, as after a crash.
     case answerLost
     case fallbackSent
 
@@ -28,29 +29,30 @@ enum CardEvent: Equatable {
 
     /// The app has registered an update token. `isCertain` means that it is known to be for this instance.
     case tokenRegistered(generation: UInt16?, isCertain: Bool)
-    /// The token of a card that replaces another has come.
+    /// The app has registered the update token of a card that replaces another.
     case successorRegistered(generation: UInt16?)
-    /// Carillon has subscribed a device that has no update tokens.
+    /// Carillon has subscribed an Android device, which has no update tokens, to the activity's events.
     case subscribed
     case listedRunning(hasToken: Bool)
     case tokenOverdue
 
     // The card leaves the phone.
 
-    /// The app has reported the end together with the removal of its token.
+    /// The app has removed the card's update token, and said that the card was ended or dismissed.
     case reportedClosed(ActivityEnd)
-    /// The phone's list shows the end. With `endsToken`, a newer card is still to be taken away.
+    /// The phone's list shows that the card was closed. `endsToken` means that the closed card is an older generation,
+    /// so the newest one must be sent an end too.
     case listedClosed(ActivityEnd, endsToken: Bool)
     case withdrawn(endsToken: Bool)
     /// The start went to an iPhone's FCM token, so it counts as never sent.
     case misdirected
-    /// A full phone has listed its cards without this one.
+    /// A phone that shows as many cards as it can has listed them without this one, so it has dropped the start.
     case dropped
     /// The card is ended to make room on a full phone for its next generation.
     case endedForSuccessor
     /// The registry shows a sign-out since the start.
     case signedOut
-    /// A sign-out has ended the card's token.
+    /// The card's update token was removed because its user has signed out.
     case tokenSignedOut
     case revoked(CardPhase.Revocation)
     case restarted
@@ -70,39 +72,41 @@ enum StartAnswer: Equatable {
     case refused(reason: String)
     /// The start expired before it could be sent.
     case expired(reason: String)
-    /// The lane returned it unsent, so the `former` card stays valid. Without a `reason`, it is offered again.
+    /// The lane returned the start unsent, so the `former` card stays valid. With a `reason` the start has failed;
+    /// without one it is offered again.
     case givenBack(former: Card?, reason: String?)
 }
 
-/// What has to be done after an event. `CardEditor` does it in this order.
+/// What has to be done after a `CardEvent` was applied to a `CardRecord`. `CardEditor` does it in this order.
 struct CardEffects: OptionSet, Hashable {
     var rawValue: UInt16
 
     /// Takes the device's start back from its lane.
     static let recallStart: CardEffects = CardEffects(rawValue: 1 << 0)
-    /// Takes the card off the screen, if it has a token.
+    /// Sends an end to the card's update token, if it has one, which takes the card off the screen.
     static let endToken: CardEffects = CardEffects(rawValue: 1 << 1)
     /// Removes the subscriber that a start has added, without telling the phone.
     static let unsubscribe: CardEffects = CardEffects(rawValue: 1 << 2)
-    /// Stores the phase and the marks.
+    /// Stores the record's `CardPhase` and `CardMarks`.
     static let store: CardEffects = CardEffects(rawValue: 1 << 3)
-    /// Stores the card as well, and schedules its renewal.
+    /// Stores the record's `Card`, and schedules its renewal.
     static let storeCard: CardEffects = CardEffects(rawValue: 1 << 4)
     /// Ends the token of a retired card, once the new start's record is committed.
     static let endRetiredToken: CardEffects = CardEffects(rawValue: 1 << 5)
     /// Begins the wait that ends with `CardEvent.tokenOverdue`.
     static let awaitToken: CardEffects = CardEffects(rawValue: 1 << 6)
-    /// Has the rules decide again.
+    /// Runs `CardRules` again for the record.
     static let review: CardEffects = CardEffects(rawValue: 1 << 7)
-    /// Writes the record's page without waiting for further changes.
+    /// Writes the stored page that holds the `CardRecord` at once, instead of waiting to batch further changes.
     static let flush: CardEffects = CardEffects(rawValue: 1 << 8)
     static let reportDismissal: CardEffects = CardEffects(rawValue: 1 << 9)
 
-    // These two are left to `StartSender`, which knows the start.
+    // `StartSender` carries out the next two effects instead of `CardEditor`, because they need the start.
 
     /// The first start has failed, so its alert may become a fallback.
     static let considerFallback: CardEffects = CardEffects(rawValue: 1 << 10)
-    /// The phone may have joined the channel after a broadcast that its start did not include.
+    /// Checks whether the state must be sent again: the phone may have joined the channel after a broadcast that its
+    /// start did not include.
     static let checkBroadcast: CardEffects = CardEffects(rawValue: 1 << 11)
 
     func when(_ condition: Bool) -> CardEffects { condition ? self : [] }

@@ -3,7 +3,7 @@ import Wire
 
 /// Where a device stands with the card of one activity instance. `CardRecord.apply` has the transitions.
 enum CardPhase: Hashable {
-    /// No start has left, or a lane has given it back.
+    /// No start has been handed to a lane, or the lane has given it back unsent.
     case waiting
     /// The first start is stored and on its way to the provider.
     case sending
@@ -34,12 +34,12 @@ enum CardPhase: Hashable {
         case token, channel
     }
 
-    /// Whose cards a producer has ended.
+    /// Whether a producer has ended the card of this one device, or the cards of all devices of its user.
     enum Revocation: Hashable {
         case device, user
     }
 
-    /// Whether the phone has no card, and nobody has refused one.
+    /// Whether the phone has no card and may be given one, because no user, app or producer has closed or ended it.
     var isVacant: Bool {
         switch self {
         case .waiting, .failed, .withdrawn, .signedOut: true
@@ -55,7 +55,8 @@ enum CardPhase: Hashable {
         }
     }
 
-    /// Whether a record in this phase may inherit from the record of the phone's former name.
+    /// Whether a device in this phase may take over the `CardRecord` that its phone had under a former user or device
+    /// ID.
     var mayInherit: Bool { isVacant || isRevoked }
     var isSent: Bool { if case .sent = self { true } else { false } }
     var isClosed: Bool { if case .closed = self { true } else { false } }
@@ -85,7 +86,8 @@ enum StartFailure: Hashable {
     }
 }
 
-/// What has happened to a start, whatever its phase is now. The funnel counts these. Raw values are on disk.
+/// Flags for what has happened to a device's start, whatever its `CardPhase` is now. The counts of sent, accepted and
+/// confirmed starts come from these. Raw values are on disk.
 struct CardMarks: OptionSet, Hashable {
     var rawValue: UInt8
 
@@ -94,7 +96,7 @@ struct CardMarks: OptionSet, Hashable {
     static let tokenReported: CardMarks = CardMarks(rawValue: 4)
     static let onChannel: CardMarks = CardMarks(rawValue: 8)
     static let hadFallback: CardMarks = CardMarks(rawValue: 16)
-    /// The record was added by a topic start.
+    /// The device got its `CardRecord` through a start for a topic.
     static let ofTopic: CardMarks = CardMarks(rawValue: 32)
     /// Another partition serves the device. The record only says that its user's cards were ended.
     static let elsewhere: CardMarks = CardMarks(rawValue: 64)

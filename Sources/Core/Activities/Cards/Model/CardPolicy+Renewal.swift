@@ -5,8 +5,8 @@ extension CardPolicy {
     private static let attemptsMax: UInt8 = 6
     private static let retryMillisecondsMin: Int64 = 5_000
 
-    /// How long a renewal attempt may take before the next is sent. With renewal after 7.5 hours, the first gets 14
-    /// minutes, so the second still precedes the eight-hour limit.
+    /// How many milliseconds a renewal attempt may take before the next is sent. It doubles with each attempt. With
+    /// renewal after 7.5 hours, the first gets 14 minutes, so the second still precedes iOS's eight-hour limit.
     func timeout(ofAttempt attempt: UInt8) -> Int64 {
         max(Self.retryMillisecondsMin, renewAfterMilliseconds / 32) << Int64(min(attempt, Self.attemptsMax) - 1)
     }

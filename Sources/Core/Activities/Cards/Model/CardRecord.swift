@@ -14,7 +14,8 @@ struct CardRecord: Hashable {
     private(set) var marks: CardMarks
     /// When the phase or the marks were last set, in milliseconds since 1970.
     private(set) var since: Int64
-    /// Nil if the app does not identify its cards, until a producer ends or withdraws one.
+    /// The device's latest start and its generation. For an app that does not identify its cards, it is nil until a
+    /// producer ends the card or it is withdrawn.
     private(set) var card: Card?
 
     init(_ phase: CardPhase = .waiting, marks: CardMarks = [], since: Int64 = 0, card: Card? = nil) {
@@ -24,7 +25,7 @@ struct CardRecord: Hashable {
 
     var isRetired: Bool { card?.isRetired == true }
 
-    /// Whether a start with this generation may have left.
+    /// Whether the device may have been sent a start with this generation.
     func mayHaveSent(_ generation: UInt16) -> Bool { card.map { generation <= $0.generation } ?? marks.contains(.sent) }
 
     /// Applies an event and returns the effects to carry out. An event that does not fit the phase changes nothing.
@@ -69,7 +70,7 @@ struct CardRecord: Hashable {
         case .endedForSuccessor where phase.mayHaveCard:
             let entered: CardEffects = enter(.sent(.accepted), adding: .tokenReported, now)
             return [.endToken, entered, retire(as: .restarted, now), .flush]
-        // The sign-out itself ends the token or subscriber.
+        // No `.endToken` or `.unsubscribe` is needed, because the sign-out itself removes the token or subscriber.
         case .signedOut where phase.mayHaveCard:
             return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]
         case .tokenSignedOut where phase == .showing(.token):
@@ -78,7 +79,7 @@ struct CardRecord: Hashable {
             let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
             return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
         case .restarted: return restart(now)
-        // The phone may return to this name, as when a sign-out makes it a guest again.
+        // Keep a retired card, since the phone may return to this user and device ID, as when it signs out again.
         case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
         case .erased:
             card = nil
@@ -96,7 +97,7 @@ struct CardRecord: Hashable {
         return .store
     }
 
-    /// Enters a phase without the marks of earlier starts.
+    /// Enters a phase, and clears the `CardMarks` of earlier starts except `ofTopic` and `hadFallback`.
     private mutating func begin(_ next: CardPhase, adding added: CardMarks = [], _ now: Int64) -> CardEffects {
         marks.formIntersection([.ofTopic, .hadFallback])
         return enter(next, adding: added, now)
@@ -130,7 +131,8 @@ struct CardRecord: Hashable {
         return setCard(new.following(card, for: purpose))
     }
 
-    /// When a card with a token replaces one on a channel, only the phase still records that alerts reach the old one.
+    /// Moves a `sent` record to `showing(.channel)` when a card with an update token is about to replace one on a
+    /// channel. From then on, only the phase records that broadcasts still reach the old card.
     private mutating func keepChannel(beside new: Card, _ now: Int64) -> CardEffects {
         card?.isOnChannel == true && !new.isOnChannel && phase.isSent ? enter(.showing(.channel), now) : []
     }
@@ -170,7 +172,8 @@ struct CardRecord: Hashable {
         return [enter(phase == .sending ? next : phase, now), effects, .flush.when(phase == .waiting)]
     }
 
-    /// A replacement that fails leaves the phase alone, and so does one that a token has yet to confirm.
+    /// Applies the lane's result for a start that repeats, replaces or renews a card. The phase stays as it is if the
+    /// start failed, or if the old card is showing and the new one's update token has yet to arrive.
     private mutating func settleReplacement(_ answer: StartAnswer, _ subscribes: Bool, _ now: Int64) -> CardEffects {
         if case .givenBack = answer { return .flush }
         let isOnChannel: Bool = card?.isOnChannel == true
@@ -190,7 +193,7 @@ struct CardRecord: Hashable {
         switch phase {
         case .sending, .sent: true
         case .waiting: isCertain
-        // iOS may list no activities for a moment, which an app takes for an end.
+        // Reopen the card: iOS may list no activities for a moment, which an app mistakes for an end.
         case .closed(.ended): card != nil && card?.generation == generation
         default: false
         }

@@ -5,9 +5,9 @@ extension CardRules {
     private static let alertMilliseconds: Int64 = 120_000
 
     enum FailedStart {
-        /// The start was not sent, because of an `obstacle`.
+        /// The start was not sent, for a reason that `CardRules.obstacle` gives.
         case blocked
-        /// The provider has refused it. One that `wasRecalled` was no longer wanted by then.
+        /// The provider has refused the start. `wasRecalled` means that it was no longer wanted by then.
         case refused(wasRecalled: Bool)
     }
 
@@ -20,7 +20,8 @@ extension CardRules {
         }
     }
 
-    /// Whether a start that a full phone dropped is recent enough for a fallback. Only generation 1 has an alert.
+    /// Whether the alert of a start that a full phone has dropped is to be sent as a fallback notification. The start
+    /// must be less than two minutes old, and of generation 1, since only that has an alert.
     var owesAlertOfDroppedStart: Bool {
         let isRecent: Bool = now - wanted.dueAt < Self.alertMilliseconds
         return wanted.hasFallback && !wanted.isMuted && !hasHeardFallback && sent.card?.generation == 1 && isRecent
@@ -28,10 +29,11 @@ extension CardRules {
 
     var hasHeardFallback: Bool { sent.marks.contains(.hadFallback) || seen.hadFallbackBefore }
 
-    /// `CardDecision.getsFallback` of a decision with this reason.
+    /// Whether the device gets alerts as ordinary notifications, given the reason of the rules' decision about its
+    /// card.
     func getsFallback(_ reason: CardReason) -> Bool { wanted.audience.isMember && !wanted.isMuted && lacksCard(reason) }
 
-    /// Whether it is certain that no card can show an alert, although the user has refused none.
+    /// Whether the phone certainly has no working card to show an alert on, and not because the user has closed it.
     private func lacksCard(_ reason: CardReason) -> Bool {
         if reason == .activitiesOff || reason == .noUpdateToken { return true }
         if sent.phase.isVacant {

@@ -2,17 +2,19 @@ import CarillonActivityTypes
 
 /// The rules for replacing a card on a full phone, which has room for the successor only once that card has stopped.
 extension CardRules {
-    /// APNs does not preserve order, so the start that needs the room is sent this long after the end.
+    /// How long after ending a card on a full phone its successor's start is sent, because APNs does not preserve
+    /// order.
     private static let endLeadMilliseconds: Int64 = 3_000
-    /// How late a start may have arrived. The phone counts a card's time limit from that arrival.
+    /// The delay that is allowed for a start to reach the phone, which counts the card's eight hours from that arrival.
     private static let lateArrivalMilliseconds: Int64 = 60_000
-    /// A card that was listed after its time limit, or after its successor's start, may stop without a report. It
-    /// counts as stopped this long after that list.
+    /// How long after a phone's list an overdue card in it is assumed to have stopped, which it may do without a
+    /// report. A card is overdue if it was listed after its time limit, or after its successor's start.
     private static let overdueMilliseconds: Int64 = 300_000
-    /// The longest wait for a quick repeat.
+    /// The longest time until a lost start is first repeated: `arrivalMilliseconds`, rounded up to a whole second.
     private static let repeatMilliseconds: Int64 = 16_000
 
-    /// What has to happen before the card's successor can be started; nil if nothing.
+    /// On a full phone, the step that must precede the start of a card's successor: ending the old card, or waiting.
+    /// Nil if the start can be sent now.
     func freeingOwnRoom(_ reason: CardReason) -> CardDecision? {
         // Only the app can remove a card without a token, and its next check tells it to.
         guard let card = sent.card, !card.isOnChannel else { return .wait(.phoneFull) }
@@ -46,7 +48,8 @@ extension CardRules {
         return listedAt <= sent.since && sent.since + endLeadMilliseconds <= now
     }
 
-    /// Whether the card never had a token, so that no end can have reached it. An inherited record lacks both marks.
+    /// Whether a start may have created the card but no update token was ever reported, so that no end can have reached
+    /// it. An inherited record starts without the marks `sent` and `tokenReported`.
     private static func neverHadToken(_ sent: CardRecord) -> Bool {
         !sent.marks.contains(.tokenReported) && (sent.phase.mayHaveCard || sent.marks.contains(.sent))
     }

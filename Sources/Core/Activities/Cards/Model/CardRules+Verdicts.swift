@@ -3,7 +3,7 @@ import Wire
 
 /// What a newly registered update token means for the device's current one.
 package enum TokenRole {
-    /// A first token, or another one of the same card.
+    /// The device's first token for the activity, or a new token for the same card.
     case ordinary
     /// The token of a renewed card, whose predecessor is to be ended.
     case successor
@@ -14,12 +14,12 @@ package enum TokenRole {
 /// An app's request to remove an update token, or all tokens of its device.
 struct TokenRemoval {
     enum Token {
-        /// The request names no token, or an unknown token of a device that has no other.
+        /// The request names no token, or one that is unknown while the device has none registered.
         case unknown
         /// The token is unknown, and the device has another.
         case other
         case current
-        /// Its card has a successor.
+        /// The token belongs to a card that a newer one has replaced.
         case replaced
     }
 
@@ -28,29 +28,32 @@ struct TokenRemoval {
     var generation: UInt16?
 }
 
-/// What the owner has of the instance whose card a phone checks.
+/// What the owner knows about an activity instance when a phone asks whether its card is still current.
 enum CheckedInstance {
-    /// It has no event that the card could take.
+    /// The owner has no event of the instance that the card could show.
     case unknown
     /// A later instance has begun, and nothing is left of this one.
     case superseded
-    /// Its latest event has been released. `awaitsOlder` means that an older one, perhaps an alert, is unsettled.
+    /// The instance's latest event has been released. `awaitsOlder` means that an older one, perhaps an alert, is
+    /// unsettled.
     case released(isEnd: Bool, isExpired: Bool, awaitsOlder: Bool)
 }
 
 enum CardVerdict: Equatable {
     case keep
-    /// The card stays, and takes the instance's latest event.
+    /// The card stays, and is given the instance's latest event.
     case refresh
     case remove(CardReason)
 }
 
-/// The rules for what a phone presents: a card, a token, or the record of its former name.
+/// The rules for a card that a phone checks, an update token that it registers or removes, and the `CardRecord` that it
+/// had under a former user or device ID.
 extension CardRules {
     // MARK: Cards
 
-    /// Why a card that the phone shows should go; nil if it may stay. The activity's end is left to its own push.
-    /// `isForeign` means that the card was pushed for another user of the phone.
+    /// Why a card that the phone shows should be removed; nil if it may stay. That the activity has ended is no reason
+    /// here, because the end's own push handles that. `isForeign` means that the card was pushed for another user of
+    /// the phone.
     func decideRemoval(ofCard generation: UInt16, isForeign: Bool) -> CardReason? {
         let reason: CardReason = decideApartFromEnd().reason
         if isRevoked { return reason }
@@ -68,13 +71,14 @@ extension CardRules {
         return card.hasRetired(generation) && !awaitsSuccessor || isDuplicate ? .replaced : nil
     }
 
-    /// Decides about a checked card that `decideRemoval` lets stay.
+    /// Whether a card that a phone checks is kept, refreshed or removed, judging by its instance alone. It is asked
+    /// only if `decideRemoval` lets the card stay.
     static func decideCheck(in instance: CheckedInstance) -> CardVerdict {
         switch instance {
         case .unknown: .keep
         case .superseded: .remove(.activityEnded)
         case .released(let isEnd, isExpired: true, _): isEnd ? .remove(.activityEnded) : .keep
-        // The card would drop an older alert that is still on its way.
+        // Do not refresh while an older alert is on its way, or the phone would drop it for its lower timestamp.
         case .released(_, _, let awaitsOlder): awaitsOlder ? .keep : .refresh
         }
     }
@@ -86,8 +90,9 @@ extension CardRules {
 
     // MARK: Tokens
 
-    /// Classifies a new token. One without a generation counts as the newest card's. Every start causes this call, so
-    /// it reads few facts.
+    /// Says whether a newly registered update token is for the device's current card, its successor or an outdated one.
+    /// `named` is the token's generation; nil means the newest card's. This runs for every start, so it takes few
+    /// facts.
     static func decideRole(ofToken named: UInt16?, _ sent: CardRecord, isForeign: Bool) -> TokenRole {
         guard let card = sent.card else { return isForeign && named ?? 0 > 0 ? .outdated : .ordinary }
         let generation: UInt16 = named ?? card.generation
@@ -96,7 +101,8 @@ extension CardRules {
         return card.isReplacing && generation > card.confirmed ? .successor : .ordinary
     }
 
-    /// Whether a start that may have arrived subscribes its device. The card may have gone while it was under way.
+    /// Whether an Android device is to be subscribed after its start of this generation may have arrived. False if the
+    /// card was closed or retired while the start was under way.
     static func keepsSubscriber(of generation: UInt16, _ sent: CardRecord) -> Bool {
         guard sent.phase.mayHaveCard, let card = sent.card else { return false }
         return generation >= card.floor || card.fate == .restarted
@@ -116,7 +122,8 @@ extension CardRules {
         return generation < card.confirmed
     }
 
-    /// The app ends a card for its successor, and iOS ends one whose renewal is late.
+    /// Whether an end that the app reports is only a step in replacing the card: the app has ended an older generation
+    /// for its successor, or iOS has ended a card whose renewal is overdue.
     private func endsForSuccessor(_ removal: TokenRemoval, _ card: Card) -> Bool {
         let isKnown: Bool = removal.token == .current || removal.token == .replaced
         let isOlder: Bool = removal.generation ?? (isKnown ? 0 : .max) < card.generation
@@ -126,15 +133,16 @@ extension CardRules {
 
     // MARK: Former names
 
-    /// Whether the record says something that the phone's next name needs to know.
+    /// Whether a phone that changes its user or device ID should inherit this `CardRecord`, because it tells of a card
+    /// that is running, withdrawn or closed.
     static func isWorthInheriting(_ former: CardRecord) -> Bool {
         if former.phase.isVacant { return former.phase == .withdrawn }
         return former.card != nil || former.phase != .closed(.ended)
     }
 
-    /// How a device without a card inherits the record of its phone's former name; nil if it does not. A guest who
-    /// signs in keeps the card. A new device ID may be a new installation, so it gets another, quietly, if the app can
-    /// remove a duplicate.
+    /// The `inherited` event by which a device without a card takes over `former`, the record that its phone had under
+    /// another user or device ID; nil if it does not. A guest who signs in keeps the card. A new device ID may be a new
+    /// installation, so it gets another card, without an alert, if the app can remove a duplicate.
     func decideInheritance(from former: CardRecord, hasSameDeviceID: Bool, hasRecord: Bool) -> CardEvent? {
         let isFormerNewer: Bool = sent.card?.generation ?? 0 < former.card?.generation ?? 0
         if former.phase.isVacant, hasRecord, !isFormerNewer { return nil }

@@ -3,16 +3,18 @@ import Wire
 
 /// The rules for a phone that may have a card, or has closed it.
 extension CardRules {
-    /// A phone that has just come online may still get the start that APNs has stored.
+    /// How long to wait after a phone's list before starting a card that it lacks. A phone that has just come online
+    /// may still get the start that APNs has stored.
     static let graceMilliseconds: Int64 = 5_000
-    /// An older report no longer shows that the phone is online.
+    /// For how long a phone counts as online after it has listed its cards.
     static let freshMilliseconds: Int64 = 600_000
-    /// The least age of a start that is repeated.
+    /// The least time between sending a start and repeating it because the phone's list lacks its card.
     private static let arrivalMilliseconds: Int64 = 15_000
-    /// iOS allows only about ten starts in a short time, so further repeats wait.
+    /// How many times a lost start is repeated quickly. Further repeats wait for `repeatPauseMilliseconds`, because iOS
+    /// allows only about ten starts in a short time.
     private static let quickRepeatsMax: UInt8 = 3
     private static let repeatPauseMilliseconds: Int64 = 900_000
-    /// How long a phone keeps listing a card.
+    /// For how long after its start a card still appears in the phone's lists, even if it has stopped.
     private static let memoryMilliseconds: Int64 = 24 * 3_600_000
 
     func decideWithCard() -> CardDecision {
@@ -20,7 +22,8 @@ extension CardRules {
         return correction(for: sighting) ?? upkeep(for: sighting)
     }
 
-    /// The phone's list is more precise than its report of the end, and may be newer.
+    /// Decides for a device whose card was reported closed. The phone's list can overrule that report, because it is
+    /// more precise and may be newer.
     func decideAfterClosing(_ end: ActivityEnd) -> CardDecision {
         switch Sighting(sent, seen) {
         case .closed(let listed, let generation):
@@ -39,7 +42,8 @@ extension CardRules {
         return .wait(hasActivitiesOff ? .activitiesOff : .endedByApp)
     }
 
-    /// Whether a card that its start subscribed has lost its subscriber, as after a crash or a new token or name.
+    /// Whether an Android card needs a subscriber and has none, as after a crash, or a new FCM token, user or device
+    /// ID.
     var lacksSubscriber: Bool {
         guard seen.phone.subscribesAtStart, !seen.hasToken, sent.phase.mayHaveCard, !isStartInLane,
             let card = sent.card, card.generation > 0, !card.isRetired,
@@ -50,7 +54,8 @@ extension CardRules {
 
     // MARK: Corrections
 
-    /// Brings the record in line with the phone, and takes away a card that is no longer wanted.
+    /// The step that brings the `CardRecord` in line with the phone's reports, or takes away a card that is no longer
+    /// wanted; nil if none is needed.
     private func correction(for sighting: Sighting) -> CardDecision? {
         if case .closed(let end, let generation) = sighting { return close(end, generation) }
         let canRemoveCard: Bool = identifiesCards || seen.hasToken
@@ -58,7 +63,7 @@ extension CardRules {
         guard identifiesCards, let card = sent.card else { return nil }
         if wanted.audience == .signedOut { return .record(.signedOut, .signedOut) }
         if hasActivitiesOff { return withdrawal(.activitiesOff) }
-        // Once it is too late for a first start, the card can still return, without its alert.
+        // If the start takes no more devices, withdraw the card instead, which lets it return without its alert.
         if seen.wasMisdirected { return takesDevice ? .record(.misdirected, .starting) : withdrawal(.starting) }
         switch sighting {
         case .gone(atTimeLimit: true) where !renews: return .record(.listedClosed(.ended, endsToken: false), .timeLimit)
@@ -68,7 +73,8 @@ extension CardRules {
         }
     }
 
-    /// Whether the record should note that the card runs. Without a token only a list shows that, and few are stored.
+    /// Whether a card that the phone lists as running has yet to be confirmed in its `CardRecord`. Without an update
+    /// token, the list is the only evidence of the card, and most lists are not stored.
     private func awaitsListing(_ card: Card) -> Bool {
         if card.isRenewing || card.repeats > 0 { return true }
         if card.isOnChannel { return sent.phase != .showing(.channel) }
@@ -87,7 +93,8 @@ extension CardRules {
 
     // MARK: Upkeep
 
-    /// Replaces a card that is lost, old or on the wrong channel.
+    /// Decides whether to start a card again because it is lost, due for renewal or on the wrong channel, and otherwise
+    /// waits.
     private func upkeep(for sighting: Sighting) -> CardDecision {
         if hasActivitiesOff { return .wait(.activitiesOff) }
         if lacksSubscriber, wanted.hasUpdate || wanted.audience == .left || sighting == .running {
@@ -112,7 +119,8 @@ extension CardRules {
         return hasSign(of: card) ? start(.renewal(attempt: card.attempts + 1), .renewing) : .wait(present)
     }
 
-    /// When to repeat the start for an unsubscribed Android device. Without an update, only a start creates its card.
+    /// When to repeat the start for an Android device that has no subscriber; nil if there is no need. Until an update
+    /// is published, only a start can create its card.
     private func repeatTime(ofUnsubscribed card: Card) -> Int64? {
         guard seen.phone.subscribesAtStart, !seen.hasToken, !wanted.isClosed || sent.phase == .showing(.token) else {
             return nil
@@ -129,7 +137,7 @@ extension CardRules {
         let isQuick: Bool = card.repeats < Self.quickRepeatsMax || obstacle == .phoneFull
         let pause: Int64 = isQuick ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
-        // Whole seconds let neighboring records share a check.
+        // Round up to whole seconds, so that the records of many devices share one timer.
         let time: Int64 = (earliest + 999) / 1_000 * 1_000
         return max(time, now) < seen.reportedAt + Self.freshMilliseconds || obstacle == .phoneFull ? time : nil
     }
@@ -154,7 +162,7 @@ extension CardRules {
         return !seen.cards.contains { $0.isCurrent && $0.generation < card.generation }
     }
 
-    /// The reason to report for a card that needs no start.
+    /// The `CardReason` that describes the present state of a card for which no start is due, such as `shown`.
     private func condition(_ sighting: Sighting) -> CardReason {
         if sighting == .missing {
             // The list may predate the start's arrival, and an Android app sends no new list when the card appears.

@@ -1,8 +1,9 @@
 import CarillonActivityTypes
 
-/// The rules for a phone that has no card and has refused none.
+/// The rules for a phone that has no card and may be given one (`CardPhase.isVacant`).
 extension CardRules {
-    /// A follower that this node learns of so soon after the start has probably followed before it.
+    /// For how long after a topic's start a new follower still gets the start's alert. The registry reaches this node
+    /// with some delay, so such a device has probably followed the topic before the start.
     private static let registryLagMilliseconds: Int64 = 2_000
 
     func decideWithoutCard() -> CardDecision {
@@ -23,17 +24,18 @@ extension CardRules {
     }
 
     private var firstStart: CardDecision {
-        // The free room in the list may have been made for another card's successor, which goes first.
+        // The list shows room, but it may have been made for another card's successor, so let that start go first.
         if awaitsRoom, !seen.isFull, abs(now - seen.reportedAt) < Self.graceMilliseconds {
             return .wait(.phoneFull, until: seen.reportedAt + Self.graceMilliseconds)
         }
         return start(.first, isQuiet: wanted.isMuted || !deservesAlert, .starting)
     }
 
-    /// Whether the record keeps its `phoneFull` failure, and so its fallbacks, while the hourly limit holds it back.
+    /// Whether a device that was waiting for room on its phone is now held back by its hourly limit of starts. Its
+    /// record then stays `failed(.phoneFull)`, so that it still gets fallback notifications.
     var keepsWaitingForRoom: Bool { awaitsRoom && obstacle == .limited }
 
-    /// Whether a list has shown that the card of the update token is gone.
+    /// Whether the phone's list lacks the card that the app started itself and registered an update token for.
     private var lacksOwnCard: Bool {
         Sighting(CardRecord(.showing(.token), card: Card(sentAt: seen.tokenSince ?? now)), seen) == .missing
     }
@@ -41,14 +43,15 @@ extension CardRules {
     private var awaitsRoom: Bool { sent.phase.failure == .phoneFull }
     private var startAge: Int64 { now - wanted.dueAt }
 
-    /// Whether the user is back. A start token does not prove it: a new owner's registry may lag, and if the update
-    /// token has passed to another user, the device stays registered and the card stays on the phone.
+    /// Whether the user has signed in again since a sign-out removed the card. Having a start token does not prove it:
+    /// a new owner's registry may lag, and a device whose update token has passed to another user stays registered.
     private var hasSignedInAgain: Bool {
         guard let time = wanted.startToken?.registeredAt, time >= sent.card?.sentAt ?? 0 else { return false }
         return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt) >= sent.since
     }
 
-    /// Whether the start still accepts the device. After `late_start_ms`, a named user's app must list its cards.
+    /// Whether the device may still get a first start. After `late_start_ms`, a start that names users or devices takes
+    /// only those whose app lists its cards.
     var takesDevice: Bool {
         if wanted.isClosed { return false }
         if !identifiesCards || wanted.isByTopic || wanted.isFirstPass { return true }
@@ -56,7 +59,8 @@ extension CardRules {
         return seen.listsCards && (renews || startAge < Sighting.lifetimeMilliseconds)
     }
 
-    /// A start that has certainly failed is tried again for a later request, or when its cause may have gone.
+    /// Whether a first start may be tried. After a failure, that needs a later start request or a sign that the cause
+    /// has gone, such as a new token.
     private var mayTryAgain: Bool {
         guard let failure = sent.phase.failure else { return true }
         let isLaterRequest: Bool = wanted.isFirstPass && sent.since < wanted.dueAt
@@ -69,7 +73,8 @@ extension CardRules {
         return hasNewToken || failure == .limited || hasListedSince
     }
 
-    /// The alert announces the start, so it is for those who were waiting for it and have not heard it.
+    /// Whether the device's start is sent with its alert. That is for devices that were in the audience when the start
+    /// was due, or soon after, and have not had the alert yet.
     private var deservesAlert: Bool {
         guard identifiesCards else { return !sent.isRetired }
         if hasHeardAlert || wanted.hasFallback && hasHeardFallback { return false }
@@ -77,7 +82,8 @@ extension CardRules {
         return wanted.isFirstPass || startAge < timeout
     }
 
-    /// Whether an earlier start may have arrived: it has not failed, or it followed a card that was retired.
+    /// Whether the device may have had the start's alert already: an earlier start has not failed, or an earlier card
+    /// was retired.
     private var hasHeardAlert: Bool {
         guard let card = sent.card, card.generation > 0 else { return false }
         return card.floor > 0 || sent.phase.failure == nil

@@ -17,14 +17,14 @@ struct CardRules {
         let usual: CardDecision = decideApartFromEnd()
         guard wanted.stage == .ended else { return usual }
         var ended: CardDecision = CardDecision(lacksSubscriber ? .subscribe : .wait(until: nil), .activityEnded)
-        // The end's own alert is judged by the cards that it has found.
+        // Whether the end's alert becomes a fallback depends on the card that the device had before the end.
         ended.getsFallback = usual.getsFallback
         return ended
     }
 
-    /// The decision about the card itself, whether the activity has ended or not.
+    /// The decision that would apply if the activity had not ended.
     func decideApartFromEnd() -> CardDecision {
-        // The registry forgets a sign-out, so the record has to remember that the end covers it.
+        // Store the revocation in the record, since it may follow only from a sign-out, which the registry will forget.
         if isRevoked, !sent.phase.isRevoked, sent.card != nil { return .record(.revoked(.user), .endedByProducer) }
         if isRevoked { return .wait(.endedByProducer) }
         if sent.phase == .sending || isStartInLane { return .wait(.starting, until: now + 1_000) }
@@ -38,7 +38,8 @@ struct CardRules {
         return decision
     }
 
-    /// A producer's end for a user also covers that user's later devices, and those that return after a sign-out.
+    /// Whether a producer has ended the card for this device or for its whole user; nil if neither. An end for a user
+    /// also covers that user's later devices, and those that return after a sign-out.
     var revocation: CardPhase.Revocation? {
         if case .revoked(let scope) = sent.phase { return scope }
         guard wanted.isUserRevoked else { return nil }
@@ -51,7 +52,8 @@ struct CardRules {
     var renews: Bool { wanted.policy?.renews == true }
     var hasActivitiesOff: Bool { wanted.activitiesEnabled == false }
 
-    /// A start, or the wait for whatever keeps it from leaving.
+    /// Decides to send a start if that is possible now. Otherwise decides to wait, or to make room on a full phone
+    /// first.
     func start(_ purpose: StartPurpose, isQuiet: Bool = true, _ reason: CardReason) -> CardDecision {
         if let obstacle { return .wait(obstacle.reason, until: obstacle == .limited ? retryTime : nil) }
         guard wanted.stage == .running else { return .wait(reason, until: retryTime) }
@@ -59,7 +61,7 @@ struct CardRules {
         return CardDecision(.start(purpose, isQuiet: isQuiet), reason)
     }
 
-    /// Why no start can be sent.
+    /// Why no start can be sent to the device; nil if one can.
     var obstacle: StartFailure? {
         if hasActivitiesOff { return .activitiesOff }
         guard let token = wanted.startToken else { return .noStartToken }

@@ -12,21 +12,24 @@ struct Seen {
     var phone: Capabilities = Capabilities()
     /// When the card's update token was first registered; nil if there is none.
     var tokenSince: Int64?
-    /// Whether that token shows that the app has started this instance itself.
+    /// Whether the device's update token shows that the app has started this instance itself.
     var startedItself: Bool = false
-    /// Whether the start subscribed the device, which has since registered a start token that subscribes nothing.
+    /// Whether the device was started as an Android phone, through FCM, but has since registered an APNs start token.
     var wasMisdirected: Bool = false
-    /// Whether the phone got the start's fallback under a former name, as before a reinstall.
+    /// Whether the phone got the start's fallback notification under a former user or device ID, as before a reinstall.
     var hadFallbackBefore: Bool = false
     /// When the phone last listed its cards; 0 if it never has.
     var reportedAt: Int64 = 0
-    /// Whether a later routine list may have been lost in a failover or handoff, since those are not stored.
+    /// Whether the phone may have sent a list after `reportedAt` that was lost in a failover or handoff, because
+    /// routine lists are not stored.
     var mayLackLaterList: Bool = false
-    /// The time of the first consecutive list that lacks the latest start. Later lists do not defer the repeat.
+    /// Since when the phone's lists have lacked the card of the latest start. The wait before the start is repeated
+    /// counts from here, so that further lists do not prolong it.
     var missingSince: Int64?
     /// The entries of the last list for this instance.
     var cards: [ReportedCard] = []
-    /// The highest generation that a list has for this name and instance, even if it is older than the activity.
+    /// The highest generation in the phone's list for this activity name and instance, including cards left from an
+    /// earlier activity of that name.
     var highestGeneration: UInt16 = 0
     /// False if the list may have been cut short.
     var isComplete: Bool = true

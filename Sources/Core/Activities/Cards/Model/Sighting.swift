@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 import Wire
 
-/// What the phone's list says about the latest start.
+/// What the phone's list of cards says about the card of the device's latest start.
 enum Sighting: Equatable {
     case unknown
     /// The card is listed without a status, so it has arrived but may no longer run.
@@ -11,7 +11,7 @@ enum Sighting: Equatable {
     case closed(ActivityEnd, generation: UInt16)
     /// The card has stopped, but neither the user nor the app chose that.
     case gone(atTimeLimit: Bool)
-    /// A list from after the start lacks it.
+    /// The phone has listed its cards since the start was sent, and this card is not among them.
     case missing
 
     /// iOS ends a card after this time.
@@ -20,7 +20,8 @@ enum Sighting: Equatable {
     /// How long a list may be in transit. A token registered in that time may be newer than the list.
     private static let transitMilliseconds: Int64 = 10_000
 
-    /// `lead` is the assumed time between the predecessor's start and the latest one, in milliseconds.
+    /// Finds the card of `sent` in the phone's list. For a renewal, `lead` is how many milliseconds earlier the
+    /// previous card is assumed to have started, which tells whether that one has reached its time limit.
     init(_ sent: CardRecord, _ seen: Seen, lead: Int64? = nil) {
         self = sent.card.map { Self.read($0, sent, seen, lead) } ?? .unknown
     }

@@ -5,18 +5,18 @@ import CarillonActivityTypes
 struct Wanted {
     enum Audience {
         case member
-        /// Was in the audience of a start that the activity's end has cancelled.
+        /// The device was in the audience of a start that the activity's end has cancelled.
         case cancelled
-        /// Has left the topic, and keeps a card that it has.
+        /// The device has left the topic, but keeps its card if it has one.
         case left
-        /// Has left the topic, and asked for its cards to be ended.
+        /// The device has left the topic, and asked for its cards to be ended.
         case dropped
         case signedOut
         case never
 
         var isMember: Bool { self == .member || self == .cancelled }
 
-        /// Why a device that is no member gets no start.
+        /// Why a device outside the audience gets no start.
         var reason: CardReason {
             switch self {
             case .left, .dropped: .unfollowed
@@ -37,7 +37,8 @@ struct Wanted {
         var fault: TokenFault?
     }
 
-    /// Nil if the app does not identify its cards. It then gets first starts only.
+    /// The app's settings for repeating and renewing cards. Nil if the app does not identify its cards by generation;
+    /// its devices then get first starts only.
     var policy: CardPolicy?
     var lateStartMilliseconds: Int64
     var audience: Audience = .member
@@ -45,12 +46,12 @@ struct Wanted {
     /// When the start that includes the device is due.
     var dueAt: Int64 = 0
     var isByTopic: Bool = false
-    /// Whether that start is going through its audience for the first time.
+    /// Whether the start that includes the device is going through its audience for the first time.
     var isFirstPass: Bool = false
-    /// Whether that start takes no further device.
+    /// Whether the start that includes the device takes no further devices.
     var isClosed: Bool = false
     var hasFallback: Bool = false
-    /// Whether Carillon chooses the channel, and so can mute it.
+    /// Whether Carillon, not the producer, chooses the card's channel, and so can put it on the muted one.
     var choosesChannel: Bool = false
     /// Whether a producer has ended the cards of the device's user.
     var isUserRevoked: Bool = false
@@ -65,9 +66,9 @@ struct Wanted {
     var isLimited: Bool = false
     /// Whether an update or an end has followed the start.
     var hasUpdate: Bool = false
-    /// False if the subscriber that a start would add exceeds a limit on tokens.
+    /// False if the start would add a subscriber, as on Android, and that would exceed a limit on tokens.
     var hasRoom: Bool = true
-    /// Whether the last start failed because its node had no service account, or one of another project, and this node
-    /// may have the right one.
+    /// Whether the device's last start failed because its node had no Firebase service account, or one of another
+    /// project, and this node may have the right one.
     var hasGainedKey: Bool = false
 }

@@ -6,7 +6,7 @@ import Wire
 
 /// Finds the scheduled starts of a plan that a recovery has dropped. Each is kept until a new start replaces it.
 struct LostStarts {
-    /// `EventID.mark`s by the hash of their audience. Some may no longer be lost.
+    /// The `EventID.mark` of each lost start, grouped by the hash of its audience. Some may no longer be lost.
     private var marks: [Int: Set<UInt64>] = [:]
 
     mutating func add(_ request: StartRequest) {

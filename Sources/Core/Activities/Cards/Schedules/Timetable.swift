@@ -6,10 +6,11 @@ import CarillonRows
 import LiveActivity
 import Wire
 
-/// The scheduled starts that are not due yet. An activity's idle and retention timers do not fire while it has one, and
-/// restart when one is due. Until then no other record depends on that time, so a move changes only the start.
+/// The scheduled starts that are not due yet. While an activity has one, it is neither ended for being idle nor
+/// forgotten, and both timers restart when the start is due. Until then no other row depends on that time, so moving a
+/// start changes only the start.
 final class Timetable {
-    /// By `EventID.mark`. No inner map is empty.
+    /// Each activity's scheduled starts, by `EventID.mark`. No inner map is empty.
     private var waiting: LargeMap<KeyState, [UInt64: StartRequest]> = LargeMap()
 
     private let context: OwnerContext
@@ -21,7 +22,7 @@ final class Timetable {
 
     func count(of keyState: KeyState) -> Int { waiting[keyState]?.count ?? 0 }
 
-    /// The earliest first.
+    /// Up to `count` of the activity's scheduled starts, the earliest first.
     func requests(of keyState: KeyState, atMost count: Int) -> [StartRequest] {
         var earliest: [(rank: (Int64, UInt64), request: StartRequest)] = []
         for request in (waiting[keyState] ?? [:]).values {
@@ -34,10 +35,11 @@ final class Timetable {
         return earliest.map(\.request)
     }
 
-    /// Whether the request can still be changed. A former owner may have sent one that is due.
+    /// Whether the start is scheduled and not due yet, so that it can still be moved or cancelled. A former owner may
+    /// have sent one that is due.
     func isAhead(_ request: StartRequest) -> Bool { contains(request) && request.dueAt > context.now.wallMilliseconds }
 
-    /// Call it for every request that is opened. It keeps only the scheduled ones that have no outcome yet.
+    /// Adds a start if it is scheduled and has no outcome yet. Call it for every `StartRequest` that is opened.
     func add(_ request: StartRequest) {
         let record: EventRecord = request.storedEvent.record
         guard record.dueAtMilliseconds > record.acceptedAtMilliseconds, !request.storedEvent.isRetired else { return }
@@ -54,14 +56,15 @@ final class Timetable {
         waiting.removeValue(forKey: request.keyState, if: \.isEmpty)
     }
 
-    /// Call it before the request gets a channel or sends anything. A later owner may repeat it.
+    /// If a scheduled start has become due, takes it off the timetable and restarts the activity's timers. Call it
+    /// before the start gets a channel or sends anything. A later owner may safely do it again.
     func beginIfDue(_ request: StartRequest) {
         guard contains(request), !isAhead(request) else { return }
         let (keyState, time): (KeyState, Int64) = (request.keyState, request.dueAt)
         remove(request)
         request.plan.lastScheduledAt = max(request.plan.lastScheduledAt, time)
         restartTimers(for: request, at: time)
-        // The new cards get these updates as soon as they subscribe.
+        // The new cards get earlier updates as soon as they subscribe, so make their stale dates count from the start.
         for case let state? in [keyState.standing, keyState.newest] where state.record.event == .update {
             guard state.record.dueAtMilliseconds < time, !state.isExpired(now: context.now) else { continue }
             state.redate(to: time, payload: StaleDate.payload(of: state.record, countingFrom: time))
@@ -73,7 +76,8 @@ final class Timetable {
         }
     }
 
-    /// Counts the activity's age and idle time from `time`. The start's idle time applies, or else the newest event's.
+    /// Postpones the activity's automatic end so that its idle time counts from `time`, and marks the activity as used.
+    /// The start's `end_after_idle_s` applies, or else the newest event's.
     func restartTimers(for request: StartRequest, at time: Int64) {
         let keyState: KeyState = request.keyState
         keyState.noteUse(now: context.now, notBefore: nil)

@@ -26,7 +26,7 @@ final class ActivityChannels {
 
     /// How long a start waits for its channel before it uses tokens, in milliseconds.
     private static let waitMilliseconds: Int64 = 10_000
-    /// How long APNs stores the end for offline phones.
+    /// How long APNs stores a channel's last broadcast, such as the end, for offline phones.
     private static let storedMilliseconds: Int64 = 8 * 3_600_000
     private static let retryMilliseconds: Int64 = 60_000
     private static let repeatMilliseconds: Int64 = 500
@@ -34,9 +34,10 @@ final class ActivityChannels {
     private var bindings: [Key: Binding] = [:]
     /// The channels of each activity's latest instance that had one.
     private var latest: [KeyState: [Binding]] = [:]
-    /// By the wall clock.
+    /// When each channel is due to be deleted, in milliseconds since 1970.
     private var deletions: TimeLine<Binding> = TimeLine()
-    /// By the boot clock, each with the key's last sequence number when it was queued.
+    /// When each key's broadcast is due to be repeated, in milliseconds since boot, with the key's last sequence number
+    /// at the time when that was queued.
     private var repeats: TimeLine<(KeyState, UInt64)> = TimeLine()
     private var repeating: Set<KeyState> = []
 
@@ -51,7 +52,7 @@ final class ActivityChannels {
     }
 
     private var now: Moment { context.now }
-    /// How long a channel outlasts its end.
+    /// How long a channel is kept after its activity has ended.
     private var keepMilliseconds: Int64 { min(Self.storedMilliseconds, context.settings.activityKeepMilliseconds) }
 
     var rows: [(shard: UInt16, key: Key, row: ActivityChannelRow)] {
@@ -60,7 +61,8 @@ final class ActivityChannels {
 
     func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
 
-    /// Asks for the channel of the request's instance if need be. Returns whether it is worth waiting for.
+    /// Asks the coordinator to create the channel of the request's instance, if need be. Returns true while the start
+    /// should wait for it, and false once the channel exists, was refused or is taking too long.
     func awaitsChannel(for request: StartRequest, isMuted: Bool = false) -> Bool {
         let known: Binding? = current(of: request.keyState).first { $0.key.isOfMutedChannel == isMuted }
         guard let binding = known ?? bind(request.plan, isMuted: isMuted), !binding.isRefused,
@@ -77,7 +79,8 @@ final class ActivityChannels {
         return true
     }
 
-    /// The catalog's entry has changed. `isRevised` means that APNs may not have taken the last broadcast.
+    /// Updates an activity's subscribers after its channel has changed in the channel catalog. `isRevised` means that
+    /// APNs may not have taken the last broadcast, which is then repeated.
     func channelChanged(_ key: Key, isRevised: Bool) {
         guard let binding = bindings[key] else { return }
         binding.isRefused = keys.channels[key] == nil
@@ -107,7 +110,7 @@ final class ActivityChannels {
         repeats.append(TimeLine.Entry(item: (keyState, keyState.lastSequence), milliseconds: time))
     }
 
-    /// In milliseconds since boot.
+    /// When `repeatDue` next has a broadcast to repeat, in milliseconds since boot; `.max` if it has none.
     var deadline: Int64 { repeats.first?.milliseconds ?? .max }
 
     func repeatDue() {
@@ -120,8 +123,8 @@ final class ActivityChannels {
         }
     }
 
-    /// Whether the end may have to be repeated for starts that it has overtaken. The next instance would replace it,
-    /// and those phones would keep their card.
+    /// Whether the activity's end may have to be broadcast again, for phones whose start it has overtaken. If the next
+    /// instance began now, it would replace the end, and those phones would keep their card.
     func needsEnd(of plan: StartPlan) -> Bool {
         let keyState = plan.keyState
         guard let end = keyState.newest, end.isEnd, !end.isExpired(now: now),
@@ -165,7 +168,7 @@ final class ActivityChannels {
         }
     }
 
-    /// Call it before the activity's subscribers are resumed.
+    /// Restores a channel from its row, and subscribes it to its activity. Call it before `KeyRecovery.resume`.
     func load(_ row: ActivityChannelRow, of key: Key, in shard: UInt16) {
         let binding = Binding(key: key, shard: shard, row: row)
         bindings[key] = binding
@@ -230,7 +233,8 @@ final class ActivityChannels {
         }
     }
 
-    /// Brings the activity's subscribers in line with the catalog. With `repeats`, the state is broadcast again.
+    /// Makes the activity's subscribers match the channel's entry in the catalog. With `repeats`, the state is
+    /// broadcast again.
     private func subscribe(_ binding: Binding, repeats: Bool) {
         guard let keyState = keyState(of: binding) else { return }
         keyState.setChannels(subscribers(of: binding, keyState), of: binding.key, repeats: repeats, now: now)

@@ -13,17 +13,18 @@ struct AudienceWalk {
     private var topic: Int = 0
     private var cursor: TopicCursor = TopicCursor()
     private var isThrough: Bool = false
-    /// Devices of the first pass that their lanes have given back.
+    /// Devices whose start a lane has given back unsent, and that are to be tried again as part of the first pass.
     private var retries: FIFO<DeviceName> = FIFO()
     private var latecomers: FIFO<DeviceName> = FIFO()
     private(set) var hasBegun: Bool = false
 
     init(_ provider: PushProvider) { self.provider = provider }
 
-    /// Skips the pass, because the provider has no devices. Those that come later are latecomers.
+    /// Marks the walk through the audience as done, unless it has begun. Call it if the provider has no devices; any
+    /// that register later are queued with `addLatecomer`.
     mutating func skipPass() { if !hasBegun { (hasBegun, isThrough, topic) = (true, true, .max) } }
 
-    /// Whether devices other than latecomers are left.
+    /// Whether the first walk through the audience has devices left, including retries but not those that joined later.
     var isInPass: Bool { !isThrough || !retries.isEmpty }
     var hasMore: Bool { isInPass || !latecomers.isEmpty }
 
@@ -44,7 +45,8 @@ struct AudienceWalk {
         return table.slots(following: name, app: app).count(from: index == topic ? cursor.nextSlot : 0)
     }
 
-    /// Returns about `count` devices at most. Latecomers come after the pass, and never together with others.
+    /// Returns the next devices: at most `count`, except that one user's devices stay together. Those that joined later
+    /// come after the first walk through the audience, and never in the same call.
     mutating func next(_ count: Int, of targets: StartTargets, for keyState: KeyState, in table: DeviceTable)
         -> [DeviceName]
     {
@@ -71,7 +73,7 @@ struct AudienceWalk {
         return found
     }
 
-    /// Leaves out devices that have left the audience while they waited.
+    /// Removes up to `count` devices from the queue, and returns those that are still in the audience.
     private static func take(
         _ count: Int, from queue: inout FIFO<DeviceName>, _ targets: StartTargets, _ table: DeviceTable
     ) -> [DeviceName] {

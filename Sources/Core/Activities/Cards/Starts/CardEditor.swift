@@ -7,7 +7,7 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Applies events to records, and carries out their effects. It is the only caller of `CardRecord.apply`.
+/// Applies `CardEvent`s to `CardRecord`s, and carries out their effects. It is the only caller of `CardRecord.apply`.
 final class CardEditor {
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -18,7 +18,8 @@ final class CardEditor {
         (self.context, self.registry, self.events, self.records) = (context, registry, events, records)
     }
 
-    /// `attributesType` is that of the start, for the metric of overdue tokens.
+    /// Applies an event to the `CardRecord` at `ordinal`, carries out the effects and returns them. `attributesType` is
+    /// the start's `attributes-type`, for the metric of overdue update tokens.
     @discardableResult
     func apply(_ event: CardEvent, at ordinal: Int, in plan: StartPlan, attributesType: [UInt8] = []) -> CardEffects {
         var record: CardRecord = plan.ledger.record(at: ordinal)
@@ -27,7 +28,8 @@ final class CardEditor {
         return effects
     }
 
-    /// Applies an event to a device's record, which is created with `marks` if need be. Returns its ordinal.
+    /// Applies an event to a device's `CardRecord`, and returns its position in the ledger. `known` is that position;
+    /// if it is nil, a record with `marks` is added.
     @discardableResult
     func apply(_ event: CardEvent, to device: DeviceName, at known: Int?, marks: CardMarks = [], in plan: StartPlan)
         -> Int
@@ -64,7 +66,7 @@ final class CardEditor {
 
     // MARK: Starts
 
-    /// Recalls the starts for all tokens of a record's device. Returns their requests.
+    /// Recalls from the lanes the starts for all tokens of the device at `ordinal`. Returns their `StartRequest`s.
     @discardableResult func recallStarts(at ordinal: Int, in plan: StartPlan) -> [StartRequest] {
         guard !plan.attempts.isEmpty else { return [] }
         return registry.table.tokens(of: plan.ledger.device(at: ordinal)).compactMap {
@@ -93,7 +95,8 @@ final class CardEditor {
         events.settler.review(plan.keyState)
     }
 
-    /// Removes the subscriber that a start has added. A token that an app has registered stays.
+    /// Removes the subscriber that a start has added for an Android device. An update token that an app has registered
+    /// stays.
     func unsubscribe(at ordinal: Int, in plan: StartPlan) {
         if events.tokens.quarantine.count > 0 {
             for held in events.tokens.quarantine.destinations(of: owner(at: ordinal, in: plan))

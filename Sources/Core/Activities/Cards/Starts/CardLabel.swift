@@ -5,11 +5,12 @@ import Wire
 
 /// The `carillon` object in a start's attributes, by which the app knows what a card belongs to.
 struct CardLabel {
-    /// ActivityKit requires an alert in every start.
+    /// The alert of a silent start, because ActivityKit requires an alert in every start.
     private static let emptyAlert: [UInt8] = Array(#"{"title":"","body":""}"#.utf8)
-    /// As long as the channel IDs that APNs issues.
+    /// A placeholder with the length of a real APNs channel ID, for checking the size of a start.
     private static let sampleChannel: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
-    /// An upper bound on the bytes that labels (apart from names), empty alert, subscription and timestamp add.
+    /// An upper bound on the bytes that Carillon adds to a start: the label without its activity and attribute names,
+    /// an empty alert, the channel or token field, and the timestamp.
     private static let additionsMax: Int = 450
     private static let plainBytes: Set<UInt8> = Set(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
@@ -18,10 +19,12 @@ struct CardLabel {
     let instance: UInt32
     let generation: UInt16
     let isOnChannel: Bool
-    /// A string attribute that gets the same as a suffix, for types that cannot have a `carillon` property.
+    /// The name of a string attribute to which the label is also appended (`card_attribute`), for attribute types that
+    /// cannot have a `carillon` property.
     let attribute: String?
 
-    /// The start with this label. A quiet one also loses its alert text and sound.
+    /// Returns the start's payload with this label in its attributes. With `isQuiet`, its alert text and sound are
+    /// removed.
     func added(to start: [UInt8], isQuiet: Bool) -> [UInt8] {
         guard var root = RawObject(start), var aps = RawObject(root["aps"] ?? []) else { return start }
         if var attributes = RawObject(aps["attributes"] ?? []) {
@@ -81,13 +84,13 @@ struct CardLabel {
         return Fault(.tooLarge, detail)
     }
 
-    /// Empty for a missing or null value, and nil for any other that is not a string.
+    /// Decodes a JSON string. Returns "" for a missing or null value, and nil for a value of any other type.
     private static func text(of json: [UInt8]?) -> String? {
         guard let json, !json.elementsEqual("null".utf8) else { return "" }
         return json.first == UInt8(ascii: "\"") ? JSONText.string(json.span, 1..<(json.count - 1)) : nil
     }
 
-    /// The suffix is a URL fragment, so that a deep link keeps its path and query.
+    /// Returns `text` with this label appended as a URL fragment, so that a deep link keeps its path and query.
     private func appended(to text: String) -> String {
         let name: String = activity.utf8.map { byte -> String in
             if Self.plainBytes.contains(byte) { return String(UnicodeScalar(byte)) }

@@ -6,23 +6,27 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Decides again about a record when its device has changed or its time has come, a bounded number in each turn.
+/// Re-runs `CardRules` for a device's `CardRecord` when the device changes, lists its cards or is due for a check. It
+/// handles a bounded number in each turn.
 final class CardReviewer {
     private typealias Due = (ordinal: Int, facts: CardFacts, decision: CardDecision)
 
-    /// Bounds a turn to a few milliseconds. Each check costs `checkCost` in addition to its records.
+    /// How many card records one turn checks, which takes a few milliseconds. Each due timer counts as `checkCost`
+    /// more.
     private static let recordsPerTurn: Int = 2_048
     private static let checkCost: Int = 8
-    /// Most starts of one activity in flight, for each provider.
+    /// Repeats and renewals wait while an activity has this many starts in flight at their provider.
     private static let inFlightMax: Int = 2_048
-    /// A correction of the record can call for another, and then for a start.
+    /// How many times in a row `CardRules` runs for one record, since a correction can lead to another, and then to a
+    /// start.
     private static let stepsMax: Int = 3
 
     /// The devices that have changed, each with the topics that it has left, if any.
     private var changed: FIFO<(device: DeviceName, topics: [[UInt8]])> = FIFO()
-    /// The records to check because a routine list has arrived for their device.
+    /// The card records to check because their phone has sent a list that is not stored (see `CardLayer.isRoutine`).
     private var listed: FIFO<(plan: StartPlan, ordinal: Int)> = FIFO()
-    /// The settings and the registry's version under which the checks were scheduled.
+    /// The apps' card settings as last seen. When they or the next two values change, all card records are checked
+    /// again.
     private var policies: [UInt16: CardPolicy]
     private var registryVersion: Int = 0
     private var projectChangedAt: [UInt16: Moment] = [:]
@@ -51,7 +55,7 @@ final class CardReviewer {
 
     private var now: Int64 { context.now.wallMilliseconds }
 
-    /// In milliseconds since boot.
+    /// When `takeTurn` next has work, in milliseconds since boot; `.max` if it has none.
     var deadline: Int64 {
         let time: Int64? = changed.isEmpty && listed.isEmpty ? records.schedule.nextTime : now
         return time.map { context.now.bootMilliseconds + max(1, $0 - now) } ?? .max
@@ -70,7 +74,8 @@ final class CardReviewer {
         for device in devices where context.settings.cardPolicies[device.app] != nil { changed.append((device, [])) }
     }
 
-    /// Notes a routine list for each of the device's records, and queues them for a check.
+    /// Notes what a phone's unstored list says about each activity that has started it, and queues those card records
+    /// for a check.
     func hear(_ list: CardList) {
         for plan in audiences.isEmpty ? [] : audiences.plans(including: list.device) {
             guard let ordinal = plan.ledger.ordinal(of: list.device) else { continue }
@@ -122,7 +127,8 @@ final class CardReviewer {
         }
     }
 
-    /// Returns how many records it has looked at.
+    /// Runs `CardRules` for a range of a ledger's records and sends the starts that they need, or postpones that if it
+    /// cannot be done now. Returns how many records it has looked at.
     @discardableResult
     private func check(_ ordinals: Range<Int>, in plan: StartPlan) -> Int {
         // An Android card has no time limit, so it may still need a subscriber for the end.
@@ -133,7 +139,7 @@ final class CardReviewer {
         guard context.shards.releases(plan.keyState.shard), context.knowsDevices, context.featureLevel.supports(.cards),
             hasRoom, plan.anchor.map(conditions.hasStaleRegistry) != true
         else {
-            // Spreading the blocks over a second lets them use the room as it appears.
+            // Spread the retries over a second, so that they do not all compete at once for the `inFlightMax` starts.
             records.schedule.check(ordinals.lowerBound, in: plan, at: now + 100 + Int64(ordinals.lowerBound % 997))
             return 0
         }
@@ -157,7 +163,8 @@ final class CardReviewer {
         return ordinals.count
     }
 
-    /// Carries out the decisions about one record, apart from a start, which it returns.
+    /// Runs `CardRules` for one `CardRecord`, and applies the resulting changes. Returns the decision if it is about a
+    /// start, which the caller carries out; otherwise nil.
     private func review(_ ordinal: Int, in plan: StartPlan) -> Due? {
         let name: DeviceName = plan.ledger.device(at: ordinal)
         // A start dated in the future by a wrong clock would be neither renewed nor repeated until that time.
@@ -171,7 +178,8 @@ final class CardReviewer {
             switch decision.action {
             case .wait(let time):
                 let isMissing: Bool = decision.reason == .startLost || facts.rules.obstacle == .phoneFull
-                // A repeat that only lacks room must not wait again with the cards that compete for that room.
+                // Keep `missingSince` for a repeat that only waits for room on the phone. Otherwise its grace period
+                // would begin anew, and other cards could take the room first.
                 let lacksOnlyRoom: Bool = decision.reason == .phoneFull && facts.seen.missingSince != nil
                 let isRepeatNear: Bool = isMissing && time ?? .max < now + CardRules.freshMilliseconds
                 if facts.sent.phase.mayHaveCard, isRepeatNear || lacksOnlyRoom {
@@ -180,11 +188,12 @@ final class CardReviewer {
                 if let time { records.schedule.check(ordinal, in: plan, at: max(time, now + 1)) }
                 return nil
             case .subscribe: subscriptions.resume(facts, at: ordinal, in: plan)
-            // The card stays while its successor cannot leave.
+            // Do not end the card for its successor while that start cannot be sent.
             case .record(.endedForSuccessor) where facts.request.map(conditions.mayStartAgain) != true:
                 return (ordinal, facts, decision)
             case .record(let event):
-                // Older nodes could not store that a card which has gone is to return.
+                // Until all nodes have `cardControl`, rows cannot say that a card which has gone is to be started
+                // again.
                 guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
                 editor.apply(event, at: ordinal, in: plan)
                 if event == .dropped, facts.rules.owesAlertOfDroppedStart, let request = facts.request {

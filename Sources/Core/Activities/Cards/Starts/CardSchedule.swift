@@ -1,13 +1,15 @@
 import CarillonPrimitives
 
-/// When start records are checked again. Neighboring records share a timer, so a million need 4,000.
+/// Timers for running `CardRules` again on card records. Each block of 256 records shares a timer, so a million need
+/// about 4,000.
 final class CardSchedule {
     private static let blockSize: Int = StartPages.recordsMax
 
-    /// By the wall clock. An entry is valid while its time is the one in `StartPlan.cardChecks`.
+    /// When each block of records is due, in milliseconds since 1970. An entry is valid only while its time is the one
+    /// in `StartPlan.cardChecks`.
     private var timers: TimeLine<(plan: StartPlan, block: Int)> = TimeLine()
 
-    /// In milliseconds since 1970.
+    /// When the earliest timer is due, in milliseconds since 1970; nil if there is none.
     var nextTime: Int64? { timers.first?.milliseconds }
 
     /// Schedules a check of the record no later than `time`.
@@ -20,13 +22,15 @@ final class CardSchedule {
         timers.append(TimeLine.Entry(item: (plan, block), milliseconds: time))
     }
 
-    /// Schedules a check of all records. Those without cards need one only if a device has left a topic with its cards.
+    /// Schedules a check of all of an activity's card records. If none has a `Card`, that is done only for a topic's
+    /// activity and with `hasEndedTopics`, which says that some device has left a topic and asked to end its cards.
     func checkAll(of plan: StartPlan, at time: Int64, hasEndedTopics: Bool = false) {
         guard plan.ledger.hasCards || hasEndedTopics && !plan.topics.isEmpty else { return }
         for ordinal in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(ordinal, in: plan, at: time) }
     }
 
-    /// The records of the next due timer, which are none if it is obsolete.
+    /// Removes the next due timer, and returns the ledger positions to check, which are empty if the timer is obsolete.
+    /// Nil if none is due.
     func takeDue(_ time: Int64) -> (plan: StartPlan, ordinals: Range<Int>)? {
         guard let first = timers.first, let (plan, block) = timers.takeDue(time) else { return nil }
         guard Self.isValid(first) else { return (plan, 0..<0) }

@@ -1,5 +1,5 @@
-/// What waits for an app's budget under a ticket that belongs to no key. The raw value is the ticket's low half, where
-/// a key has its slot.
+/// Whether an `Admission` ticket that belongs to no key is for a chunk of starts or of fallback notifications. The raw
+/// value is the ticket's low 32 bits, where a key's ticket has its slot.
 enum ChunkKind: UInt32 {
     case starts = 0xffff_ffff
     case fallbacks = 0xffff_fff0

@@ -24,7 +24,8 @@ struct OverdueStarts {
             guard plan.isCurrent, plan.ledger.status(at: ordinal).awaitsToken,
                 plan.ledger.status(at: ordinal).since == since
             else { continue }
-            // Pages are written after the token's row, so a crash may have lost the report.
+            // The update token may exist although the record does not say so: its page is written later than the
+            // token's row, and a crash may have come in between.
             if ordinal >= plan.pages.firstOrdinal, tokens.reportedToken(of: plan.ledger[ordinal], plan.keyState) != nil
             {
                 editor.apply(.tokenRegistered(generation: nil, isCertain: false), at: ordinal, in: plan)

@@ -24,7 +24,8 @@ final class RecentTopicStarts {
     private static let fewTopicsMax: Int = 32
     private static let droppedPerTurn: Int = 2_000
 
-    /// By the hash of the device's name. The ledgers confirm each entry, so a collision cannot add a start.
+    /// The cached starts of each device with many topics, by the hash of its name. `count` confirms each in its ledger,
+    /// so a collision cannot add a start.
     private var entries: LargeMap<Int, Entry> = LargeMap()
     /// When each entry is dropped, in milliseconds since boot.
     private var expiries: FIFO<(key: Int, at: Int64)> = FIFO()
@@ -48,13 +49,15 @@ final class RecentTopicStarts {
         return started.count < 2 ? started.count : Set(started.map(\.keyState)).count
     }
 
-    /// Does the search of a later `count` now, and charges its lookups to the turn's `Effort`.
+    /// Fills the device's cache now, so that a later `count` is cheap, and charges that call's lookups to the turn's
+    /// `Effort`.
     func prepare(for device: DeviceName) {
         let lookups: Int = kept(for: device)?.count ?? 0
         registry.table.topicsVisited += lookups
     }
 
-    /// Call it when the device's record has become `sending`, or its card is renewed.
+    /// Adds a topic start to the device's cached starts, if it has any. Call it when the device is chosen for a start
+    /// or a renewal.
     func add(_ request: StartRequest, on device: DeviceName) {
         guard !entries.isEmpty else { return }
         entries.change(device.hashValue) { entry in
@@ -71,7 +74,7 @@ final class RecentTopicStarts {
         }
     }
 
-    /// The cached result, which is computed if need be; nil for a device with few topics.
+    /// The device's recent topic starts from the cache, which is filled if need be; nil for a device with few topics.
     private func kept(for device: DeviceName) -> [StartRequest]? {
         guard registry.table.topicCount(of: device) > Self.fewTopicsMax else { return nil }
         let key: Int = device.hashValue
@@ -94,13 +97,14 @@ final class RecentTopicStarts {
         status(of: device, in: request).map { $0.marks.contains(.sent) || $0.state == .sending } ?? false
     }
 
-    /// Nil unless the request is open, and a topic start has changed the device's record within the hour.
+    /// The status of the device's start record, if the request is open and a topic start has changed that record within
+    /// the hour; otherwise nil.
     private func status(of device: DeviceName, in request: StartRequest) -> StoredStatus? {
         guard request.closure == nil, let ordinal = request.plan.ledger.ordinal(of: device) else { return nil }
         var status: StoredStatus = request.plan.ledger.status(at: ordinal)
-        // Repeats and renewals change only the card.
+        // Take the time from the `Card`, because repeats and renewals do not change the status.
         if status.state != .sending, let card = request.plan.ledger.card(at: ordinal), card.generation > 0 {
-            // A start for the user has its own row.
+            // A start that named the user is already counted in `StartHistory`.
             if request.plan.requests[card.request]?.hasTopics == false { return nil }
             (status.since, status.marks) = (card.sentAt, status.marks.union(.sent))
         }

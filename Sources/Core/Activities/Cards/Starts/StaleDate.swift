@@ -5,8 +5,9 @@ import Wire
 
 /// Keeps a card from being stale when it appears.
 enum StaleDate {
-    /// The event's payload for a start that leaves now; nil if it needs no change. A date from `stale_after_s` counts
-    /// from now. The producer's own stays until it has passed, and is then left out.
+    /// The event's payload with its `stale-date` adjusted for a start that is sent now; nil if it needs no change. A
+    /// date from `stale_after_s` counts from now. One that the producer set stays until it has passed, and is then left
+    /// out.
     static func refreshed(in record: EventRecord, now: Moment) -> [UInt8]? {
         guard !hasDefault(record) else {
             let time: Int64 = now.wallSeconds * 1_000

@@ -12,17 +12,17 @@ struct StartComposer {
     /// What devices must have in common to share a push.
     struct Variant: Hashable {
         var subscription: StartPayload.Subscription
-        /// An index into the request's translated alerts.
+        /// The index of the device's translated alert in `StartTargets.alerts`; nil for the published alert.
         var alert: Int?
         var registrant: UInt32
-        /// 0 unless the app identifies its cards.
+        /// The generation of the card that the start creates; 0 unless the app identifies its cards.
         var generation: UInt16 = 0
         var purpose: StartPurpose = .first
 
         var isQuiet: Bool = false
         var isMuted: Bool = false
         var provider: PushProvider = .apns
-        /// `Card.floor`, if the phone needs it to tell a restart from a repeat.
+        /// The new card's `Card.floor`, by which an Android phone tells a restart from a repeated start; 0 for iOS.
         var floor: UInt16 = 0
 
         mutating func adapt(to choice: StartChoice, after card: Card?, identifies: Bool) {
@@ -31,7 +31,8 @@ struct StartComposer {
             if provider.deduplicates, let card {
                 floor = Card(generation: generation).following(card, for: purpose).floor
             }
-            // Only the arrival of a new token ends a card that has one.
+            // Replace a card that has an update token with another such card, because only the arrival of the new token
+            // ends the old card.
             if purpose != .first, card?.isOnChannel == false, case .channel = subscription { subscription = .token }
         }
     }
@@ -48,7 +49,7 @@ struct StartComposer {
     private let storedSeconds: Int64
     private let cardAttribute: String?
 
-    /// `update` is the event whose state the start carries; nil for its own.
+    /// `update` is the event whose state the start carries; nil if it carries the state that it was published with.
     init(_ request: StartRequest, update: StoredEvent?, storedSeconds: Int64, cardAttribute: String? = nil, now: Moment)
     {
         let keyState = request.keyState
@@ -68,7 +69,9 @@ struct StartComposer {
         (self.cardAttribute, self.now) = (cardAttribute, now)
     }
 
-    /// `hasChannels` is false in the app's other environment, where not even the payload's own channel exists.
+    /// Chooses a device's alert language, and whether its card gets a channel or an update token. Pass false for
+    /// `hasChannels` if the token is of the app's other APNs environment, where not even a channel named in the payload
+    /// exists.
     mutating func variant(
         for device: StartCandidate, token: DeviceToken, hasChannels: Bool = true, isMuted: Bool = false
     ) -> Variant {
@@ -81,7 +84,7 @@ struct StartComposer {
         }
         if !hasChannels, request.options.followsChannel { variant.subscription = .token }
         guard device.osMajor ?? .max >= Self.channelsSince else {
-            // Older versions ignore a start that names a channel.
+            // iOS before 18 ignores a start that names a channel.
             if request.options.followsChannel { variant.subscription = .neither }
             return variant
         }
@@ -101,7 +104,8 @@ struct StartComposer {
         }
         let built = merged ?? payload(variant, update: nil)
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
-        // The published alert must not be shown again, even if APNs then refuses the start.
+        // Have the sender strip the alert if the silent payload could not be built. It must not be shown again, even if
+        // APNs then refuses the start.
         item.quiet = variant.isQuiet && (built == nil || variant.provider.deduplicates)
         item.collapseID = SipHash.hash(
             request.keyState.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
@@ -123,7 +127,8 @@ struct StartComposer {
         return item
     }
 
-    /// Nil if the published payload is to be used as it is.
+    /// Builds the start's payload for a variant, with the state of `update` if given. Nil if the published payload
+    /// needs no change, or if the result would be too large.
     private func payload(_ variant: Variant, update: [UInt8]?) -> StartPayload? {
         let refreshed: [UInt8]? = StaleDate.refreshed(in: request.storedEvent.record, now: now)
         guard

@@ -18,9 +18,11 @@ final class StartConditions {
 
     /// How long a start waits at most for the device registry, in milliseconds.
     private static let registryMilliseconds: Int64 = 30_000
-    /// How long a start for topics or several recipients waits for registrations that were acknowledged just before it.
+    /// How long a start for topics or several recipients waits at most for this node's device registry to get the
+    /// registrations that were acknowledged just before it.
     private static let catchUpMilliseconds: Int64 = 1_000
-    /// How old the registry may be when a request is loaded, and how long the request waits for a newer one.
+    /// A newly loaded start needs a device registry that is at most this many milliseconds older than the load, and
+    /// waits at most as long for one.
     private static let reloadMilliseconds: Int64 = 5_000
     /// An activity without events for this long counts as abandoned.
     private static let idleMillisecondsMax: Int64 = 72 * 3_600_000
@@ -60,7 +62,8 @@ final class StartConditions {
             let isOver = now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds
             return isOver ? .close(.failed(reason: Code.notAllowed.slug)) : .wait(.rights)
         }
-        // Trials may have begun while the start waited for the budget.
+        // While the start waited for the budget, trial starts may have begun to test whether APNs accepts refused
+        // tokens.
         if awaitsTrials(request) { return .wait(.devices) }
         guard !request.walks[provider].hasBegun else { return .send }
         let hasDevices: Bool = request.keyState.share?.isEmpty != true
@@ -72,7 +75,8 @@ final class StartConditions {
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
-    /// Whether the registry may be outdated. A node that was down may still have devices that signed out meanwhile.
+    /// Whether a newly loaded start must wait for a fresher device registry. A node that was down may still have
+    /// devices that signed out meanwhile.
     func hasStaleRegistry(_ request: StartRequest) -> Bool {
         guard let loaded = request.loadedAt, now.isWithin(Self.reloadMilliseconds, ofStored: loaded) else {
             return false
@@ -80,7 +84,8 @@ final class StartConditions {
         return !context.knowsDevices || context.devicesKnownUntil < loaded - Self.reloadMilliseconds
     }
 
-    /// Whether the first pass would fail only because this node has not heard of a token yet.
+    /// Whether a start should wait for this node's device registry to catch up, because it could otherwise miss a token
+    /// that was just registered.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
         if hasStaleRegistry(request) { return true }
         let waited = now.wallMilliseconds - request.dueAt
@@ -91,7 +96,8 @@ final class StartConditions {
         return mayLag && !startTokens(of: request).contains { $0.fault == nil || registry.isWorthATrial($0) }
     }
 
-    /// Whether trials have yet to show if APNs accepts refused tokens again.
+    /// Whether a start for one user or device with a refused token should wait for the trial starts that test whether
+    /// APNs accepts the app's refused tokens again.
     private func awaitsTrials(_ request: StartRequest) -> Bool {
         let app = request.keyState.account.app
         return registry.awaitsScouts(app) && request.isSingle && !request.outcome.isFinal
@@ -100,7 +106,7 @@ final class StartConditions {
             && startTokens(of: request).contains { $0.fault != nil && registry.isWorthATrial($0) }
     }
 
-    /// The tokens of the one user or device that the request names.
+    /// The push-to-start tokens of the one user or device that the request names.
     private func startTokens(of request: StartRequest) -> [DeviceToken] {
         registry.table.devices(of: request.options, app: request.keyState.account.app).compactMap {
             registry.table.startToken(of: $0, for: request.options.attributesType)
@@ -123,7 +129,8 @@ final class StartConditions {
         if !withheldStarts.isEmpty { withheldStarts[ObjectIdentifier(start)] = nil }
     }
 
-    /// Whether the request's attributes may go out with the activity's present state, long after its first pass.
+    /// Whether the request may still be used to repeat, renew or restart a card, which sends its attributes with the
+    /// activity's present state.
     func mayStartAgain(_ request: StartRequest) -> Bool {
         let keyState: KeyState = request.keyState
         guard let state = keyState.current, !state.isRetired || state.isCancelled, !isAbandoned(request.plan),
@@ -149,11 +156,13 @@ final class StartConditions {
         isAbandoned(plan) && (!plan.keyState.stem.isOfPartition || plan.keyState.share?.hasPendingEntry != nil)
     }
 
-    /// Asks for the channel without alerts, and returns whether it is worth waiting for.
+    /// Asks the coordinator for the activity's channel without alerts, if need be. Returns true while the start should
+    /// wait for it.
     func awaitsMutedChannel(_ request: StartRequest) -> Bool { channels.awaitsChannel(for: request, isMuted: true) }
 
-    /// Whether cards may need the request's attributes for as long as the activity runs. Without renewal, an activity
-    /// keeps at most `keptRequestsMax` such requests, to leave room for new ones.
+    /// Whether a settled start request must be kept while its activity runs, because repeats and renewals may need its
+    /// attributes. Without renewal, an activity keeps at most `keptRequestsMax` that name users, to leave room for new
+    /// ones.
     func keeps(_ request: StartRequest) -> Bool {
         guard let policy = context.settings.cardPolicies[request.plan.ledger.app] else { return false }
         return request.hasTopics

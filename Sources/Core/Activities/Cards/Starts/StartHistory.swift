@@ -7,16 +7,18 @@ struct StartHistory {
     static let hour: Int64 = 3_600_000
 
     private(set) var times = LargeMap<DeviceName, [StartTime]>()
-    /// How many of the times each producer has caused, by `StartTime.producer`.
+    /// How many of the entries in `times` each producer has caused, by `StartTime.producer`.
     private(set) var counts: [UInt32: Int] = [:]
     /// The devices that have start times in each shard, so that a handoff need not scan all devices.
     private var devicesByShard: [UInt16: Set<DeviceName>] = [:]
-    /// The times by the boot clock. `since` is the stored time, in milliseconds since 1970.
+    /// All start times in order, in milliseconds since boot, for dropping each after an hour. `since` is the same time
+    /// as stored, in milliseconds since 1970.
     private var line = TimeLine<(device: DeviceName, since: Int64)>()
 
     func count(of producer: UInt32) -> Int { counts[producer] ?? 0 }
 
-    /// A time whose producer is unknown counts for every producer.
+    /// How many starts a producer has sent to the device in the last hour. One whose producer is unknown counts for
+    /// every producer.
     func count(of producer: UInt32, on device: DeviceName, now: Moment) -> Int {
         (times[device] ?? []).count { time in
             (time.producer == producer || time.producer == 0) && now.isWithin(Self.hour, ofStored: time.milliseconds)
@@ -34,7 +36,7 @@ struct StartHistory {
         watch(device, since: time.milliseconds, now: now)
     }
 
-    /// The next device that has a time which has become an hour old.
+    /// Returns the next device with a start time that has become an hour old, for `dropOld`; nil if there is none.
     mutating func takeDue(now: Moment) -> DeviceName? {
         guard let first = line.first, first.milliseconds + Self.hour <= now.bootMilliseconds else { return nil }
         line.removeFirst()
@@ -50,13 +52,13 @@ struct StartHistory {
 
     // MARK: Removing times
 
-    /// Drops the device's times that no longer count. Returns their shards.
+    /// Drops the device's start times that are more than an hour old. Returns the shards whose rows must be rewritten.
     mutating func dropOld(of device: DeviceName, now: Moment) -> [UInt16] {
         let old = remove(of: device) { _, time in !now.isWithin(Self.hour, ofStored: time.milliseconds) }
         return Set(old.map(\.shard)).sorted()
     }
 
-    /// Takes back the device's latest time in a shard. Returns false if there is none.
+    /// Removes the device's latest start time in a shard. Returns false if there is none.
     mutating func removeLast(of device: DeviceName, in shard: UInt16) -> Bool {
         let last = times[device]?.lastIndex { $0.shard == shard }
         return !remove(of: device) { index, _ in index == last }.isEmpty

@@ -7,7 +7,8 @@ import CarillonRows
 
 /// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
 final class StartLimits {
-    /// Omits each activity's latest topic start, which would cost a row for each device. The ledger has that time.
+    /// Each device's starts in the last hour. It omits each activity's latest topic start, which would cost a row for
+    /// each device; `RecentTopicStarts` finds those in the ledgers.
     private(set) var history: StartHistory = StartHistory()
 
     private let context: OwnerContext
@@ -24,21 +25,23 @@ final class StartLimits {
 
     private var now: Moment { context.now }
 
-    /// Whether a producer has `most` records on the activities of the key's creator, or as many starts in this hour.
+    /// Whether a producer is at its limit of `most` starts: either the activities of the key's creator have that many
+    /// start records, or the producer has sent that many starts in the last hour.
     func hasReached(_ most: Int, producer: [UInt8], _ keyState: KeyState?) -> Bool {
         let sent = history.count(of: StartTime.number(of: producer))
         return context.shards.hasReached(most, max(records.countsByCreator[keyState?.creator ?? producer], sent))
     }
 
-    /// Whether the activity may have another record that no topic start adds.
+    /// Whether the activity is below `startsPerActivityMax`, its limit on start records. Those of topic starts do not
+    /// count.
     func hasRoom(in plan: StartPlan) -> Bool {
         let most = context.settings.startsPerActivityMax
         return plan.ledger.count < most
             || plan.ledger.totals.reduce(0) { $0 + ($1.status.marks.contains(.ofTopic) ? 0 : $1.count) } < most
     }
 
-    /// Whether the device has reached its hourly limit. Starts are counted for each producer, so that one cannot use
-    /// up another's allowance, and on each owner.
+    /// Whether the device has reached its hourly limit of starts. Each node counts by itself, and separately for each
+    /// producer, so that one producer cannot use up another's allowance.
     func isLimited(_ device: DeviceName, _ producer: UInt32) -> Bool {
         let left: Int = startsLeft(device, producer)
         guard left > 0, left <= index.topicRequestCount else { return left <= 0 }
@@ -50,13 +53,13 @@ final class StartLimits {
         if startsLeft(device, producer) <= index.topicRequestCount { topicStarts.prepare(for: device) }
     }
 
-    /// The device's allowance before topic starts are counted.
+    /// How many more starts the producer may send to the device in this hour, not counting topic starts.
     private func startsLeft(_ device: DeviceName, _ producer: UInt32) -> Int {
         min(context.settings.startsPerDeviceHourMax, DeviceStartRows.timesMax)
             - history.count(of: producer, on: device, now: now)
     }
 
-    /// `former` is the card of the device's previous start for this activity.
+    /// Counts a start against the device's hourly limit. `former` is the card of its previous start for this activity.
     func count(_ device: DeviceName, for request: StartRequest, after former: Card? = nil) {
         if request.hasTopics { topicStarts.add(request, on: device) }
         let shard = request.keyState.shard
@@ -75,7 +78,8 @@ final class StartLimits {
         }
     }
 
-    /// The times to add for a start: its own unless by topic, and that of a recent topic start which it overwrites.
+    /// The times that a start adds to `history`: its own unless it is for a topic, and that of the topic start of
+    /// `former` if it was within the hour, because the ledger is about to lose that time.
     private func timesForHistory(_ request: StartRequest, after former: Card?) -> [Int64] {
         let own: [Int64] = request.hasTopics ? [] : [now.wallMilliseconds]
         guard let former, former.generation > 0, (request.plan.requests[former.request] ?? request).hasTopics else {
@@ -104,7 +108,7 @@ final class StartLimits {
         for shard in history.dropOld(of: device, now: now) { writeTimes(shard, device) }
     }
 
-    /// A shard's row holds the times of its own starts.
+    /// Writes the times of the starts that this shard has sent to the device, or deletes their row if there are none.
     private func writeTimes(_ shard: UInt16, _ device: DeviceName) {
         let times = history.times(of: device, in: shard)
         context.buffer.write(

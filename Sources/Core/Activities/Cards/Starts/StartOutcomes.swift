@@ -8,7 +8,7 @@ struct StartOutcomes {
     let events: EventLayer
     let records: StartRecords
 
-    /// Settles a request whose first pass has no start left to send or in flight.
+    /// Gives a start its final outcome and receipt, once it has gone through its audience and has no push in flight.
     func conclude(_ request: StartRequest) {
         let (event, keyState) = (request.storedEvent, request.keyState)
         request.outcome = keyState.allowingForLostResponses(outcome(of: request), of: event)

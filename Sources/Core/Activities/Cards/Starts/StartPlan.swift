@@ -22,12 +22,13 @@ final class StartPlan {
         let state: UInt64
         /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
         var isObsolete: Bool = false
-        /// Whether acceptance by the provider must be reported to the registry, which then renews the token.
+        /// Whether the registry must be told if the provider accepts the start, which renews the token or clears its
+        /// fault.
         var renewsToken: Bool = true
         var purpose: StartPurpose = .first
         /// What the device's card returns to if the start is not sent after all.
         var formerCard: Card?
-        /// The card that the start is for, if the start subscribes its device.
+        /// The card that the start creates on an Android device, which becomes a subscriber; nil for iOS.
         var card: CardAddress?
     }
 
@@ -48,14 +49,16 @@ final class StartPlan {
     let id: UInt64
     var ledger: StartLedger
     var pages: StartPages = StartPages()
-    /// When `CardSchedule` checks each block of records next.
+    /// When `CardSchedule` next checks each block of ledger records, in milliseconds since 1970; `.max` for never.
     var cardChecks: [Int64] = []
-    /// `Seen.missingSince` of the records that wait for a repeat.
+    /// Since when each phone's lists have lacked its card, by ledger position, for the devices that wait for a repeat.
     var missingSince: LargeMap<Int, Int64> = LargeMap()
     var routineLists: RoutineLists = RoutineLists()
-    /// By `EventID.mark`. A plan and its requests hold each other until `StartRecords` removes the plan.
+    /// The instance's starts, by the hash of their event ID (`EventID.mark`). A plan and its requests hold each other
+    /// until `StartRecords` removes the plan.
     var requests: LargeMap<UInt64, StartRequest> = LargeMap()
-    /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.
+    /// The instance's first start request. The plan's other rows are valid only while its row exists, so one deletion
+    /// voids them all.
     var anchor: StartRequest?
     var lostStarts: LostStarts = LostStarts()
     /// The topics of all its requests so far.
@@ -63,7 +66,8 @@ final class StartPlan {
     var attempts: LargeMap<Token, Attempt> = LargeMap()
     /// The number of `attempts` for each provider.
     var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
-    /// Identifies the attempts to the lanes.
+    /// The ticket under which the starts in `attempts` were offered, and by which the lanes' reports refer to this
+    /// plan.
     var ticket: UInt64 = 0
     /// False once the next instance has begun, or the activity is forgotten or has moved.
     var isCurrent: Bool = true
@@ -84,8 +88,9 @@ final class StartPlan {
 
     func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 
-    /// The record that a registration means. One without a user is looked for only among the first records, since
-    /// device names need not be unique in a large audience.
+    /// The ledger position of the device that a registration refers to; nil if it has no record. A registration without
+    /// a user is matched by device ID among the first `devicesPerUserMax` records only, since device IDs need not be
+    /// unique in a large audience.
     func ordinal(meantBy device: DeviceName) -> Int? {
         if let ordinal = ledger.ordinal(of: device) { return ordinal }
         guard device.user.isEmpty else { return nil }
@@ -115,7 +120,8 @@ final class StartPlan {
         return funnel
     }
 
-    /// The part of the funnel that can be computed without scanning the requests.
+    /// How many devices are at each stage of being started. Unlike `funnel`, it does not scan the requests, and so
+    /// lacks the topics and the channel.
     var counts: StartFunnel {
         var funnel = StartFunnel()
         funnel.isInProgress = !attempts.isEmpty

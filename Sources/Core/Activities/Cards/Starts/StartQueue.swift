@@ -15,7 +15,7 @@ final class StartQueue {
     }
 
     private var ready: FIFO<StartRequest> = FIFO()
-    /// `pauses` runs on the boot clock, and `alarms` on the wall clock.
+    /// When waiting requests are woken: `pauses` in milliseconds since boot, and `alarms` in milliseconds since 1970.
     private var pauses: TimeLine<StartRequest> = TimeLine()
     private var alarms: TimeLine<StartRequest> = TimeLine()
     private var chunks: [UInt64: Chunk] = [:]
@@ -30,14 +30,14 @@ final class StartQueue {
 
     private var now: Moment { context.now }
 
-    /// In milliseconds since boot.
+    /// When the next request is ready or due to be woken, in milliseconds since boot; `.max` if none is waiting.
     var deadline: Int64 {
         guard ready.isEmpty else { return now.bootMilliseconds + 1 }
         let alarm = alarms.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) }
         return min(pauses.first?.milliseconds ?? .max, alarm ?? .max)
     }
 
-    /// Gives an idle request a turn.
+    /// Queues an open request for `next`, unless it is already queued or waits for a timer or the budget.
     func wake(_ request: StartRequest) {
         guard request.wait == .idle, request.closure == nil else { return }
         request.wait = .turn
@@ -50,7 +50,7 @@ final class StartQueue {
         pauses.append(TimeLine.Entry(item: request, milliseconds: now.bootMilliseconds + milliseconds))
     }
 
-    /// Gives the request a turn at a time, in milliseconds since 1970.
+    /// Wakes the request at `time`, in milliseconds since 1970.
     func setAlarm(for request: StartRequest, at time: Int64) {
         if alarms.hasDoubled { alarms.keep { $0.item.closure == nil } }
         alarms.append(TimeLine.Entry(item: request, milliseconds: time))
@@ -72,7 +72,8 @@ final class StartQueue {
 
     // MARK: Budget
 
-    /// Each chunk has a ticket of its own, which belongs to no key, so the key interval does not apply.
+    /// Asks `Admission` for the budget to start a chunk's devices. Each chunk has a ticket of its own, so the pacing of
+    /// the activity's key does not delay it.
     func requestBudget(for chunk: Chunk) {
         serial += 1
         let ticket = ChunkKind.starts.ticket(serial: serial)

@@ -7,12 +7,12 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Works towards the desired state: finds the devices of each open request that have no start yet, and has them
-/// started, a bounded number in each turn.
+/// Finds the devices in each open `StartRequest`'s audience that have had no start yet, and has them started, a bounded
+/// number in each turn.
 final class StartReconciler {
-    /// Bounds a turn to a few milliseconds.
+    /// How many devices one turn looks at, which takes a few milliseconds.
     private static let devicesPerTurn: Int = 4_096
-    /// What a request's turn costs apart from its devices, counted in devices.
+    /// The fixed cost of handling a request, which is charged against `devicesPerTurn`.
     private static let requestCost: Int = 4
     /// How many pairs of a changed device and a request one turn handles.
     private static let pairsPerTurn: Int = 16_384
@@ -54,10 +54,10 @@ final class StartReconciler {
         self.timetable = timetable
     }
 
-    /// Whether `follow` has devices left.
+    /// Whether `follow` has changed devices left to process in later turns.
     var isBehindRegistry: Bool { !changed.isEmpty }
 
-    /// In milliseconds since boot.
+    /// When `takeTurns` next has work, in milliseconds since boot; `.max` if it has none.
     var deadline: Int64 { queue.deadline }
 
     func open(_ request: StartRequest) {
@@ -73,7 +73,8 @@ final class StartReconciler {
         if request.outcome.isFinal { scheduleClosing(request) }
     }
 
-    /// Starts no further device, and recalls the starts that have not left.
+    /// Closes all of an instance's start requests, so that no further device is started, and recalls the starts that
+    /// are still in the lanes.
     func close(_ plan: StartPlan) {
         let open = plan.requests.all.map(\.value).filter { $0.closure == nil }
         for request in open { close(request, as: .superseded) }
@@ -144,7 +145,8 @@ final class StartReconciler {
         queue.wake(request)
     }
 
-    /// Sends starts to devices that have a record. If they have to wait, it returns for how many milliseconds.
+    /// Sends the starts that `CardReviewer` found due, such as repeats and renewals. Returns nil if that is done, or
+    /// else after how many milliseconds to try again.
     func send(_ due: [(ordinal: Int, facts: CardFacts, decision: CardDecision)], of request: StartRequest) -> Int64? {
         guard conditions.mayStartAgain(request) else {
             return conditions.isSurelyAbandoned(request.plan) ? 3_600_000 : 10_000
@@ -177,7 +179,7 @@ final class StartReconciler {
         return request.lastProvider
     }
 
-    /// Sends the chunk that the budget has released.
+    /// Sends the starts of the devices that waited for the app's budget under this ticket.
     func release(_ ticket: UInt64) {
         guard let chunk = queue.takeChunk(ticket) else { return }
         let request = chunk.request
@@ -193,7 +195,7 @@ final class StartReconciler {
         return grown
     }
 
-    /// Returns the plan of the start that the report is about.
+    /// Applies a lane's report about a start. Returns the start's plan; nil if no such start is in flight.
     func settle(_ report: LaneReport) -> StartPlan? {
         guard let request = sender.settle(report) else { return nil }
         outcomes.note(report, of: request)
@@ -232,7 +234,8 @@ final class StartReconciler {
         let isFirstPass = wasInPass && !request.outcome.isFinal
         let room = request.windows[provider].room
         var (devices, seen): ([DeviceName], Int) = ([], 0)
-        // After a failover most devices have a record, and skipping them must not go at the window's pace.
+        // Keep walking while no device needs a start. After a failover most have had theirs, and skipping only `room`
+        // devices in each turn would be slow.
         repeat {
             let found = request.walks[provider].next(
                 room, of: request.targets, for: request.keyState, in: registry.table)
@@ -261,7 +264,7 @@ final class StartReconciler {
         return seen
     }
 
-    /// Gives the request another turn if it can use one, and its outcome once the first pass is over.
+    /// Queues the request again if it has devices left, and settles it once it has gone through its audience.
     func review(_ request: StartRequest) {
         if request.canAdvance(.apns) || request.canAdvance(.fcm) { queue.wake(request) }
         guard request.storedEvent.inLanes == 0, !request.outcome.isFinal,
@@ -278,13 +281,15 @@ final class StartReconciler {
     }
 
     private func close(_ request: StartRequest, as outcome: EventOutcome) {
-        // An expired record stays closed under the next owner, and if the clocks are set back.
+        // Mark the start's event as expired, so that it stays closed under the next owner or if the clocks are set
+        // back.
         if outcome != .superseded, !request.outcome.isFinal { request.storedEvent.expire() }
         stop(request, as: outcome)
         review(request)
     }
 
-    /// Forgets a closed request, since an activity may get one for each of its users.
+    /// Forgets a settled start request and deletes its row, unless it is the first or cards still need it. An activity
+    /// may otherwise collect one for each of its users.
     private func discard(_ request: StartRequest) {
         guard request.outcome.isFinal, request !== request.plan.anchor, !conditions.keeps(request) else { return }
         audiences.unwatch(request)

@@ -14,14 +14,14 @@ final class StartRequest {
     enum Storage {
         /// Only as the activity's newest record, as in 0.2.
         case newestRecord
-        /// In the row beside the newest record, where a node of 0.2 finds it.
+        /// In the row of the key's protected event, where a node of 0.2 finds it.
         case protectedRow
         case ownRow
     }
 
     /// What the request waits for in `StartQueue`.
     enum Wait: Equatable {
-        /// A report from a lane, or a late device.
+        /// It is not queued, until a lane's report or a newly matching device wakes it.
         case idle
         case turn
         case timer(Delay)
@@ -32,7 +32,7 @@ final class StartRequest {
     let storedEvent: StoredEvent
     private(set) var options: StartAudience
     private(set) var targets: StartTargets
-    /// Whether the payload says how the activity gets its updates.
+    /// Whether the published payload already says whether the card gets a channel or an update token.
     let choosesSubscription: Bool
     /// `StartTime.number` of its producer, by which the hourly limit counts.
     let producer: UInt32
@@ -42,14 +42,16 @@ final class StartRequest {
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
     var isWatched: Bool = false
-    /// Each provider's devices go at their own pace, so that one that is slow or down does not hold up the other.
+    /// How far the start has got through its audience, for each provider, so that one that is slow or down does not
+    /// hold up the other.
     var walks: ByProvider<AudienceWalk> = ByProvider(AudienceWalk.init)
     var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
     var lastProvider: PushProvider = .apns
     var outcome: EventOutcome = .accepted
     /// Why no further device is started; nil while the request is open.
     var closure: EventOutcome?
-    /// The outcome if the first pass sends nothing.
+    /// The outcome that the start gets if it sends no push itself, judging by the records of the devices that it has
+    /// skipped; nil if they suggest none. It becomes `apnsAccepted` as soon as any push is accepted.
     private(set) var finding: EventOutcome?
 
     init(_ event: StoredEvent, options: StartAudience, targets: StartTargets?, in plan: StartPlan) {
@@ -64,12 +66,12 @@ final class StartRequest {
     var keyState: KeyState { plan.keyState }
     var hasTopics: Bool { !targets.topics.isEmpty }
     var wantsChannel: Bool { hasTopics && !choosesSubscription }
-    /// Among how many keys its audience is divided.
+    /// Into how many parts the activity is split, counting the activity itself; 1 if it is not split.
     var partCount: Int { 1 + (keyState.share?.split.shards.count ?? 0) }
     /// Whether it names a single user or device. Its `EventRecord` then holds that name too.
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
 
-    /// In milliseconds since 1970.
+    /// When the start is due to be sent, in milliseconds since 1970.
     var dueAt: Int64 { storedEvent.record.dueAtMilliseconds }
     /// Whether it was cancelled or replaced before its time. It is kept only so that a retry does not bring it back.
     var isCancelled: Bool { outcome == .superseded && storedEvent.isCancelled }
@@ -78,12 +80,12 @@ final class StartRequest {
 
     var isInPass: Bool { walks[.apns].isInPass || walks[.fcm].isInPass }
 
-    /// Whether the provider has devices left, and room for their starts.
+    /// Whether the start has devices of this provider left, and its `StartWindow` lets more be sent.
     func canAdvance(_ provider: PushProvider) -> Bool { walks[provider].hasMore && windows[provider].room > 0 }
 
     func resetWalks() { walks = ByProvider(AudienceWalk.init) }
 
-    /// Keeps only some of the recipients. The walk begins anew.
+    /// Replaces the start's recipients with a subset, and restarts the walk through its audience.
     func narrow(to recipients: [StartTargets.Recipient]) {
         targets.recipients = recipients
         resetWalks()
@@ -91,10 +93,11 @@ final class StartRequest {
         storedEvent.narrowAudience(to: options)
     }
 
-    /// APNs has accepted a start, perhaps a late device's while the first pass is still in flight.
+    /// Notes that APNs or FCM has accepted one of this start's pushes, even if only that of a device which joined late.
     func noteAccepted() { finding = .apnsAccepted }
 
-    /// Notes a device that the first pass leaves out because of its record.
+    /// Notes that a device gets no start because of its `CardRecord`, which decides the outcome if no other device gets
+    /// one.
     func skip(_ record: CardRecord) {
         let hasFailed: Bool = record.phase.failure != nil
         if storedEvent.acceptedHereAt == nil, record.marks.contains(.sent), record.since >= dueAt, !hasFailed {

@@ -44,7 +44,8 @@ struct StartSelector {
         }
     }
 
-    /// Whether a follower whose start has failed can be started now. Only the first failures are looked at.
+    /// Whether a follower of `topics` whose start has failed can be started now. It examines at most 20,000 failed
+    /// starts.
     private func hasFailedFollower(of topics: [[UInt8]], _ attributesType: [UInt8], in ledger: StartLedger) -> Bool {
         guard ledger.totals.contains(where: \.status.state.hasFailed) else { return false }
         return ledger.indices.lazy.filter { ledger.status(at: $0).state.hasFailed }.prefix(20_000).contains { ordinal in
@@ -55,7 +56,8 @@ struct StartSelector {
         }
     }
 
-    /// How many of the first devices `choose` can decide on with about this much effort; at least one.
+    /// Precomputes the hourly limits of `devices`, in order, until about `effortMax` is spent. Returns how many it has
+    /// covered, which is at least one unless there are none.
     func prepare(_ devices: [DeviceName], for request: StartRequest, effortMax: Int) -> Int {
         let effort = Effort(in: registry.table)
         let last: Int? = devices.firstIndex { device in
@@ -76,12 +78,13 @@ struct StartSelector {
         }
     }
 
-    /// Returns the devices to start, whose records are then `sending`.
+    /// Runs `CardRules` for each device, and records the results. Returns the devices to start, whose `CardRecord`s are
+    /// then in the phase `sending`.
     func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [StartChoice] {
         let plan: StartPlan = request.plan
         var common: Wanted = collector.wanted(by: request, in: plan)
         (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
-        // Starts that waited were accepted below the limit, so it is checked again.
+        // Check the producer's limit on start records again, since others may have used it up while this start waited.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(most, producer: request.storedEvent.record.producer, plan.keyState)
         let fresh: CardRecord = CardRecord(marks: request.hasTopics ? .ofTopic : [])
@@ -114,7 +117,8 @@ struct StartSelector {
         return chosen
     }
 
-    /// Counts a start that the rules have decided on. A first one sets the record to `sending`.
+    /// Prepares a start that the rules have decided on: counts it against the hourly limit and, for a first start, sets
+    /// the `CardRecord` to `sending`. Nil if the device cannot be sent one.
     func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?) -> StartChoice? {
         guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
             let device = facts.device, registry.table.isServed(facts.name, by: request.keyState),
@@ -123,7 +127,8 @@ struct StartSelector {
         else { return nil }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
-        // The app keeps the highest generation, and may have one that the record lacks, as after a restore.
+        // Exceed the generations that the phone lists too. The record may lack one, as after a restore, and the app
+        // keeps only the card with the highest.
         let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
         return StartChoice(
             ordinal: ordinal, device: device, token: token, key: StartPlan.Token(token.destination), purpose: purpose,
@@ -150,7 +155,7 @@ struct StartSelector {
             guard facts.rules.decideFallback(for: .blocked), !limits.isLimited(facts.name, request.producer),
                 fallbacks.add(ordinal, of: request)
             else { break }
-            // A card that waits for room is counted when it is started.
+            // On a full phone, do not count the fallback, because the start is counted once there is room.
             if failure != .phoneFull { limits.count(facts.name, for: request) }
         case .wait, .record, .subscribe: break
         }
@@ -164,14 +169,16 @@ struct StartSelector {
         return ordinal
     }
 
-    /// A card that the app started itself is renewed with the attributes of the start that it made unnecessary.
+    /// The `Card` to record for a card that the app started itself, so that it can be renewed with the attributes of
+    /// `request`. Nil if the app does not identify its cards, or has no update token.
     private func ownCard(_ facts: CardFacts, for request: StartRequest) -> Card? {
         guard facts.rules.identifiesCards, let since = facts.seen.tokenSince else { return nil }
         let generation: UInt16 = facts.sent.card?.generation ?? 0
         return Card(request: request.storedEvent.record.eventMark, sentAt: since, generation: generation)
     }
 
-    /// Moves the record of the phone's former name to its present one, and returns its ordinal.
+    /// Moves the `CardRecord` that the phone had under a former user or device ID to its present one. Returns the new
+    /// record's ledger position; nil if there is nothing to inherit.
     private func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
         guard let former = collector.formerOrdinal(of: facts, in: plan),
             let event = facts.rules.decideInheritance(

@@ -11,7 +11,8 @@ import Wire
 
 /// Offers starts to the lanes, records what the lanes report, and recalls starts that are no longer wanted.
 final class StartSender {
-    /// Larger chunks queue apart in the lanes, so that they do not delay small activities.
+    /// Starts are marked `PushItem.isBulk` if more than this many are sent together or are in flight for their
+    /// activity. They then queue apart in the lanes, and do not delay small activities.
     private static let smallChunkMax: Int = 100
 
     /// The plans with starts in the lanes, by ticket.
@@ -44,7 +45,8 @@ final class StartSender {
     func isSending(in shard: UInt16) -> Bool { busy.all.contains { $0.value.keyState.shard == shard } }
     func isSending(for keyState: KeyState) -> Bool { isSending && keyState.tickets.all.contains(where: busy.contains) }
 
-    /// The offers wait until the devices' records are committed, so no start is sent without its record.
+    /// Offers starts for the chosen devices to the lanes, once their `CardRecord`s are committed, so that no start is
+    /// sent without its record. `counts` says whether the results count for the start's receipt.
     func send(_ choices: [StartChoice], of request: StartRequest, counts: Bool) {
         let (plan, keyState, event) = (request.plan, request.keyState, request.storedEvent)
         let policy: CardPolicy? = records.policy(of: plan)
@@ -92,7 +94,8 @@ final class StartSender {
         for offer in offers { context.buffer.afterWrites(keyState.shard, offer) }
     }
 
-    /// For how long APNs stores a start to which the request's own expiry does not apply.
+    /// For how many seconds APNs is to store a renewal, or a start whose request has expired. Nil for other starts,
+    /// which use the request's own expiry.
     private func storedSeconds(of variant: StartComposer.Variant, _ request: StartRequest, isOnChannel: Bool) -> Int64?
     {
         let own = Int64(request.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
@@ -100,7 +103,7 @@ final class StartSender {
         guard case .renewal(let attempt) = variant.purpose, let policy = records.policy(of: request.plan) else {
             return request.storedEvent.isExpired(now: now) ? usual : nil
         }
-        // A channel's renewal is not timed once APNs has it, so it is stored as long as any start.
+        // A renewal on a channel is not retried once APNs has accepted it, so it is stored as long as any start.
         return isOnChannel ? usual : policy.timeout(ofAttempt: attempt) / 1_000
     }
 
@@ -122,7 +125,8 @@ final class StartSender {
         }
     }
 
-    /// The newest update even if it has expired, because the start's own state is older still.
+    /// The activity's current update, even if it has expired, because the start's own state is older still; nil if the
+    /// current state is no update.
     private func lastState(of keyState: KeyState) -> StoredEvent? {
         keyState.current.flatMap { $0.record.event == .update && $0.isDue(now: now) ? $0 : nil }
     }

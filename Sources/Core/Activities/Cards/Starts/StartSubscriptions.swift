@@ -6,8 +6,8 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Subscribes the devices that have no update tokens: on Android, an accepted start replaces the app's registration.
-/// The subscriber is an ordinary token from then on.
+/// Subscribes Android devices to an activity when their start is accepted, since they register no update tokens. The
+/// subscriber is handled like an update token from then on.
 struct StartSubscriptions {
     let context: OwnerContext
     let registry: DeviceRegistry
@@ -21,7 +21,8 @@ struct StartSubscriptions {
         return CardAddress(start: id, generation: variant.generation, floor: variant.floor)
     }
 
-    /// Call it when a start may have reached the device, after its record has been updated.
+    /// Subscribes an Android device, and has it sent any state that its start lacked. Call it when a start may have
+    /// reached the device, after its `CardRecord` has been updated.
     func subscribe(_ device: Destination, after attempt: StartPlan.Attempt) {
         let (plan, ordinal): (StartPlan, Int) = (attempt.request.plan, attempt.ordinal)
         let wasSubscribed: Bool = editor.subscriber(at: ordinal, in: plan)?.destination.deviceToken == device
@@ -29,11 +30,12 @@ struct StartSubscriptions {
             let token = add(address, of: device, at: ordinal, in: plan, start: attempt.request),
             let newest = plan.keyState.newest, !newest.isStart
         else { return }
-        // A phone that had the card may have seen this timestamp with an older state, and would drop the start's state.
+        // Only a first card whose start carried the newest state is up to date. A phone that had the card before may
+        // have seen this timestamp with an older state, and would drop the start's state.
         guard newest.originalSequence != attempt.state || !newest.isReleased || address.generation > 1 else {
             return plan.keyState.catchUp(token, hasSettled: true)
         }
-        // No other message can have brought the alert of an event that came after the start.
+        // Let an event that came after the start keep its alert, since no other message can have delivered that.
         if !wasSubscribed, newest.originalSequence != attempt.state, newest.record.acceptedAtMilliseconds >= sentAt {
             token.allowAlerts()
         }
@@ -53,8 +55,9 @@ struct StartSubscriptions {
         if plan.keyState.newest?.isStart == false { events.settler.welcome(token) }
     }
 
-    /// Replaces the record's subscriber. The limits were checked before the start, so the starts in flight can exceed
-    /// them. Nil if the card is no longer wanted.
+    /// Subscribes an Android card in place of the device's former subscriber. Returns nil if the card is no longer
+    /// wanted, or its address is already in use. The limits on tokens were checked before the start, so starts in
+    /// flight can exceed them.
     private func add(
         _ address: CardAddress, of device: Destination, at ordinal: Int, in plan: StartPlan, start: StartRequest
     ) -> TokenEntry? {

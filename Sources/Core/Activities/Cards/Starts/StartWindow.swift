@@ -1,7 +1,8 @@
 import CarillonDevices
 
-/// Limits how many starts of one request are in flight. They are stored as `sending` first, so a crash turns exactly
-/// these into `unknown`. The window grows while APNs and the budget keep up, to 1.9% of a large audience.
+/// Limits how many starts of one request are in flight. Each is stored as `sending` first, so a crash turns exactly
+/// these into `unknown`. The window grows while responses stay fast. Its maximum is 1.9% of the audience, kept between
+/// 2,048 and 16,384.
 struct StartWindow {
     private static let sizeMin: Int = 16
     private static let chunkMax: Int = 1_024
@@ -13,10 +14,12 @@ struct StartWindow {
     private var used: Int = 0
     private var fastest: Int64 = 2_000
 
-    /// How many starts may be sent now. It is 0 until there is room for a chunk that is worth a write.
+    /// How many starts may be sent now. It is 0 until a quarter of the window or `chunkMax` is free, because each chunk
+    /// costs a write.
     var room: Int { size - used >= min(Self.chunkMax, size / 4) ? min(Self.chunkMax, size - used) : 0 }
 
-    /// The parts of a split activity share the limit.
+    /// Sets the window's maximum size for an audience of `count` devices, divided among the `parts` of a split
+    /// activity.
     mutating func fit(audience count: Int, parts: Int) {
         sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) / parts
     }

@@ -12,7 +12,8 @@ import Wire
 final class StateResender {
     private static let cardsPerTurn: Int = 512
 
-    /// The lists that wait out the grace period, by the boot clock.
+    /// The phones' lists of cards, each with when it is examined, in milliseconds since boot. The delay lets a push
+    /// that APNs has stored arrive first.
     private var waiting: FIFO<(at: Int64, list: CardList)> = FIFO()
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -24,7 +25,7 @@ final class StateResender {
 
     var deadline: Int64 { waiting.first.map { max($0.at, context.now.bootMilliseconds + 1) } ?? .max }
 
-    /// Takes the devices whose stored list has changed.
+    /// Queues the stored card lists of these devices, which have just changed, to be checked for missed states.
     func note(_ reporters: [DeviceName]) {
         for device in reporters where events.tokens.tokenCount > 0 {
             guard let profile = registry.table.profileWithoutTopics(of: device) else { continue }
@@ -49,7 +50,7 @@ final class StateResender {
                     events.repeats.noteListed(token)
                     continue
                 }
-                // As a late subscriber, it gets the state without its alert.
+                // Remove the token and add it again. As a new subscriber, it gets the state without its alert.
                 let row: TokenRow = token.row
                 events.tokens.remove(token.destination)
                 let new: TokenEntry = events.tokens.addToken(token.destination, token.keyState, row)
@@ -81,7 +82,7 @@ final class StateResender {
             max(last.record.acceptedAtMilliseconds, last.dueAtMilliseconds) < list.reportedAt
         else { return false }
         if last.isEnd, card.status == .running { return true }
-        // Nothing shows whether it has arrived, so it is sent again only once.
+        // Nothing shows whether the state has arrived, so resend it only once: a re-added token fails `counts`.
         return token.destination.provider.storesOnePush && last.counts(token)
             && list.cards.contains { $0.activity != card.activity }
     }

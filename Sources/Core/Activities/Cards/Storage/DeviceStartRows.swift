@@ -23,7 +23,8 @@ enum DeviceStartRows {
         return Coder.encode { code(&start, &$0) }
     }
 
-    /// The activity's `Key.nameBytes` and the start; its app is filled in by the caller.
+    /// Decodes a `start` row into its activity's `Key.nameBytes` and the record; nil if it is corrupt. The caller fills
+    /// in the device's app.
     static func decodeStart(key: [UInt8], value: [UInt8]) -> (activity: [UInt8], start: DeviceStart)? {
         var read = StartKey()
         guard Coder.decode(key, { read.code(&$0) }) else { return nil }
@@ -64,7 +65,7 @@ enum DeviceStartRows {
         return Coder.decode(value) { code(&times, shard: shard, &$0) } ? (name, times) : nil
     }
 
-    /// The shard is not stored; times that are read get `shard`.
+    /// Encodes or decodes a device's start times. Their shard is not stored, so decoded times get `shard`.
     private static func code(_ times: inout [StartTime], shard: UInt16, _ coder: inout Coder) {
         coder.version(timesLayoutVersion)
         let blank = StartTime(shard: shard, milliseconds: 0, producer: 0)

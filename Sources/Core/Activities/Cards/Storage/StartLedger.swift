@@ -27,10 +27,10 @@ struct StartLedger: RandomAccessCollection {
     let instance: UInt32
     /// Whether a record is of a device without a user.
     private(set) var hasAnonymous: Bool = false
-    /// The records of each user whose cards a producer has ended.
+    /// For each user whose cards a producer has ended, the positions of that user's revoked records.
     private(set) var revokedUsers: [[UInt8]: [Int]] = [:]
     private var entries: [Entry] = []
-    /// Indexed by ordinal. It stays empty until a record has a card, and may be shorter than `entries`.
+    /// Each record's card, by position. It stays empty until a record has one, and may be shorter than `entries`.
     private var cards: [StoredCard?] = []
     private var names: [UInt8] = []
     private var index: HashIndex = HashIndex()
@@ -131,7 +131,8 @@ struct StartLedger: RandomAccessCollection {
         StoredStatus(state: code.state, marks: code.marks, reason: reasons[Int(code.reason)], since: since)
     }
 
-    /// Reasons beyond the first 255 are dropped. Apple has about thirty.
+    /// Packs a status into a `Code`, and adds its reason to `reasons` if it is new. Reasons beyond the first 255 are
+    /// dropped; APNs has about thirty.
     private mutating func code(_ status: StoredStatus) -> Code {
         var code = Code(state: status.state, marks: status.marks, reason: 0)
         guard !status.reason.isEmpty else { return code }

@@ -43,7 +43,7 @@ struct StartLoader {
         }
     }
 
-    /// Loads a start that is stored only as one of the key's records, as in 0.2.
+    /// Loads a start that has no row of its own, and is stored only as the key's newest or protected event, as in 0.2.
     func loadFromRecords(of keyState: KeyState) {
         let protected = keyState.protected?.isPushToStart == true ? keyState.takeLoadedProtected() : nil
         guard let event = keyState.newest?.isPushToStart == true ? keyState.newest : protected else { return }
@@ -58,8 +58,8 @@ struct StartLoader {
         records.store(request)
     }
 
-    /// Permanently closes the requests that were due before both `cutoff` and `now`. Their records may be incomplete,
-    /// so going through their audience again could start a device twice.
+    /// After data loss, permanently closes the start requests that were due before both `cutoff` and `now`. Their
+    /// ledger may be incomplete, so going through their audience again could start a device twice.
     func retire(_ plan: StartPlan, before cutoff: Int64, now: Int64) {
         for (_, request) in plan.requests.all where !request.storedEvent.isRetired {
             let fate = request.storedEvent.record.fate(before: cutoff, isSettled: request.outcome.isFinal, now: now)
@@ -180,10 +180,12 @@ struct StartLoader {
         return request
     }
 
-    /// A record's own row has no marks, so they follow from its state.
+    /// The status of a record that was loaded from a `start` row. Such a row has no `CardMarks`, so they are inferred
+    /// from its state.
     private static func status(of start: DeviceStart) -> StoredStatus {
         var marks = CardMarks(rawValue: start.state.impliedMarks)
-        // Most retired cards had a token, and a full phone's next start would otherwise wait for the app.
+        // Assume that a retired card had an update token, as most did. Otherwise the next start on a full phone would
+        // wait for the app to remove the card.
         if let card = start.card?.card, card.isRetired, card.generation > 0, !card.isOnChannel {
             if start.state == .pending || start.state == .ended { marks.insert(.tokenReported) }
         }

@@ -12,20 +12,22 @@ struct StartPages {
     }
 
     static let recordsMax: Int = 256
-    /// A written page takes more records only while it is this small, because each addition rewrites its names.
+    /// A page that was already written takes more records only while it has fewer than this, because each addition
+    /// rewrites all its names.
     private static let reopenedMax: Int = 16
 
     private(set) var all: [Page] = []
     private var dirty: [Int] = []
     private var lastTouched: Int = 0
 
-    /// The records before this ordinal have their own rows.
+    /// The ledger position at which the pages begin; `.max` if there are none. Each record before it has its own row.
     var firstOrdinal: Int { all.first?.ordinals.lowerBound ?? .max }
     var isDirty: Bool { !dirty.isEmpty }
 
     mutating func load(number: UInt64, ordinals: Range<Int>) { all.append(Page(number: number, ordinals: ordinals)) }
 
-    /// Puts the ledger's last record into a page. The caller then touches it.
+    /// Adds the ledger's last record to the last page, or to a new one. The caller must then call `touch` to have it
+    /// written.
     mutating func append(_ ordinal: Int) {
         let hasRoom =
             all.last.map { $0.ordinals.count < ($0.hasNewNames ? Self.recordsMax : Self.reopenedMax) } ?? false

@@ -11,16 +11,18 @@ final class StartRecords {
     private static let flushMilliseconds: Int64 = 250
 
     private(set) var plans: LargeMap<KeyState, StartPlan> = LargeMap()
-    /// How many records the activities of each producer have, and how many are dismissals. Topic starts are left out.
+    /// How many start records the activities created by each producer have, apart from those of topic starts.
+    /// `dismissalsByCreator` counts the dismissed ones among them.
     private(set) var countsByCreator: Holdings = Holdings()
     private(set) var dismissalsByCreator: Holdings = Holdings()
     private(set) var topicCount: Int = 0
-    /// How many starts await their update token.
+    /// How many devices were sent a start and have yet to register an update token.
     private(set) var awaitedCount: Int = 0
     /// When changed pages are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
     let schedule: CardSchedule = CardSchedule()
-    /// The records that await an update token, by the boot clock. `since` identifies the phase that began the wait.
+    /// The devices that have yet to register an update token, by when their wait began, in milliseconds since boot. An
+    /// entry is obsolete if `since` no longer matches its `CardRecord.since`.
     var tokenWaits: TimeLine<(plan: StartPlan, ordinal: Int, since: Int64, attributesType: [UInt8])> = TimeLine()
     private var dirty: LargeMap<KeyState, StartPlan> = LargeMap()
     private var serial: UInt64 = 0
@@ -89,7 +91,8 @@ final class StartRecords {
         write(ordinal, plan)
     }
 
-    /// Removes the device from a record, which goes on counting in the funnel.
+    /// Erases the user and device ID from a start record, in memory and on disk. The record still counts in the
+    /// activity's totals.
     func eraseName(at ordinal: Int, in plan: StartPlan) {
         let device = plan.ledger.device(at: ordinal)
         plan.ledger.eraseName(at: ordinal)
@@ -109,7 +112,8 @@ final class StartRecords {
         scheduleRenewal(at: ordinal, in: plan)
     }
 
-    /// Begins the wait that `OverdueStarts` ends, if the record awaits a token.
+    /// If the device at `ordinal` has yet to register an update token, starts the timer after which `OverdueStarts`
+    /// reports it.
     func awaitToken(at ordinal: Int, in plan: StartPlan, attributesType: [UInt8] = []) {
         let status: StoredStatus = plan.ledger.status(at: ordinal)
         guard status.awaitsToken else { return }
@@ -128,12 +132,14 @@ final class StartRecords {
 
     // MARK: Counts
 
-    /// Adds all records of a plan to the counts, or with a `sign` of -1 takes them out.
+    /// Adds all of a plan's start records to this node's totals, such as `countsByCreator`. A `sign` of -1 subtracts
+    /// them.
     func count(_ plan: StartPlan, _ sign: Int) {
         for (status, number) in plan.ledger.totals { count(status, sign * number, plan) }
     }
 
-    /// Removed records count against their creator until their rows are deleted.
+    /// Adjusts a producer's count for start records that have left memory, but count against it until their rows are
+    /// deleted.
     func countUndeleted(_ change: Int, of creator: [UInt8]) { countsByCreator.add(creator, change) }
 
     private func count(_ status: StoredStatus, _ change: Int, _ plan: StartPlan) {

@@ -5,12 +5,13 @@ import Wire
 
 /// The key of a row of kind `startPlan`.
 struct StartRowKey: Hashable {
-    /// Raw values are on disk.
+    /// What the row holds: the instance's first start, a later start, or a page's device names or states. Raw values
+    /// are on disk.
     enum Part: UInt8 {
         case anchor = 1, request = 2, names = 3, states = 4
     }
 
-    /// `Key.nameBytes`.
+    /// The activity's `Key.nameBytes`.
     var activity: [UInt8] = []
     var plan: UInt64 = 0
     var part: Part = .anchor
@@ -105,7 +106,8 @@ enum StartPageRows {
         return isValid ? names : nil
     }
 
-    /// `withWaits` needs `FeatureLevel.Feature.waitTimes`.
+    /// Encodes a page's statuses and cards. `withWaits` adds when each wait for an update token began, which needs
+    /// `FeatureLevel.Feature.waitTimes`.
     static func encodeStates(_ ordinals: Range<Int>, of ledger: StartLedger, withWaits: Bool = true) -> [UInt8] {
         var states = ordinals.map(ledger.status)
         let latest: Int64 = states.reduce(0) { max($0, $1.since) }
@@ -154,7 +156,8 @@ enum StartPageRows {
         }
     }
 
-    /// Only failed records keep their own time, which decides about a retry. The others get the page's latest.
+    /// Encodes or decodes a page's statuses. Only failed starts keep their own time, because it decides whether they
+    /// are retried. The others are decoded with the page's latest time.
     private static func code(_ states: inout [StoredStatus], _ coder: inout Coder) {
         coder.version(1)
         var latest: Int64 = states.reduce(0) { max($0, $1.since) }

@@ -1,14 +1,16 @@
 import CarillonActivityTypes
 import Wire
 
-/// A card in the form of rows and exports, which record a producer's end in the card and not in the state.
+/// A `Card` as rows and exports hold it. They record a producer's end here, in `revocation`, because `StartState` has
+/// no value for it.
 struct StoredCard: Hashable, Sendable {
-    /// Raw values are on disk.
+    /// `Card.Fate` and `revocation` combined into one value. Raw values are on disk.
     enum Fate: UInt8, CaseIterable {
         case unchanged, withdrawn, restarted, revoked, revokedForUser
     }
 
-    /// Raw values are on disk.
+    /// How much of a card a page stores: none exists, it equals the one before, only its counters and flags differ, or
+    /// all of it. Raw values are on disk.
     private enum Form: UInt8 {
         case absent, same, counts, whole
     }
@@ -42,7 +44,8 @@ struct StoredCard: Hashable, Sendable {
         codeCounts(&coder)
     }
 
-    /// The cards of a page. Most were started together, so a card omits what it shares with the one before.
+    /// Encodes or decodes the cards of a page. Most were started together, so each omits what it shares with the one
+    /// before.
     static func code(_ cards: inout [StoredCard?], _ coder: inout Coder) {
         var last = StoredCard()
         coder.list(&cards, limit: StartPages.recordsMax, smallest: 1, blank: nil) { card, coder in
@@ -101,7 +104,8 @@ extension StoredCard {
         fate = Fate.allCases.first { $0.exported == more.fate } ?? .unchanged
     }
 
-    /// `startID` is nil if the card's request is gone. Such a card cannot be started again, and is left out.
+    /// The card as an export holds it. `startID` is the event ID of its start, or nil if that is forgotten. The card
+    /// then cannot be started again, so the result is nil unless it is retired.
     func exported(startID: [UInt8]?) -> TransferRecord.Card? {
         guard startID != nil || card.isRetired else { return nil }
         var line = TransferRecord.Card()

@@ -1,16 +1,17 @@
 import CarillonActivityTypes
 
-/// A record without its card, expressed in the `StartState` values that rows, exports and the API use.
+/// A `CardRecord` without its `Card`, expressed in the `StartState` values that rows, exports and the API use.
 struct StoredStatus: Hashable {
     var state: StartState
     var marks: CardMarks = []
     var reason: String = ""
-    /// In milliseconds since 1970.
+    /// When the state or the marks were last set, in milliseconds since 1970.
     var since: Int64 = 0
 
     var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
 
-    /// The phase as far as the state shows it. Only the card tells `withdrawn` and `revoked` from `closed(.ended)`.
+    /// The `CardPhase` that the state stands for. `withdrawn` and `revoked` come out as `closed(.ended)`, because only
+    /// the `StoredCard` tells them apart.
     var phase: CardPhase {
         switch state {
         case .wanted: .waiting

@@ -3,12 +3,13 @@ package import CarillonDelivery
 package import CarillonKeys
 import Wire
 
-/// Knows the starts whose attributes go into each message for an Android card.
+/// Builds the `CardEnvelope` of each message for an Android card, from the start event that has the card's attributes.
 package final class CardEnvelopes {
     /// The starts of each key, by `CardAddress.start`.
     private var starts: [KeyState: [UInt64: StoredEvent]] = [:]
 
-    /// `CardAddress.start` of the cards that this start creates. It is stored, so it must never change.
+    /// Returns the ID by which Android cards refer to their start (`CardAddress.start`). It is stored with them, so
+    /// this hash must never change.
     package static func id(ofStart eventMark: UInt64, instance: UInt32, in keyState: KeyState) -> UInt64 {
         SipHash.hash(keyState.stem.ownNameBytes, seed: (eventMark, UInt64(instance)))
     }
@@ -27,7 +28,8 @@ package final class CardEnvelopes {
         if starts[keyState]?.isEmpty == true { starts[keyState] = nil }
     }
 
-    /// The envelope for a card. If its start is forgotten, it has no attributes, and the phone keeps those that it has.
+    /// Returns what a message for an Android card carries besides the state. If the card's start is forgotten, that has
+    /// no attributes, and the phone keeps the ones that it has.
     package func content(of card: CardAddress, instance: UInt32, in keyState: KeyState) -> CardEnvelope.Content {
         starts[keyState]?[card.start].map { Self.content(of: card, start: $0, in: keyState) }
             ?? Self.bareContent(of: card, instance: instance, in: keyState)

@@ -20,12 +20,13 @@ package final class StateReminders {
     }
 
     private static let lifetime: Int64 = FCMMessage.fleetingSeconds * 1_000
-    /// The stored state is at most this much older than the newest, should the cluster stop before a reminder.
+    /// How often a plain update is sent for long storage at FCM. If the cluster stops before a reminder, the state that
+    /// FCM stores is at most this much older than the newest.
     private static let storeInterval: Int64 = 300_000
     private static let adoptionAgeMax: Int64 = 180_000
 
     private var paces: LargeMap<KeyState, Pace> = LargeMap()
-    /// One for each entry of `paces`.
+    /// When `sendDue` next examines each key in `paces`.
     private var checks: TimeLine<KeyState> = TimeLine()
 
     private let context: OwnerContext
@@ -37,7 +38,8 @@ package final class StateReminders {
 
     package var deadline: Int64 { checks.first.map { max($0.milliseconds, now + 1) } ?? .max }
 
-    /// Notes an event that is being released to Android devices, and returns whether it is fleeting.
+    /// Notes that an event is being released to Android devices. Returns true if it is to be sent as *fleeting*, that
+    /// is, with a short time to live at FCM.
     func noteRelease(of event: StoredEvent, _ keyState: KeyState) -> Bool {
         guard let pace = paces[keyState] else {
             watch(keyState, Pace(storedAt: now))
@@ -49,7 +51,8 @@ package final class StateReminders {
         return isFleeting
     }
 
-    /// Schedules a reminder for a loaded key, because its former owner may not have sent one for a recent update.
+    /// Schedules a recent plain update of a loaded key to be sent again for long storage at FCM, because the former
+    /// owner may have sent it only with a short time to live.
     package func noteAdoption(of keyState: KeyState) {
         guard paces[keyState] == nil, let newest = keyState.newest, Self.isPlain(newest),
             context.now.isWithin(Self.adoptionAgeMax, ofStored: newest.record.dueAtMilliseconds)
@@ -82,7 +85,8 @@ package final class StateReminders {
             !state.isExpired(now: context.now)
         else { return }
         var cards: LargeMap<CardAddress, [Destination]> = LargeMap()
-        // Skip messages that are still in their lanes. They will be too old to be sent as fleeting ones.
+        // Skip subscribers whose message is still in its lane. When it leaves, it will be too old to count as fleeting,
+        // so FCM will store it for long anyway.
         for subscriber in keyState.audience(of: state) where subscriber.underWay == nil && !subscriber.lacks(state) {
             guard let card = CardAddress(subscriber.destination) else { continue }
             cards.change(card, from: []) { $0.append(subscriber.destination) }

@@ -33,8 +33,8 @@ package final class Dispatcher {
 
     private var now: Moment { context.now }
 
-    /// Whether the key's due record is held back because its producer has lost the right to publish it. A record that
-    /// was already sent to devices remains the key's state.
+    /// Holds back the key's due event if its producer has lost the right to publish it, and fails the event if the hold
+    /// lasts too long. Returns true while it is held. An event that was already sent remains the key's state.
     private func withhold(_ keyState: KeyState) -> Bool {
         guard context.rights != nil else { return false }
         // Usually the record was accepted on this node under the current rights, and needs no second look.
@@ -61,10 +61,12 @@ package final class Dispatcher {
         return false
     }
 
-    /// Runs a key's turn, in which no subscriber gets more than one record. Returns the record that is ready for
-    /// `release`, if any; the caller must then call `Settler.review`.
+    /// Runs when `Admission` lets a key send, and offers already released events to the subscribers that lack them, at
+    /// most one each. Returns the unreleased event that is due, if any; the caller must then call `release` and
+    /// `Settler.review`.
     package func takeTurn(_ keyState: KeyState) -> StoredEvent? {
-        // The budgets were charged for the requested turn, so a record that has become due since waits for its own.
+        // The budgets were charged only for what the key asked to send. An event that has become due since then must
+        // ask again.
         let releases = keyState.takeAskedTurn()?.releases == true
         guard !context.shards[keyState.shard].isPaused else {
             finishGivenBack(keyState)
@@ -86,7 +88,8 @@ package final class Dispatcher {
         return due
     }
 
-    /// Serves the pending subscribers. Returns `waiting` if that is to be released now.
+    /// Offers released events to the subscribers that still lack them. Returns `waiting`, the key's next unreleased
+    /// event, if that is to be released now.
     private func serve(_ keyState: KeyState, waiting: StoredEvent?) -> StoredEvent? {
         if let waiting, waiting === keyState.protected { return waiting }
         let releasesNewest = waiting?.isDue(now: now) == true
@@ -112,7 +115,7 @@ package final class Dispatcher {
         guard event.isUnoffered else { return }
         if event.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: keyState) }
         guard event === keyState.newest else { return }
-        // A start that is still to be sent will carry the state.
+        // An update without subscribers is not reported as tokenless if a start that will carry its state is pending.
         if event.record.event == .update, !awaitsStart() { monitor.noteTokenless(keyState) }
         if !keys.channels.isAwaited(by: keyState) { keyState.clearUnsent() }
     }
@@ -126,8 +129,8 @@ package final class Dispatcher {
         offers.offer(event, of: keyState, to: subscribers)
     }
 
-    /// Renews a stale timestamp (rule S2). If the protected record gets a fresh one, the newest record of the same
-    /// instance does too, so that its timestamp stays higher.
+    /// Gives an event a fresh timestamp if its own is too old (rule S2 in Architecture.md). If that is the protected
+    /// event, the newest event of the same instance gets one too, so that its timestamp stays higher.
     private func refreshTimestamp(_ event: StoredEvent, of keyState: KeyState) {
         guard event.isTooOld || TimestampRules.isStale(event.record.timestampSeconds, clockSeconds: now.wallSeconds),
             context.mutant != .staleStampSent, let newest = keyState.newest
@@ -145,7 +148,8 @@ package final class Dispatcher {
         if event === keyState.newest { keys.writer.touchRecord(keyState) } else { keys.writer.writeProtected(keyState) }
     }
 
-    /// Offers a recalled record again during a handoff, if it may have reached a device and so cannot be put back.
+    /// During a handoff, offers again an event that the lanes have given back, if it may have reached some device and
+    /// so cannot be left to the next owner as unsent.
     private func finishGivenBack(_ keyState: KeyState) {
         guard keyState.recordToPutBack == nil, let event = keyState.pendingBeforeHandoff, !withhold(keyState) else {
             return

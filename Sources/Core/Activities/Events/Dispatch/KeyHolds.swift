@@ -4,7 +4,7 @@ import CarillonPrimitives
 
 /// The keys whose next event is withheld, because its producer has lost the right to publish it.
 package final class KeyHolds {
-    /// `since` is in milliseconds since boot.
+    /// The producer of a withheld event, and when the hold began, in milliseconds since boot.
     package typealias Hold = (producer: [UInt8], since: Int64)
 
     /// How long an event is held back before it fails, in milliseconds. Configuration changes reach the nodes one by
@@ -22,7 +22,8 @@ package final class KeyHolds {
 
     func hasHold(on keyState: KeyState) -> Bool { !withheld.isEmpty && withheld[keyState] != nil }
 
-    /// Begins or continues a hold. Returns when it began, in milliseconds since boot.
+    /// Marks the key's next event as withheld, unless it already is. Returns when the hold began, in milliseconds since
+    /// boot.
     func beginHold(of keyState: KeyState, now: Moment) -> Int64 {
         let since = withheld[keyState] ?? now.bootMilliseconds
         withheld[keyState] = since
@@ -31,7 +32,7 @@ package final class KeyHolds {
 
     func endHold(of keyState: KeyState) { if !withheld.isEmpty { withheld[keyState] = nil } }
 
-    /// Returns the keys that were held.
+    /// Ends all holds, and returns the keys that had one.
     func endAll() -> [KeyState] {
         defer { withheld = [:] }
         return withheld.keys.sorted()

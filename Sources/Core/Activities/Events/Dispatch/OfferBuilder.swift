@@ -9,19 +9,19 @@ import LiveActivity
 
 /// Turns an event and the subscribers that lack it into items for the lanes.
 final class OfferBuilder {
-    /// What subscribers must have in common to share an item.
+    /// How an event is sent to one subscriber. Subscribers with equal treatments share a `PushItem`.
     private struct Treatment: Hashable {
         var isQuiet: Bool
         var counts: Bool
-        /// The producer that registered the token, until APNs has accepted a push for it. Bad tokens thus affect only
-        /// that producer's new tokens.
+        /// Identifies the producer that registered the token, for as long as APNs has accepted no push for it. The
+        /// lanes group unproven tokens by it, so one producer's bad tokens affect only its own new tokens.
         var registrant: UInt32
         var isChannel: Bool
-        /// Whether the device has used its own allowance of priority 10.
+        /// Whether the push drops to priority 5, because the device has used up its hourly allowance of priority 10.
         var isDemoted: Bool
-        /// Whether it is one of the `PriorityRepeats`.
+        /// Whether the push repeats at priority 10 a state that was sent at priority 5 (see `PriorityRepeats`).
         var isRepeat: Bool
-        /// Set for Android.
+        /// The card that an Android subscriber stands for; nil for APNs subscribers.
         var card: CardAddress?
 
         /// The priority of the item. Apple's allowance does not apply to Android.
@@ -65,8 +65,8 @@ final class OfferBuilder {
         }
     }
 
-    /// An offer to more subscribers than this is bulk. The lanes get offers in pieces, so only the core knows the
-    /// total.
+    /// The most subscribers that an offer may have without being marked `PushItem.isBulk`. The core decides this,
+    /// because the lanes get offers in pieces and never see the total.
     static let smallAudienceMax = 100
     private static let hugeAudienceMin: Int = 500_000
 
@@ -99,8 +99,8 @@ final class OfferBuilder {
     /// may have been sent. `isRelease` is false for subscribers that joined late or missed the release.
     func offer(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber], isRelease: Bool = false) {
         guard !subscribers.isEmpty else { return }
-        // A settled event gets no second outcome that would mark the key as tokenless again, so only APNs' acceptance
-        // clears it.
+        // Leave the key's tokenless mark alone for a settled event, which gets no second outcome that could set the
+        // mark again. In that case, `ReportHandler` clears it when APNs accepts the push.
         if !event.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()
@@ -138,7 +138,7 @@ final class OfferBuilder {
         }
     }
 
-    /// Notes the offer in each subscriber, and groups those that can share an item.
+    /// Records in each subscriber that it is offered the event, and groups those that can share a `PushItem`.
     private func assign(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber]) -> Groups {
         var groups: Groups = Groups()
         var flight: Subscriber.Flight?
@@ -179,8 +179,9 @@ final class OfferBuilder {
         return excess.room(for: token, in: registry.table) < 0
     }
 
-    /// Traces a release, and returns the mark by which each provider's first item traces its arrival at the lanes. A
-    /// separate effect for that would take up room in the `Gate`.
+    /// Adds the event's admission to its trace. Returns `PushItem.traceMark` for each provider's first item, or 0 if
+    /// tracing is off. That item then traces its own arrival at the lanes, because a separate effect would take up room
+    /// in the `Gate`.
     private func traceRelease(_ event: StoredEvent, of keyState: KeyState) -> ByProvider<UInt64> {
         guard context.settings.traces else { return ByProvider { _ in 0 } }
         let cause = scheduler.admission.lastDeferral(of: keyState.tickets.first)

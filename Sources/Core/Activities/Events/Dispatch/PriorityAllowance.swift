@@ -12,13 +12,14 @@ import Wire
 /// event. Only keys that use priority 10 have an entry. The allowance is Apple's, so Android devices neither count
 /// nor lose their priority. `PriorityRepeats` count only for the devices that get them.
 package struct PriorityAllowance {
-    /// What a key has used in its current hour.
+    /// How many events and repeats of priority 10 a key has sent in its current hour.
     struct Spending {
         let events: Int
         let repeats: Int
         fileprivate let perHour: Int?
 
-        /// How much of a device's allowance is left; negative if it is exceeded.
+        /// How many more pushes of priority 10 the token's device may get from the key in this hour; negative if it has
+        /// had too many.
         func room(for token: TokenEntry, in table: DeviceTable) -> Int {
             let (parts, app) = (token.deviceParts, token.destination.app)
             return room(
@@ -26,7 +27,8 @@ package struct PriorityAllowance {
                 getsRepeats: repeats > 0 && table.hasSeveralCards(parts, app: app))
         }
 
-        /// A device with frequent updates off has a quarter of the allowance.
+        /// How many more pushes of priority 10 a device may get from the key in this hour. One that has frequent
+        /// updates turned off (`isInfrequent`) has a quarter of the allowance.
         func room(isInfrequent: Bool, getsRepeats: Bool) -> Int {
             guard let perHour else { return .max }
             return (isInfrequent ? (perHour + 3) / 4 : perHour) - events - (getsRepeats ? repeats : 0)
@@ -47,15 +49,16 @@ package struct PriorityAllowance {
 
     private static let hourMilliseconds: Int64 = 3_600_000
 
-    /// Nil if events are only counted.
+    /// How many events of priority 10 a key may send in an hour; nil if they are counted but never demoted.
     private let perHour: Int?
-    /// By the key's first ticket.
+    /// Each key's counts for its current hour, indexed by `KeyState.tickets.first`.
     private var hours: NumberMap<Hour> = NumberMap()
     private var apps: [App] = []
 
     init(perHour: Int?) { self.perHour = perHour }
 
-    /// Counts or demotes an event that is being released. `now` is in milliseconds since boot.
+    /// Counts an event of priority 10 that is being released, or demotes it to priority 5 if it is a plain update and
+    /// the key's hourly allowance is used up. `now` is in milliseconds since boot.
     mutating func charge(_ event: StoredEvent, of keyState: KeyState, now: Int64) {
         guard event.record.priority == 10, keyState.subscribers.count(of: event.record.instance, at: .apns) > 0 else {
             return
@@ -85,7 +88,8 @@ package struct PriorityAllowance {
         return Spending(events: Int(hour.count), repeats: Int(hour.repeats), perHour: perHour)
     }
 
-    /// The key's spending, if a released event has to go at priority 5 to some devices.
+    /// Returns the key's spending if this plain update of priority 10 may exceed some devices' allowance, so that the
+    /// caller must check each device. Nil if no device needs demoting.
     func excess(of event: StoredEvent, _ keyState: KeyState, in table: DeviceTable, now: Int64) -> Spending? {
         guard perHour != nil, event.record.priority == 10, Self.isPlain(event) else { return nil }
         let spending: Spending = spending(of: keyState, now: now)
@@ -102,7 +106,7 @@ package struct PriorityAllowance {
 
     mutating func remove(_ keyState: KeyState) { hours.remove(keyState.tickets.first) }
 
-    /// The key's count in its current hour, and its allowance.
+    /// How many events of priority 10 the key has sent in its current hour, and the limit, if there is one.
     package func use(of keyState: KeyState, now: Int64) -> (count: Int, limit: Int?) {
         let hour: Hour = hours[keyState.tickets.first] ?? Hour()
         return (hour.end > now && hour.instance == keyState.instance ? Int(hour.count) : 0, perHour)

@@ -12,17 +12,18 @@ import CarillonRows
 /// and a busy one needs at most 27 repeats an hour. Times are in milliseconds since boot.
 package final class PriorityRepeats {
     private static let pause: Int64 = 10_000
-    /// A loaded state that is older than this was already repeated by its former owner, unless the allowance was spent.
+    /// A loaded state that is older than this gets no repeat at priority 10. Its former owner has already sent one,
+    /// unless the hourly allowance was used up.
     private static let adoptionAgeMax: Int64 = 600_000
-    /// Up to this many subscribers are looked up at once, which is cheaper than a timer. Larger audiences are examined
-    /// only when a repeat is due.
+    /// For an offer to at most this many subscribers, `noteOffer` checks at once whether any needs a repeat, which is
+    /// cheaper than a timer. Larger audiences are checked only when the repeat is due.
     private static let lookupsMax: Int = 4
 
     /// The event that each key has last offered at priority 5, by `StoredEvent.originalSequence`.
     private var offered: LargeMap<KeyState, UInt64> = LargeMap()
-    /// One for each entry of `offered`.
+    /// When `sendDue` next examines each key in `offered`.
     private var checks: TimeLine<KeyState> = TimeLine()
-    /// Loaded keys that wait until this node has received the device registry.
+    /// Loaded keys that may need a repeat. They are examined once this node has received the device registry.
     private var adopted: [KeyState] = []
 
     private let context: OwnerContext
@@ -40,7 +41,8 @@ package final class PriorityRepeats {
         return checks.first.map { max($0.milliseconds, now + 1) } ?? .max
     }
 
-    /// Notes that some of these subscribers get an event at priority 5.
+    /// Schedules a repeat at priority 10, if one may be needed, for an event that some of `subscribers` get at priority
+    /// 5.
     func noteOffer(of event: StoredEvent, _ keyState: KeyState, to subscribers: [Subscriber]) {
         guard registry.table.hasDevicesWithSeveralCards,
             subscribers.count > Self.lookupsMax || subscribers.contains(where: { tokenToRepeat($0) != nil }),
@@ -49,7 +51,8 @@ package final class PriorityRepeats {
         scheduleCheck(of: keyState)
     }
 
-    /// Schedules a repeat for a token whose phone has just listed its cards, which may be after it got the state.
+    /// Schedules a repeat at priority 10 if the token needs one now that its phone has listed its cards. The list may
+    /// arrive after the state was sent.
     package func noteListed(_ token: TokenEntry) {
         if let state = token.keyState.current { noteOffer(of: state, token.keyState, to: [token]) }
     }

@@ -7,13 +7,13 @@ import CarillonRows
 
 /// Decides when each key may send, within the budgets.
 package final class SendScheduler {
-    /// How often a withheld event is checked again.
+    /// The pause between checks of an event that is withheld because its producer has lost the right to publish it.
     private static let withheldPauseMilliseconds: Int64 = 10_000
 
     package let holds: KeyHolds = KeyHolds()
     package private(set) var admission: Admission
     package private(set) var priorities: PriorityAllowance
-    /// The apps whose requests wait for the send budget in their lanes.
+    /// The apps whose `SendBudget` is used up, so that their requests wait in the lanes.
     package var exhaustedApps: Set<UInt16> = []
 
     private let context: OwnerContext
@@ -29,7 +29,7 @@ package final class SendScheduler {
 
     private var now: Moment { context.now }
 
-    /// How many keys wait for their turn.
+    /// How many keys wait for `Admission` to let them send.
     package var waitingCount: Int { admission.waitingCount }
 
     package var admissionCounters: AdmissionCounters { admission.counters }
@@ -61,7 +61,7 @@ package final class SendScheduler {
             into: &due)
     }
 
-    /// Asks for the budget of a chunk of starts.
+    /// Asks `Admission` for the budget to send a chunk of starts. `takeDue` yields `ticket` when it is granted.
     package func request(ticket: UInt64, for keyState: KeyState, cost: Int, isUrgent: Bool) {
         admission.request(
             ticket: ticket, account: keyState.account, payer: keyState.payer, cost: cost, urgent: isUrgent, now: now)
@@ -69,12 +69,12 @@ package final class SendScheduler {
 
     package func withdraw(ticket: UInt64) { admission.withdraw(ticket: ticket) }
 
-    /// Counts an event that is being released against its key's allowance, which may lower its priority.
+    /// Counts an event that is being released against its key's hourly allowance of priority 10, which may demote it.
     func chargePriority(_ event: StoredEvent, of keyState: KeyState) {
         priorities.charge(event, of: keyState, now: now.bootMilliseconds)
     }
 
-    /// Counts a repeat against the key's allowance, and asks for the turn that sends it.
+    /// Counts a repeat at priority 10 against the key's hourly allowance, and asks `Admission` to let the key send it.
     func requestRepeat(_ keyState: KeyState) {
         priorities.chargeRepeat(of: keyState, now: now.bootMilliseconds)
         requestTurn(keyState)
@@ -86,7 +86,7 @@ package final class SendScheduler {
         holds.endHold(of: keyState)
     }
 
-    /// Call it when the rights have changed.
+    /// Lets all keys with a withheld event try again at once. Call it when the producers' rights have changed.
     package func retryWithheld() {
         for keyState in holds.endAll() { requestTurn(keyState) }
     }

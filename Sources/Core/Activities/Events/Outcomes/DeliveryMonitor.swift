@@ -15,7 +15,7 @@ package final class DeliveryMonitor {
     /// The keys whose devices lack the newest state, by when that began.
     private var unsent = TimeLine<KeyState>()
     package private(set) var misses = Misses()
-    /// The destinations whose pushes are being retried, by key.
+    /// For each key, the destinations whose pushes are being retried.
     private var stragglers = LargeMap<KeyState, Stragglers>()
     /// Keys whose timestamps were far in the future when they were loaded.
     private var keysInFuture: Set<KeyState> = []
@@ -40,7 +40,8 @@ package final class DeliveryMonitor {
     /// Activities whose last state found no token to go to.
     package var tokenlessCount: Int { misses.tokenless.keyStates.count }
 
-    /// Ends or restarts a key's delay after one of its events is settled.
+    /// Updates since when the key counts as late, after one of its events has settled. It stops being late unless a
+    /// newer event is pending.
     func noteSettled(_ event: StoredEvent, of keyState: KeyState, _ outcome: EventOutcome) {
         switch keyState.clearUnsent(after: event, outcome) {
         case .unchanged: break
@@ -80,8 +81,8 @@ package final class DeliveryMonitor {
         unsent.append(TimeLine.Entry(item: keyState, milliseconds: milliseconds))
     }
 
-    /// Counts a settled key as unsent from now on if new tokens still lack its state. Each response restarts the wait,
-    /// so that a stream of registrations does not look like one long delay.
+    /// Counts a key as late from now on if its newest event is settled but new tokens still lack it. Each response from
+    /// APNs restarts that time, so that a stream of registrations does not look like one long delay.
     func noteTokensBehind(_ keyState: KeyState) {
         guard keyState.newest?.isSettled == true, keyState.subscribers.hasTokensBehind(keyState.instance) else {
             return
@@ -99,7 +100,8 @@ package final class DeliveryMonitor {
         noteUnsent(keyState, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
     }
 
-    /// How many destinations have no outcome for the last offered event; all subscribers if no event is in flight.
+    /// How many destinations the key still waits for: those being retried if all others have moved on, or else those
+    /// without an outcome for the last offered event. If no event is in flight, it is the number of the key's tokens.
     package func unservedCount(_ keyState: KeyState) -> Int {
         if let found = stragglers[keyState], found.areOvertaken { return found.since.count }
         return keyState.unservedCount
@@ -147,16 +149,17 @@ package final class DeliveryMonitor {
         return false
     }
 
-    /// Records or clears a key's miss. `isRefusal` means that APNs objected to the request, not to its destination.
+    /// Records a `Miss` for the key if the event with this sequence has failed or expired, or clears it if APNs
+    /// accepted the event. `isRefusal` means that APNs objected to the request, not to its destination.
     func noteOutcome(_ keyState: KeyState, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
         if outcome == .apnsAccepted { return misses.clear(keyState, upTo: sequence) }
         guard outcome.isMiss, sequence >= (misses[keyState]?.sequence ?? 0) else { return }
         if keyState.recent.hasAccepted(where: { $0 >= sequence }) { return }
-        // The channel of a start that found no device has no subscribers.
+        // A channel that was created for a start which found no device does not count as a subscriber.
         let hasSubscribers =
             keyState.isChannel || keyState.tokenCount > 0
             || !keyState.subscribers.channels.isEmpty && keyState.newest?.isStart == false
-        // Tokens die whenever users close activities, and then no phone shows anything wrong.
+        // A key whose tokens have simply died has no miss: that happens whenever users close their cards.
         guard isRefusal || outcome.blamesSettings || hasSubscribers
         else {
             return noteTokenless(keyState)
@@ -177,7 +180,7 @@ package final class DeliveryMonitor {
     func noteTokenless(_ keyState: KeyState) {
         // The other parts of a split activity may have tokens.
         guard !keyState.isChannel, keyState.share == nil else { return }
-        // Later states find no token because APNs has refused them all, so that refusal is still the reason.
+        // If all tokens are quarantined because of wrong settings, keep that miss. It explains why no token is left.
         if misses[keyState]?.outcome.blamesSettings == true, tokens.quarantine.byKey[keyState] != nil { return }
         misses.markTokenless(keyState)
     }
@@ -185,7 +188,7 @@ package final class DeliveryMonitor {
     /// Rebuilds a key's miss from its stored outcome after a failover.
     package func resumeMiss(_ keyState: KeyState) {
         guard let last = keyState.recent.last else { return }
-        // An event that has found all tokens refused has no outcome, and their refusal is still the reason.
+        // An event gets no final outcome if all tokens were already quarantined, so use their refusal as the miss.
         let refusal = last.outcome.isFinal ? nil : tokens.refusalOfAllTokens(of: keyState)
         noteOutcome(keyState, last.sequence, refusal.map { .failed(reason: $0) } ?? last.outcome)
         // The time of the miss is not stored. Use the record's, so that a failover does not make the miss recent again.
@@ -195,14 +198,14 @@ package final class DeliveryMonitor {
     package func lastOutcome(_ keyState: KeyState) -> EventOutcome? {
         if let miss = misses[keyState] { return miss.outcome }
         guard let outcome = keyState.recent.last?.outcome else { return nil }
-        // An event's outcome stays a miss even if its state later reaches a new token or channel, so do not show it
-        // then.
+        // Hide a failed or expired outcome whose miss was cleared, as when the state has since reached a new token or
+        // channel.
         return outcome.isMiss && !misses.tokenless.contains(keyState) ? nil : outcome
     }
 
     // MARK: Stragglers
 
-    /// Adds a report's destination to the key's stragglers, or removes it.
+    /// Notes that pushes to the report's destination are being retried, or forgets that after a final response.
     func watchStragglers(_ report: LaneReport, _ keyState: KeyState) {
         switch report.outcome {
         case .deferred(let reason):
@@ -215,7 +218,8 @@ package final class DeliveryMonitor {
         }
     }
 
-    /// Keeps a key marked as late after `event` has settled, if stragglers are still subscribed to its instance.
+    /// Keeps a key marked as late after `event` has settled, if pushes to some tokens of its instance are still being
+    /// retried.
     private func keepLateForStragglers(_ keyState: KeyState, after event: StoredEvent) {
         guard event.tally.superseded > 0, var found = stragglers.removeValue(forKey: keyState) else { return }
         found.since = found.since.filter {
@@ -245,8 +249,8 @@ package final class DeliveryMonitor {
         keysInFuture = found
     }
 
-    /// How many adopted keys still have timestamps far in the future, with one example and its lead; nil if there are
-    /// none.
+    /// How many adopted keys still have timestamps far in the future, the name of one of them, and how many seconds
+    /// that one is ahead; nil if there are none.
     package func timestampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
         let found: Set<KeyState> = keysInFuture.filter { hasFutureTimestamp($0, now: now) }
         guard let keyState = found.min() else { return nil }

@@ -2,10 +2,10 @@ import CarillonActivityTypes
 import CarillonKeys
 import CarillonPrimitives
 
-/// When keys have to be reviewed because an event that found no subscriber expires. Such a key asks for no turn, and no
-/// lane reports on it.
+/// Expiry timers for events that found no subscriber. Nothing else would settle such an event, because its key has
+/// nothing to send and no lane reports on it.
 struct Expiries {
-    /// The earliest time of each key, in milliseconds since 1970. Later ones are added when that has passed, so a
+    /// Each key's earliest expiry, in milliseconds since 1970. A later one is added only when that has passed, so a
     /// stream of events costs one entry.
     private var times = LargeMap<KeyState, Int64>()
     private var line = TimeLine<KeyState>()
@@ -24,7 +24,7 @@ struct Expiries {
 
     mutating func remove(_ keyState: KeyState) { times.removeValue(forKey: keyState) }
 
-    /// Removes and returns a key whose time has come.
+    /// Removes and returns one key whose expiry has passed; nil if there is none.
     mutating func takeDue(now: Moment) -> KeyState? {
         while let first = line.first, first.milliseconds <= now.wallMilliseconds {
             line.removeFirst()

@@ -1,8 +1,9 @@
 package import CarillonKeys
 
-/// A set of served keys that may hold nearly all of them. It finds a key by its slot, without a hash.
+/// A set of this owner's keys that stays cheap even if it holds nearly all of them, because it finds a key by its slot
+/// in `KeyTable` instead of hashing it.
 package struct KeySet {
-    /// A new key comes last, and a removal moves the last one into the gap.
+    /// The members. An insertion appends, and a removal moves the last member into the gap.
     package private(set) var keyStates: [KeyState] = []
     /// The index in `keyStates` for each slot of `KeyTable`. An entry may be left over from an earlier key in that
     /// slot.

@@ -22,14 +22,14 @@ package struct Misses {
     /// Activities whose last state found no token.
     package private(set) var tokenless = KeySet()
     private var byKey = LargeMap<KeyState, Miss>()
-    /// The key that was added last.
+    /// The key that got a miss most recently.
     private var latest: KeyState?
 
     var count: Int { byKey.count }
 
     package subscript(keyState: KeyState) -> Miss? { byKey[keyState] }
 
-    /// The keys whose miss is recent, in no order.
+    /// The keys with a miss in the last 15 minutes, in no order. At most `lookMax` misses are examined.
     package func recent(now: Moment) -> [KeyState] {
         let since = now.wallMilliseconds - Self.recentMilliseconds
         let found = byKey.sample(Self.lookMax).filter { $0.value.at > since }.map(\.key)
@@ -47,7 +47,7 @@ package struct Misses {
         byKey.change(keyState) { $0.at = milliseconds }
     }
 
-    /// Follows an event that has got a new version.
+    /// Updates the sequence in the key's miss after its event was given a new one, along with a fresh timestamp.
     mutating func renumber(_ former: UInt64, to sequence: UInt64, of keyState: KeyState) {
         if byKey[keyState]?.sequence == former { byKey.change(keyState) { $0.sequence = sequence } }
     }

@@ -30,7 +30,8 @@ package final class ReportHandler {
 
     private var now: Moment { context.now }
 
-    /// Applies a report, or returns it if it is about a device token, whose start or notification the caller settles.
+    /// Applies a lane's report about an update token or a channel, and returns nil. A report about a start or a
+    /// fallback notification is returned for the caller to settle.
     ///
     /// `isInRun` means that the next report continues this one (`continuesRun`). The key is reviewed only after the
     /// last report of a run, so the caller must pass the next one at once.
@@ -42,7 +43,8 @@ package final class ReportHandler {
         }
         monitor.watchStragglers(report, keyState)
         var report = report
-        // The destination still lacks the record. Reporting it as stale resends it as a new version.
+        // If APNs dates the token's death before its registration, treat the report as stale, which sends the event
+        // again.
         if rejections.disputeDeath(report, keyState) { report.outcome = .stale }
         let token = report.destination.kind == .token ? tokens.active[report.destination, likelyOf: keyState] : nil
         if report.outcome == .accepted { rejections.noteServed(report.destination, token) }
@@ -87,7 +89,8 @@ package final class ReportHandler {
         case .failed(let status, let reason) where report.offer.counts && event.tally.failed == 1:
             let (app, provider): (UInt16, PushProvider) = (report.destination.app, report.destination.provider)
             context.outbox.emit(.notice(.refused(app: app, status: status, reason: reason, provider: provider)))
-        // Count a late token's success. Otherwise an event whose original tokens were all replaced would seem unsent.
+        // Count the first success for a token that joined after the release. Otherwise an event whose original tokens
+        // were all replaced would seem unsent.
         case .accepted where !report.offer.counts && event.tally.accepted == 0:
             event.addDestinations(1)
             event.count(.accepted)
@@ -112,7 +115,7 @@ package final class ReportHandler {
             keys.writer.touchSettlement(keyState)
         case .failed(_, let reason) where !report.offer.counts:
             monitor.noteOutcome(keyState, report.sequence, .failed(reason: reason))
-        // The response was lost, so the report on the newer record decides.
+        // The response about an older event was lost. Wait for the report about the newest one.
         case .unknown where !isNewest && subscriber.instance == keyState.instance: return
         case .gone where keyState.isChannel: return
         case .failed, .unknown, .expired, .gone, .environmentUnavailable: break
@@ -120,8 +123,7 @@ package final class ReportHandler {
         }
         // An event may be settled before it reaches the devices, as while APNs does not know their channel.
         if isNewest, keyState.newest?.isSettled == true { keyState.clearUnsent() }
-        // The row may say that the token lacks a passed-on alert, which a response about an older event does not
-        // change.
+        // Delete the subscriber's `behind` row, unless it may say that a later alert is left to the shard's next owner.
         if subscriber.isBehind, !keyState.hasPassedOn(after: report.offer.event) {
             keyState.setBehind(subscriber, false)
             context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), nil)
@@ -131,7 +133,7 @@ package final class ReportHandler {
 }
 
 extension LaneReport {
-    /// Whether both say that the same event was accepted for an update token.
+    /// Whether this report and `earlier` both say that the same event of the same key was accepted for an update token.
     package func continuesRun(of earlier: LaneReport) -> Bool {
         guard case .accepted = outcome, case .accepted = earlier.outcome, case .event = offer.subject else {
             return false

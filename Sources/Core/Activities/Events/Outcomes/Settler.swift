@@ -39,7 +39,8 @@ package final class Settler {
         }
     }
 
-    /// Notes, also on disk, that a token which has just joined lacks the state. It gets that at the key's next turn.
+    /// Notes, also on disk, that a newly added token lacks the key's state, and asks `Admission` to let the key send
+    /// it.
     package func welcome(_ token: TokenEntry) {
         let keyState = token.keyState
         if let state = token.instance == keyState.instance ? keyState.newest : keyState.protected, token.follows(state),
@@ -55,7 +56,7 @@ package final class Settler {
         scheduler.requestTurn(keyState)
     }
 
-    /// Removes a token and reviews its key; nothing when it is not known.
+    /// Removes an update token and calls `review` for its key. Does nothing if the token is unknown.
     package func removeToken(_ destination: Destination) {
         if let keyState = tokens.remove(destination) { review(keyState) }
     }
@@ -102,31 +103,33 @@ package final class Settler {
         expiries.watch(keyState)
     }
 
-    /// Gives up the protected event, and deletes its row.
+    /// Empties the key's protected slot: stops offering that event, and deletes its row.
     func dropProtected(_ keyState: KeyState, as outcome: EventOutcome = .superseded) {
         guard let protected = keyState.protected else { return }
         giveUp(protected, of: keyState, as: outcome)
         keyState.clearProtected(now: now)
         guard protected.isStored else { return }
         context.buffer.writeKeyRow(keyState, .beside, nil)
-        // From now on the newest record gets no intent, so it must not be sent while a restart would still find this
-        // row.
+        // Make later offers wait until the deletion is committed. The newest event may now be sent without an intent,
+        // which is safe only if a restart cannot find the protected row.
         keyState.queueOffer(after: context.buffer.batchNumber)
     }
 
     package func conclude(_ event: StoredEvent, of keyState: KeyState, _ found: EventOutcome) {
         let outcome = keyState.allowingForLostResponses(found, of: event)
         keyState.settle(event, outcome)
-        // Devices may lack a state that has expired or failed, whatever its producer is told.
+        // Pass `found`, the outcome before allowing for lost responses, because devices may lack a state that has
+        // expired or failed even if the receipt says `unknown`.
         monitor.noteOutcome(keyState, event.sequence, found, isRefusal: event.tally.failed > 0)
         if outcome == .apnsAccepted { monitor.notePartialMiss(keyState, event) }
         writer.touchSettlement(keyState)
         announce(outcome, of: event, keyState)
-        // The devices go on waiting for the event that replaces this one, whatever its producer is told.
+        // A superseded event keeps its key late until its replacement is sent, even if the receipt says `unknown`.
         monitor.noteSettled(event, of: keyState, found == .superseded ? found : outcome)
     }
 
-    /// Emits an event's receipt and the end of its trace. A split activity does that for the sum of its parts.
+    /// Emits an event's receipt and feedback, and the end of its trace. A part of a split activity only records the
+    /// outcome, which is announced once all parts' outcomes are summed.
     package func announce(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) {
         guard keyState.share == nil else { return splits.record(outcome, of: event, keyState) }
         if event.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
@@ -152,7 +155,7 @@ package final class Settler {
     package func noteDeferred(_ event: StoredEvent, _ reason: String, _ keyState: KeyState) {
         let isKnown = event.isDeferred
         event.noteDeferral(reason)
-        // Only the first is noted: thousands of tokens would push all other events out of the trace.
+        // Only the first deferral is traced and reported: thousands of tokens would push all else out of the trace.
         guard !isKnown else { return }
         guard keyState.share == nil else { return splits.noteChange(of: keyState) }
         if context.settings.traces {

@@ -5,11 +5,11 @@ import CarillonDelivery
 /// On a busy activity every event reaches some devices and is superseded for those that fail, so no single event shows
 /// that they stay behind.
 struct Stragglers: Sendable {
-    /// When a push to each was first deferred, in milliseconds since boot.
+    /// When a push to each destination was first deferred, in milliseconds since boot.
     var since: [Destination: Int64] = [:]
     /// The reason for the key's latest deferral.
     var reason = ""
-    /// Whether other destinations have got an event meanwhile, so that only these are late.
+    /// Whether other destinations have got an event meanwhile, so that only the ones in `since` are late.
     var areOvertaken = false
 
     mutating func add(_ destination: Destination, reason: String, now: Int64) {

@@ -17,7 +17,8 @@ final class Conflation {
 
     private var now: Moment { context.now }
 
-    /// Moves or drops the record that is about to be replaced. Returns the rule for the new record's timestamp.
+    /// Makes room for `next`, by moving the key's newest event to the protected slot or superseding it. Returns the
+    /// rule by which `next` gets its timestamp.
     func makeWay(_ keyState: KeyState, for next: PublishInput) -> KeyTimestamps.Rule {
         guard let old = keyState.newest else { return .next }
         var freed = next.waits(now) ? nil : endStanding(keyState)
@@ -44,8 +45,9 @@ final class Conflation {
         return freed.map { .rewinding(to: $0) } ?? .reusing(unused)
     }
 
-    /// Ends the standing state, because the newest record is due or an unscheduled one replaces it. Returns the
-    /// standing record's timestamp for reuse if the record is dropped unsent.
+    /// Retires the *standing* event, which is the current state while the newest event is scheduled for later. Call it
+    /// when that one is due or is replaced by an unscheduled one. Returns the standing event's timestamp for reuse if
+    /// it is dropped unsent.
     @discardableResult func endStanding(_ keyState: KeyState) -> Int64? {
         guard let standing = keyState.endStanding() else { return nil }
         // An important record or an alert stays in the protected slot until it has reached its subscribers.

@@ -6,10 +6,12 @@ package enum EventTimes {
     private static let day: Int64 = 24 * 3_600_000
     /// How far ahead an event may be scheduled: enough to publish a whole season at once.
     private static let aheadMilliseconds = 366 * day
-    /// A number that is within ten years of now when read in another unit is assumed to be in that unit.
+    /// Ten years. A time that is this close to now when read as seconds, microseconds or nanoseconds is assumed to be
+    /// in that unit by mistake.
     private static let nearMilliseconds = 3_652 * day
 
-    /// The refusal for implausible times, or nil. `now` is in milliseconds since 1970.
+    /// Why the event's `not_before_ms` or `expires_at_ms` is refused; nil if both are plausible. `now` is in
+    /// milliseconds since 1970.
     package static func fault(_ event: PublishInput, now: Int64) -> Fault? {
         fault(notBefore: event.notBeforeMilliseconds, expiresAt: event.expiresAtMilliseconds, now: now)
     }

@@ -8,15 +8,16 @@ import Wire
 /// One timer for each key, for its next timeline entry or else its `end_after_idle_s`. Rows store both times, so every
 /// owner can set the timer.
 package final class KeyTimers {
-    /// The longest delay of a loaded key's idle end, so that producers can publish the events that they could not while
-    /// the key had no owner.
+    /// The longest time for which a newly loaded key is spared its automatic end (`end_after_idle_s`). Producers can
+    /// then publish the events that they could not while the key had no owner.
     private static let graceMilliseconds: Int64 = 60_000
 
-    /// When each key is checked next, in milliseconds since 1970. An event that postpones the end changes no timer.
+    /// When each key is checked next, in milliseconds since 1970. An event that postpones the automatic end leaves this
+    /// alone, and `takeDue` then sets a new timer.
     private var times: LargeMap<KeyState, Int64> = LargeMap()
     private var line: TimeLine<KeyState> = TimeLine()
 
-    /// In milliseconds since boot.
+    /// When the earliest timer fires, in milliseconds since boot; `.max` if there is none.
     package func deadline(now: Moment) -> Int64 {
         line.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) } ?? .max
     }

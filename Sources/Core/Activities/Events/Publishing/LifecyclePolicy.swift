@@ -6,11 +6,11 @@ package import Wire
 
 /// Applies an app's lifecycle settings, and an event's overrides of them, to an event that is being accepted.
 package struct LifecyclePolicy {
-    /// As long as the channel IDs that APNs issues.
+    /// A placeholder with the length of a real APNs channel ID, for checking the size of a start.
     private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
 
     let defaults: LifecycleOptions
-    /// In milliseconds since 1970.
+    /// When the event is accepted, in milliseconds since 1970.
     let now: Int64
     /// When the next timeline entry is due. No update is expected before then, so the stale date counts from there.
     let nextEntry: Int64?
@@ -21,7 +21,8 @@ package struct LifecyclePolicy {
         self.nextEntry = nextEntry
     }
 
-    /// Returns the event as it is to be stored, or refuses it if its date makes it too large.
+    /// Returns the event with its lifecycle settings resolved and a default `stale-date` or `dismissal-date` added.
+    /// Fails if that date makes the payload too large.
     package func apply(to event: PublishInput) -> Result<PublishInput, Fault> {
         let own: LifecycleOptions = event.lifecycle
         let dueSeconds: Int64 = (max(now, event.notBeforeMilliseconds ?? now) + 999) / 1000
@@ -62,7 +63,8 @@ package struct LifecyclePolicy {
         return Fault(.tooLarge, detail, at: setting)
     }
 
-    /// Whether the date takes the room that a start needs for its subscription or its longest translation.
+    /// Whether the start fits APNs' size limit without the added date, but not with it, once its channel or token field
+    /// and its longest translated alert are put in.
     private func breaksVariant(_ dated: [UInt8], of start: PublishInput) -> Bool {
         let longest: [UInt8]? = start.targets?.alerts.map(\.json).max { $0.count < $1.count }
         guard dated.count + (longest?.count ?? 0) > RequestKind.start.payloadBytesMax / 2 else { return false }

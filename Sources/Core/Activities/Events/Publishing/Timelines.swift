@@ -24,7 +24,7 @@ package final class Timelines {
         if keyState.hasPendingEntry { timers.watch(keyState) }
     }
 
-    /// Removes the timeline, after which the instance can become idle.
+    /// Removes the key's timeline, and sets its timer for the automatic end (`end_after_idle_s`) instead.
     package func clear(_ keyState: KeyState) {
         guard keyState.timelineBytes > 0 else { return }
         set(nil, of: keyState)
@@ -41,7 +41,8 @@ package final class Timelines {
         set(timeline, of: keyState)
     }
 
-    /// Whether a due entry waits, as a scheduled event does, for this node to learn of its producer's rights.
+    /// Whether the key's due timeline entry is held back because its producer lacks the right to publish on this node.
+    /// It waits at most `KeyHolds.withheldMilliseconds`, in case new settings have yet to arrive.
     package func awaitsRights(_ keyState: KeyState) -> Bool {
         guard context.rights != nil, let due = keyState.nextEntryMilliseconds,
             now - due < KeyHolds.withheldMilliseconds, let timeline = keyState.timeline
@@ -49,8 +50,8 @@ package final class Timelines {
         return !context.mayPublish(keyState, timeline.producer)
     }
 
-    /// Takes the due entries off the timeline. The caller must accept the event in this turn. `state` is the event
-    /// whose state an entry takes if it has none.
+    /// Takes the due entries off the timeline, and returns the event to publish for them, if any. The caller must
+    /// accept it in this turn. An entry without a state of its own uses that of `state`.
     package func takeDue(of keyState: KeyState, after state: StoredEvent?) -> PublishInput? {
         guard var timeline = keyState.timeline else { return nil }
         defer { set(timeline, of: keyState) }

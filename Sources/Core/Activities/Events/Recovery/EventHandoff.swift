@@ -24,7 +24,7 @@ package final class EventHandoff {
 
     private var now: Moment { context.now }
 
-    /// Whether recalled records wait for the end of a turn.
+    /// Whether `putRecalledBack` has keys to process at the end of this turn.
     package var hasRecalled: Bool { !recalledKeys.isEmpty }
 
     // MARK: Putting records back
@@ -38,7 +38,8 @@ package final class EventHandoff {
         context.shards.owns(shard) && keys.states(in: shard).contains { $0.isSendingFragile }
     }
 
-    /// Whether a lane has yet to return a recalled record. It does so at once, unless a request is in flight.
+    /// Whether a lane has yet to give back an event of the shard that was recalled for a handoff. A lane does so at
+    /// once, unless its request is in flight.
     package func awaitsRecalled(in shard: UInt16) -> Bool {
         guard context.shards.owns(shard) else { return false }
         return keys.states(in: shard).contains {
@@ -46,7 +47,8 @@ package final class EventHandoff {
         }
     }
 
-    /// Asks the lanes for the shard's records that can be put back. Returns whether there were any.
+    /// Asks the lanes to give back the shard's released events that have reached no device yet, so that the next owner
+    /// can send them as new. Returns whether there were any.
     package func recallRecords(of shard: UInt16) -> Bool {
         let before = recalledKeys.count
         for keyState in keys.states(in: shard) {
@@ -68,8 +70,8 @@ package final class EventHandoff {
         }
     }
 
-    /// Puts back the records that lanes had given back before their shard was paused. It happens at the end of a turn,
-    /// where the rows get into a batch.
+    /// Completes the recalls for keys whose events no lane holds any more, by storing them as unsent. Call it at the
+    /// end of a turn, so that the rows get into that turn's batch.
     package func putRecalledBack() {
         while let keyState = recalledKeys.popLast() {
             putBack(keyState)
@@ -78,7 +80,8 @@ package final class EventHandoff {
         }
     }
 
-    /// Recalls a paused key's records that can be put back, and undoes each release once no lane has the record.
+    /// For a key of a paused shard, recalls the released events that have reached no device, and marks each as
+    /// unreleased again once no lane has it.
     func putBack(_ keyState: KeyState) {
         guard context.shards[keyState.shard].isPaused else { return }
         while let event = keyState.recordToPutBack {
@@ -93,7 +96,7 @@ package final class EventHandoff {
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: keyState.intended))
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
         guard event === keyState.protected else { return }
-        // An end does not wait behind a deferred record, so drop that record.
+        // If an end is due, drop the protected event instead of storing it, because the end would not wait for it.
         let isEnded = keyState.isEndedByNewest(event) && keyState.newest?.isDue(now: now) == true
         if isEnded { settler.dropProtected(keyState) } else { keys.writer.writeProtected(keyState) }
     }
@@ -110,7 +113,8 @@ package final class EventHandoff {
     // An important alert in the protected slot is passed on too. A token has one row, about the first alert that it
     // lacks, and that row also says that the token has been sent nothing newer.
 
-    /// Recalls the alerts of a paused shard that is about to be given up. Returns whether anything is to be written.
+    /// Recalls the unfinished alerts of a paused shard, so that its next owner can send them to the tokens that they
+    /// have not reached. Returns whether any rows are to be written for that.
     package func passOnAlerts(of shard: UInt16) -> Bool {
         guard context.shards.owns(shard), context.shards[shard].isPaused else { return false }
         var room = context.settings.passedOnTokensMax
@@ -120,7 +124,8 @@ package final class EventHandoff {
                 // After a load all tokens lack an unsettled record, also those that have had its alert.
                 let unalerted = keyState.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
                 guard !unalerted.isEmpty else { continue }
-                // The record is stored even if there is no room for its tokens, so that the next owner counts the loss.
+                // Store the protected event even if its tokens exceed `passedOnTokensMax`, so that the next owner
+                // counts the lost alert.
                 if alert === keyState.protected {
                     alert.markStored()
                     storesProtected = true
@@ -137,7 +142,8 @@ package final class EventHandoff {
         return storesProtected || room < context.settings.passedOnTokensMax
     }
 
-    /// Writes the row of a token that a passed-on alert has not reached, unless a lane still has the alert for it.
+    /// Writes an `UnalertedRow`, which tells the shard's next owner that an alert has not reached this token. Does
+    /// nothing while a lane still has the alert for it.
     func noteUnalerted(_ subscriber: Subscriber, of keyState: KeyState) {
         let alerts = keyState.passedOnAlerts
         guard let alert = alerts.first(where: { subscriber.sent < $0.originalSequence && subscriber.lacks($0) }),
@@ -163,8 +169,8 @@ package final class EventHandoff {
         }
     }
 
-    /// Restores the loaded alerts for the tokens whose rows say that they have not had them. Returns whether the newest
-    /// record has such rows.
+    /// After a handoff, lets the key's loaded alerts go to the tokens whose `UnalertedRow` says that they have not had
+    /// them. Returns whether the newest event has such tokens.
     func resumeAlerts(of keyState: KeyState, _ rows: [Destination: UnalertedRow]) -> Bool {
         guard !rows.isEmpty else { return false }
         var resumed: StoredEvent?

@@ -38,7 +38,7 @@ package final class KeyRecovery {
 
     private var now: Moment { context.now }
 
-    /// Adds the outcomes, intents, older records and timelines to their keys.
+    /// Applies the loaded rows of outcomes, intents, protected events and timelines to their keys.
     package func apply(_ rows: StagedRows) {
         for (shard, rowKey, outcomes) in rows.settlements {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
@@ -55,7 +55,8 @@ package final class KeyRecovery {
         for (shard, row) in rows.timelines { keys.keyState(stored: row.key, in: shard)?.restore(timeline: row) }
     }
 
-    /// Decides what a loaded key's subscribers lack. The usual rules do the rest.
+    /// Works out which events a loaded key's subscribers lack, sets the key's timers, and asks `Admission` to let it
+    /// send.
     package func resume(
         _ keyState: KeyState, _ adoption: Adoption, _ unalerted: [Destination: UnalertedRow],
         _ summary: inout RecoverySummary
@@ -102,8 +103,8 @@ package final class KeyRecovery {
         return current.stands || sentAt + context.settings.reassertMilliseconds >= now.wallMilliseconds
     }
 
-    /// Whether a channel that APNs had lost may lack the settled state. No row says which channels have it, and the
-    /// entry may have been revised while the key had no owner.
+    /// Whether the settled state must be sent again because APNs had lost the key's channel. No row says which channels
+    /// got the state, and the channel may have been replaced while the key had no owner.
     private func mayHaveMissedChannel(_ keyState: KeyState) -> Bool {
         guard keyState.isChannel, let entry = keys.channels[keyState.key],
             entry.revision > 0 || !entry.alsoServed.isEmpty,
@@ -116,7 +117,8 @@ package final class KeyRecovery {
         return current.stands || dueAt >= now.wallMilliseconds - Self.missedMilliseconds
     }
 
-    /// Retires a record accepted before `cutoff`, because devices may show a newer state that the cluster has lost.
+    /// Expires the key's newest record if it was accepted before `cutoff`, because devices may show a newer state that
+    /// the cluster has lost.
     ///
     /// With a fresh timestamp the record would overwrite that state. The expiry also applies to new tokens and later
     /// owners; the next event is sent as usual. A record that is not due yet has reached no device, and is kept.
@@ -143,8 +145,8 @@ package final class KeyRecovery {
         timelines.set(timeline, of: keyState)
     }
 
-    /// Retires the protected record of a key whose scheduled event is kept. An update stays in the slot, because
-    /// renewed cards would otherwise show an even older state.
+    /// After data loss, expires the protected event of a key whose newest event is scheduled and so is kept. An update
+    /// stays in the slot, because renewed cards would otherwise show an even older state; any other event is dropped.
     private func retireProtected(_ keyState: KeyState) {
         guard let older = keyState.protected, older.record.event == .update else {
             return clearLoadedProtected(keyState)

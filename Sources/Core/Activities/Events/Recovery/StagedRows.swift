@@ -17,7 +17,7 @@ package struct StagedRows: Sendable {
 
     package init() {}
 
-    /// Returns false if the row is unusable.
+    /// Decodes a row and keeps it for later. Returns false if it is corrupt, of an unknown app or of another kind.
     package mutating func add(_ stored: RowContent, _ kind: StoredKind, in shard: UInt16, apps: [String: UInt16])
         -> Bool
     {

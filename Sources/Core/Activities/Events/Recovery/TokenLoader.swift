@@ -73,7 +73,7 @@ package final class TokenLoader {
         let known = tokens.active[destination]?.registeredAtMilliseconds
         let faulty = tokens.quarantine[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }
-        // A card never changes its user, so the later of two users' claims to it is false.
+        // A card never changes its user, so if the two registrations name different users, the later one is wrong.
         let user: [UInt8] = (tokens.active[destination]?.row ?? tokens.quarantine[destination]?.row)?.user ?? []
         let isDisputed: Bool = !user.isEmpty && !row.user.isEmpty && user != row.user
         let isNewer: Bool = other < row.registeredAtMilliseconds
@@ -87,8 +87,9 @@ package final class TokenLoader {
         return true
     }
 
-    /// Whether a loaded registration for `keyState` prevails over the known one. The newer one does, unless it would
-    /// have been refused if one owner had known both: a producer may not take another's token.
+    /// Whether a token's loaded registration for `keyState` wins over `known`, its registration for another key. The
+    /// newer one wins, unless it takes the token from another producer, which an owner that knew both would have
+    /// refused.
     private func prevails(_ keyState: KeyState, over known: TokenEntry?, isNewer: Bool) -> Bool {
         guard let known else { return isNewer }
         let (older, taker) =

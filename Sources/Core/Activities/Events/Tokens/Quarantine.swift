@@ -13,7 +13,7 @@ package struct QuarantinedToken {
     /// The token's index in its key's list in `Quarantine.byKey`.
     fileprivate var position: Int
 
-    /// The device that it belongs to.
+    /// The activity instance and the device that the token was registered for.
     package var owner: TokenOwner {
         TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
     }
@@ -24,10 +24,11 @@ package struct Quarantine {
     package private(set) var tokens = LargeMap<Destination, QuarantinedToken>()
     /// The tokens of each key. No list is empty.
     private(set) var byKey = LargeMap<KeyState, [Destination]>()
-    /// The tokens whose registration named a device.
+    /// The quarantined tokens of each activity instance and device. Tokens registered without a device are left out.
     private var byOwner = LargeMap<TokenOwner, [Destination]>()
     private(set) var countsByProducer = Holdings()
-    /// How many of each app's tokens APNs calls dead, and how many it refuses in the app's own environment.
+    /// How many of each app's quarantined tokens APNs calls dead. `refusedCounts` counts the others, unless they are
+    /// registered for the app's other APNs environment.
     private(set) var deadCounts: [UInt16: Int] = [:]
     private(set) var refusedCounts: [UInt16: Int] = [:]
 
@@ -68,7 +69,8 @@ package struct Quarantine {
         return token
     }
 
-    /// Removes and returns the list of a key that is no longer served. Its tokens stay until the caller removes them.
+    /// Removes a key from `byKey`, and returns its quarantined tokens. They stay in `tokens` until the caller removes
+    /// them.
     mutating func unlist(_ keyState: KeyState) -> [Destination] { byKey.removeValue(forKey: keyState) ?? [] }
 
     private mutating func count(_ token: QuarantinedToken, app: UInt16, _ change: Int) {

@@ -16,7 +16,7 @@ package final class SignOutEnds {
         let adoption: UInt64
         var item: PushItem
         var isInLane: Bool = false
-        /// In milliseconds since boot.
+        /// The earliest time for the next attempt, in milliseconds since boot.
         var notBefore: Int64 = .min
 
         init(token: TokenEntry, adoption: UInt64, item: PushItem) {
@@ -27,7 +27,7 @@ package final class SignOutEnds {
     private static let checkMilliseconds: Int64 = 1_000
 
     private var pending: LargeMap<Destination, End> = LargeMap()
-    /// Ordered by time since boot.
+    /// When `offerDue` next examines each pending end, in milliseconds since boot, earliest first.
     private var checks: FIFO<(at: Int64, end: End)> = FIFO()
 
     private let context: OwnerContext
@@ -39,7 +39,7 @@ package final class SignOutEnds {
 
     private var now: Moment { context.now }
 
-    /// In milliseconds since boot.
+    /// When `offerDue` next has work, in milliseconds since boot; `.max` if it has none.
     package var deadline: Int64 { checks.first?.at ?? .max }
 
     package var count: Int { pending.count }
@@ -90,7 +90,7 @@ package final class SignOutEnds {
         if report.isGivenBack || isSuspended { end.isInLane = false } else { finish(end) }
     }
 
-    /// Gives up the end of a token that is about to be registered again.
+    /// Stops sending the end to a token that is about to be registered again, and recalls it from its lane.
     package func cancel(for destination: Destination) {
         guard let end = pending[destination] else { return }
         if end.isInLane, end.token.keyState.isUsed {

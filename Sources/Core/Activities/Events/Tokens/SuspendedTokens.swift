@@ -1,10 +1,12 @@
 import CarillonDelivery
 import CarillonPrimitives
 
-/// The retry schedule of update tokens whose environment is unavailable. Times are milliseconds since boot.
+/// The retry schedule of update tokens whose APNs environment (sandbox or production) is unavailable. Times are in
+/// milliseconds since boot.
 struct SuspendedTokens {
     static let pauseMilliseconds: Int64 = 10_000
-    /// Each retry writes rows, which must not crowd out the app's own environment.
+    /// The most tokens retried in a second. Each retry writes rows, which must not slow down the app's working
+    /// environment.
     private static let perSecondMax: Int = 500
 
     private var queue: FIFO<(token: Destination, dueAt: Int64)> = FIFO()

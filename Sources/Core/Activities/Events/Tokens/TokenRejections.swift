@@ -13,13 +13,15 @@ import Wire
 /// but keeps its `RejectionRecord`, until APNs accepts a push for it or it returns to quarantine. A device token stays
 /// in `DeviceRegistry` with its fault, because only a start or a fallback notification can test it.
 package final class TokenRejections {
-    /// How many quick retries a token gets if APNs had accepted it before, because APNs may be wrong for a while. The
-    /// pauses grow from ten seconds. After that the token is not tried again.
+    /// How many quick retries a refused token gets if APNs had accepted it before, because APNs may be wrong for a
+    /// while. The pauses grow from ten seconds. After that the token is not tried again.
     private static let servedTries = 6
-    /// How long a phone shows an activity at most (Docs/APNs.md 5.7), in milliseconds: then all its tokens die.
+    /// The longest time that an iPhone runs an activity (Docs/APNs.md 5.7). After that, its update tokens are expected
+    /// to die.
     private static let activityMilliseconds: Int64 = 8 * 3_600_000
 
-    /// One provider's refusals say nothing about the other's tokens.
+    /// An app and a push provider. Retries are scheduled for each pair, because refusals by APNs say nothing about
+    /// FCM's tokens, and vice versa.
     struct Scope: Hashable, Comparable {
         let app: UInt16
         let provider: PushProvider
@@ -155,13 +157,13 @@ package final class TokenRejections {
         }
     }
 
-    /// Ends the pause between trials after the app's settings were corrected, as a successful trial would.
+    /// Ends the backoff between retries of an app's quarantined tokens, after its settings were corrected.
     package func endBackoff(app: UInt16, provider: PushProvider) {
         _ = trials[Scope(app: app, provider: provider)]?.tried(isTaken: true, now: now.bootMilliseconds)
     }
 
-    /// Loads a token whose row says that it is in quarantine. If the row about its refusal is lost, the token is tried
-    /// as if the app's settings had changed.
+    /// Loads a token whose row says that it is in quarantine. If its `RejectionRecord` is lost (`known` is nil), the
+    /// token is retried soon, as if the app's settings had changed.
     package func restoreQuarantined(
         _ destination: Destination, _ keyState: KeyState, _ row: TokenRow, _ known: RejectionRecord?
     ) {
@@ -176,7 +178,8 @@ package final class TokenRejections {
         wait(for: destination, rejection)
     }
 
-    /// Tries refused tokens whose turn it is, and forgets dead ones.
+    /// Retries the quarantined tokens that are due, detects mass refusals, and forgets the tokens that have stayed
+    /// dead.
     package func tryTokens() {
         guard context.maySend, !context.buffer.storeIsFailing else { return }
         for destination in suspended.takeDue(now: now.bootMilliseconds) {
@@ -217,14 +220,15 @@ package final class TokenRejections {
         settler.welcome(token)
     }
 
-    /// Records that APNs accepted a push. `entry` is that of an update token.
+    /// Records that the provider accepted a push, which clears an earlier refusal of the token. `entry` is nil unless
+    /// the destination is an update token.
     func noteServed(_ destination: Destination, _ entry: TokenEntry?) {
         guard destination.kind != .channel else { return }
         if !trials.isEmpty, !context.settings.isInOtherEnvironment(destination) {
             trials[destination.scope]?.noteServed(now: now.bootMilliseconds)
             registry.noteServed(app: destination.app)
         }
-        // `StartSender` does this for start tokens, most of which need no lookup.
+        // `StartSender` notes the use of start tokens itself, because it can skip the lookup for most of them.
         if destination.kind == .ordinaryToken { registry.noteUse(of: destination) }
         guard let entry, !entry.wasServed || entry.rejection != nil else { return }
         if let own = destination.deviceToken { registry.noteUse(of: own) }
@@ -254,7 +258,8 @@ package final class TokenRejections {
         trials[destination.scope, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
     }
 
-    /// How many dead tokens of an app are kept because most died at once; 0 if that has not happened recently.
+    /// How many update tokens of an app are kept although APNs calls them dead, because most of its tokens died at
+    /// once; 0 if that has not happened recently.
     package func tokensMassRefused(app: UInt16, now: Moment) -> Int {
         guard let trials = trials[Scope(app: app, provider: .apns)], let kept = tokens.quarantine.deadCounts[app] else {
             return 0
@@ -263,9 +268,9 @@ package final class TokenRejections {
         return goesOn || trials.haveManyDied(now: now.bootMilliseconds) ? kept : 0
     }
 
-    /// Whether APNs reports a token dead as of a time before its registration. The response and the registration may
-    /// have crossed, so the token is tried once more. A second such response counts for the event, but the token stays,
-    /// because the app's registration is more recent.
+    /// Returns true if the push is to be sent again, because APNs reports the token dead as of a time before its
+    /// registration, and the two may have crossed. This happens once. A second such response counts as the push's
+    /// result, but the token stays, because the app's registration is more recent.
     func disputeDeath(_ report: LaneReport, _ keyState: KeyState) -> Bool {
         guard case .gone(_, _, let since?) = report.outcome else { return false }
         if report.destination.kind == .token {
@@ -283,7 +288,8 @@ package final class TokenRejections {
         return true
     }
 
-    /// Reports a refusal, unless it only confirms an earlier one.
+    /// Emits `tokenDead` or `tokenQuarantined` feedback for a refused token, unless it was already refused with the
+    /// same fault.
     private func emitFeedback(on destination: Destination, _ status: UInt16, _ reason: String, since: Int64?) {
         let fault: TokenFault = TokenFault(status: status, reason: reason) ?? .dead
         let entry: TokenEntry? = destination.kind == .token ? tokens.active[destination] : nil
@@ -297,7 +303,8 @@ package final class TokenRejections {
         context.outbox.emit(.notice(.feedback(fault == .dead ? .tokenDead(refused) : .tokenQuarantined(refused))))
     }
 
-    /// False if the token's environment was corrected while the push was under way.
+    /// Whether a push went to the APNs environment that its token has now. False if that was corrected while the push
+    /// was under way.
     private func isFromCurrentHost(_ sent: Destination) -> Bool {
         let current: Destination = tokens.active[sent]?.destination ?? registry.table.token(sent)?.destination ?? sent
         return context.settings.isInOtherEnvironment(sent) == context.settings.isInOtherEnvironment(current)
@@ -321,7 +328,7 @@ package final class TokenRejections {
         // decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
         if context.settings.emitsFeedback { emitFeedback(on: report.destination, status, reason, since: since) }
-        // A card's address stands for its device's token, which is refused with it.
+        // An Android card's address contains its device's FCM token, so mark that token as refused too.
         if report.destination.kind == .token, let own = report.destination.deviceToken,
             registry.table.token(own)?.fault == nil
         {

@@ -17,7 +17,8 @@ import Wire
 ///
 /// It is a class, because a lookup in a struct would first copy all of its fields.
 package final class TokenTable {
-    /// How many tokens each app and each producer has. A token counts against the producer that registered it here.
+    /// How many update tokens each app and each producer has. A token counts for the producer that registered it with
+    /// this node.
     struct Counts {
         var byApp: [UInt16: Int] = [:]
         var byProducer = Holdings()
@@ -43,14 +44,14 @@ package final class TokenTable {
         func hash(into hasher: inout Hasher) { token.owner.hash(into: &hasher) }
     }
 
-    /// The maximum number of producers whose notes are kept for their next tokens.
+    /// The most entries in `sharedNotes`, which lets all tokens of one producer share a `TokenEntry.Notes` object.
     private static let sharedNotesMax = 1_024
-    /// How many hidden tokens a turn frees, which takes a few milliseconds. It is at least as many as a turn loads, so
-    /// that hidden tokens do not pile up.
+    /// How many tokens of keys that have left are freed in a turn, which takes a few milliseconds. It is at least as
+    /// many as a turn loads, so that they do not pile up.
     static let freedPerTurn = 4_000
 
-    /// The latest token of each named device. A `TokenOwner` includes the key, so a served key never finds a hidden
-    /// token here.
+    /// The latest token of each named device, for each activity instance. A `TokenOwner` includes the `KeyState`, so a
+    /// lookup for a key in use never finds a token of one that has left.
     private var owners = LargeMap<ByOwner, Void>()
     private var byUser: TokensByUser = TokensByUser()
     private(set) var counts = Counts()
@@ -63,7 +64,7 @@ package final class TokenTable {
     private var leaving: [[Subscriber]] = []
 
     package var count: Int { entries.count - hiddenCount }
-    /// How many devices have a token, hidden ones included.
+    /// How many pairs of device and activity instance have a token, including tokens that only wait to be freed.
     var ownerCount: Int { owners.count }
     package var hasMoreToFree: Bool { !leaving.isEmpty }
 
@@ -82,7 +83,7 @@ package final class TokenTable {
         return last as? TokenEntry
     }
 
-    /// The latest token of a device.
+    /// The latest update token that a device has registered for an activity instance.
     package subscript(owner: TokenOwner) -> TokenEntry? { owners.key(like: owner) { $0.token.owner == owner }?.token }
 
     /// The tokens of a device, or of all devices of the user if `pattern` names none, sorted by address.
@@ -99,19 +100,19 @@ package final class TokenTable {
         entries.key(like: destination) { $0.token.destination == destination }?.token
     }
 
-    /// The number of positions for `token(at:)`, which scans all tokens, hidden ones included.
+    /// The upper bound of positions for `token(at:)`. Unlike `count`, it includes tokens that only wait to be freed.
     package var positionCount: Int { entries.count }
 
     package func token(at position: Int) -> TokenEntry { entries.entry(at: position).key.token }
 
-    /// Samples up to `most` entries in no particular order, and returns those that are not hidden. `isWhole` says
+    /// Samples up to `most` tokens in no particular order, and returns those whose key is still here. `isWhole` says
     /// whether the sample covered the whole table.
     package func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
         (entries.prefix(most).map(\.key.token).filter { !$0.keyState.hasLeft }, entries.count <= most)
     }
 
-    /// Creates a token that has received nothing, and adds it here and to its key. `destination` must point into its
-    /// row.
+    /// Creates the entry of a token that has been sent nothing, and adds it to this table and to its key. `destination`
+    /// must share the storage of the token's row (`Destination.moved(into:)`).
     func add(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) -> TokenEntry {
         let destination: Destination = destination.with(row.environment)
         let entry = TokenEntry(destination, instance: row.instance, of: keyState, notes: notes(of: row.producer))
@@ -167,7 +168,7 @@ package final class TokenTable {
         for entry in entries.all { entry.key.token.keyState.leave() }
     }
 
-    /// Frees one turn's share of the hidden tokens.
+    /// Frees up to `freedPerTurn` tokens of keys that have left.
     func freeSome() {
         guard hasMoreToFree else { return }
         for _ in 0..<Self.freedPerTurn {
@@ -177,7 +178,8 @@ package final class TokenTable {
         }
     }
 
-    /// Removes an entry from the indexes. A hidden token may be gone already, if its destination was added again.
+    /// Removes an entry from the indexes. Does nothing if it is gone already, as when its key has left and its
+    /// destination was added again.
     private func drop(_ entry: TokenEntry) {
         guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
         if entry.keyState.hasLeft { hiddenCount -= 1 }

@@ -6,7 +6,8 @@ import CarillonPrimitives
 /// Finds the update tokens of a user, or of a device without a user, across all activities. Only hashes are kept, so
 /// the caller compares the names.
 struct TokensByUser {
-    /// Most users have one token, which then needs no collection.
+    /// One token for each hash of a user or device; the others are in `further`. Most users have only one, which then
+    /// needs no collection.
     private var first: LargeMap<Int, TokenEntry> = LargeMap()
     private var further: LargeMap<Int, [ObjectIdentifier: TokenEntry]> = LargeMap()
 
@@ -21,7 +22,8 @@ struct TokensByUser {
         further.removeValue(forKey: key, if: \.isEmpty)
     }
 
-    /// The tokens under the same hash as the device's, in no particular order.
+    /// The tokens stored under the hash of the device's user, or of the device if it has none, in no particular order.
+    /// They may include other users' tokens.
     func candidates(for device: DeviceName) -> [TokenEntry] {
         guard let key = Self.key(device) else { return [] }
         var found: [TokenEntry] = further[key].map { Array($0.values) } ?? []

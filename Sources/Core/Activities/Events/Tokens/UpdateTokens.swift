@@ -10,7 +10,7 @@ package import CarillonRows
 package final class UpdateTokens {
     package let active: TokenTable = TokenTable()
     package private(set) var quarantine = Quarantine()
-    /// Tokens that are still in use although their user has signed out.
+    /// Tokens that are in use but must be removed, because their user has signed out or their card was replaced.
     package private(set) var signedOut: FIFO<TokenEntry> = FIFO()
 
     private let context: OwnerContext
@@ -32,7 +32,8 @@ package final class UpdateTokens {
     /// Update tokens that are kept for a while although APNs calls them dead.
     package var deadKeptCount: Int { quarantine.deadCounts.values.reduce(0, +) }
 
-    /// How many update tokens an app has, and how many of them APNs refuses, without those that it calls dead.
+    /// How many update tokens an app has, and how many of them APNs refuses. Both leave out the tokens that APNs calls
+    /// dead, and those quarantined in the app's other environment.
     package func tokenCounts(app: UInt16) -> (all: Int, refused: Int) {
         let refused = quarantine.refusedCounts[app] ?? 0
         return (refused + (active.counts.byApp[app] ?? 0), refused)
@@ -91,10 +92,11 @@ package final class UpdateTokens {
         return token
     }
 
-    /// How a token leaves its activity.
+    /// Whether a token that is removed from its activity is first sent an end, which takes its card off the screen.
     package enum Departure { case silent, withEnd }
 
-    /// How the token must leave; nil unless its card was replaced, or a sign-out has followed its registration.
+    /// Whether the token must be removed with an end or silently; nil if it may stay. It must go if its card was
+    /// replaced, or its device has signed out since the registration.
     package func departure(of token: TokenEntry, _ row: TokenRow) -> Departure? {
         if row.isReplaced { return .withEnd }
         guard let signOut = registry.signOuts.covering(row.deviceName(app: token.destination.app)),
@@ -126,7 +128,7 @@ package final class UpdateTokens {
         context.buffer.write(token.keyState, .behind, tokenKey(destination), nil)
     }
 
-    /// Forgets a token in quarantine and its row; nothing when it is not there.
+    /// Forgets a quarantined token and deletes its rows. Does nothing if it is not in quarantine.
     package func removeQuarantined(_ destination: Destination) {
         guard let keyState = quarantine[destination]?.keyState else { return }
         leaveQuarantine(destination)
@@ -141,7 +143,8 @@ package final class UpdateTokens {
         return active[owner]?.destination
     }
 
-    /// The device's token while it only waits for its environment to become available. Its card is still on the phone.
+    /// The device's update token if it is quarantined only because its APNs environment is unavailable, so that its
+    /// card is still on the phone; otherwise nil.
     package func suspendedToken(of device: DeviceName, instance: UInt32, _ keyState: KeyState) -> Destination? {
         guard quarantine.count > 0 else { return nil }
         return [device.user, []].flatMap { (user: [UInt8]) in
@@ -150,7 +153,8 @@ package final class UpdateTokens {
         }.first { quarantine[$0]?.rejection.fault == .environmentUnavailable }
     }
 
-    /// The token of a card that the caller is about to end. A suspended one is put back in use for that.
+    /// The update token of a card that the caller is about to end; nil if there is none. A token that is quarantined
+    /// because its APNs environment is unavailable is put back in use for that.
     package func tokenToEnd(of device: DeviceName, instance: UInt32, _ keyState: KeyState) -> TokenEntry? {
         if let token = reportedToken(of: device, instance: instance, keyState) { return active[token] }
         guard let token = suspendedToken(of: device, instance: instance, keyState), var row = quarantine[token]?.row
@@ -171,7 +175,8 @@ package final class UpdateTokens {
         return entry.keyState
     }
 
-    /// Adds a stored token, and assumes that APNs has accepted it before. A `behind` row resets this later.
+    /// Adds a token from its row, and assumes that APNs has accepted it before. `TokenLoader` takes that back if the
+    /// token also has a `behind` row.
     func load(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) {
         let token = active.add(destination, row, to: keyState)
         token.setServed(true)

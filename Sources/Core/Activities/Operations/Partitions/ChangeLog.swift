@@ -48,7 +48,8 @@ struct ChangeLog {
         return replaced
     }
 
-    /// What to send to a partition that has the changes up to `position`.
+    /// The next changes to send to a partition that has those up to `position`, as many as fit in a message. `base` is
+    /// the position that they follow, or the log's latest if there are none.
     func next(after position: Version) -> (base: Version, changes: [ActivityChange]) {
         var room: Int = Self.bytesPerMessage
         let next: [ActivityChange] = changes.drop { $0.position <= position }.prefix(Self.changesPerMessage).prefix {

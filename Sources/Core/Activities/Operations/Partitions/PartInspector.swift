@@ -7,7 +7,7 @@ import CarillonRows
 
 /// Reads what one part of a split activity contributes to the whole. It changes nothing.
 struct PartInspector {
-    /// Most quarantined tokens whose faults are counted.
+    /// The most quarantined tokens that `totals` examines to count them by fault.
     private static let faultsMax: Int = 1_000
 
     let context: OwnerContext

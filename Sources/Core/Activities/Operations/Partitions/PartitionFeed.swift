@@ -29,7 +29,8 @@ final class PartitionFeed {
         let deadline: Int64
     }
 
-    /// How long a response is held at most. By then the gateway has timed the request out.
+    /// How long a response to a producer waits at most for all partitions to confirm its change. By then the gateway
+    /// has timed the request out.
     private static let holdMilliseconds: Int64 = 6_000
 
     let keyState: KeyState
@@ -57,7 +58,7 @@ final class PartitionFeed {
     /// Whether every partition has forgotten the activity.
     var isDissolved: Bool { isOver && links.allSatisfy { $0.report != nil && $0.isMissing } }
 
-    /// In milliseconds since boot.
+    /// When the next message to a partition is due, in milliseconds since boot; `.max` if none is.
     var deadline: Int64 { links.filter(isAwaited).map(\.sendAt).min() ?? .max }
 
     /// Why the activity accepts no change now; nil if it does.
@@ -76,7 +77,8 @@ final class PartitionFeed {
         for index in links.indices { links[index].hurry() }
     }
 
-    /// Responds once all partitions have every change so far.
+    /// Holds a response to a producer until all partitions have confirmed every change so far. It is dropped if that
+    /// takes longer than `holdMilliseconds`.
     func respond(to origin: UInt64, with reply: Reply) {
         let deadline: Int64 = context.now.bootMilliseconds + Self.holdMilliseconds
         held.append(Held(origin: origin, reply: reply, position: position, deadline: deadline))
@@ -132,7 +134,8 @@ final class PartitionFeed {
         if !missing.isEmpty, hasRepaired.insert(links[index].shard).inserted { missing.forEach(append) }
     }
 
-    /// Adds up what the parts have reported.
+    /// Sums the partitions' latest totals into `AudienceShare.others`, and settles the events that all parts have
+    /// finished.
     func review() {
         guard !isOver else { return }
         share.others = links.reduce(into: AudienceTotals()) { $0.add(totals(of: $1) ?? AudienceTotals()) }

@@ -7,8 +7,8 @@ import CarillonPrimitives
 package import CarillonRows
 import Wire
 
-/// Joins the two sides of split activities on this node: the activities and their partitions. It passes them their
-/// messages and rows.
+/// Routes messages and loaded rows to this node's split activities (`SplitActivities`) and to its partitions
+/// (`PartitionReceiver`).
 package final class PartitionLayer {
     /// Messages beyond this many in one turn are dropped. Their senders repeat them.
     private static let inboxMax: Int = 4_096
@@ -30,7 +30,7 @@ package final class PartitionLayer {
         partitions = PartitionReceiver(registry: registry, inspector: inspector, publisher: publisher)
     }
 
-    /// In milliseconds since boot.
+    /// When this layer next has work, in milliseconds since boot.
     package var deadline: Int64 {
         let now: Int64 = context.now.bootMilliseconds
         return inbox.isEmpty && !keys.splits.hasChanges
@@ -42,7 +42,8 @@ package final class PartitionLayer {
         if inbox.count < Self.inboxMax, let message = PartitionMessage(bytes) { inbox.append(message) }
     }
 
-    /// Call it before the turn releases events.
+    /// Applies the queued messages between split activities and their partitions. Call it before the turn releases
+    /// events.
     package func readMessages() {
         guard !inbox.isEmpty else { return }
         for message in inbox {
@@ -52,7 +53,8 @@ package final class PartitionLayer {
         inbox = []
     }
 
-    /// Call it after the turn has released events, and before its rows are written.
+    /// Splits activities that have grown large, sums their parts' outcomes, and sends the due messages between them and
+    /// their partitions. Call it after the turn has released events, and before its rows are written.
     package func endTurn() {
         for keyState in retention.takeUnusedParts() where context.mayExchange(in: keyState.shard) {
             activities.noteUnused(keyState)
@@ -71,7 +73,8 @@ package final class PartitionLayer {
 
     // MARK: Loading and handoff
 
-    /// Call it after the records are loaded, and before the keys are resumed.
+    /// Restores split activities and partitions from their rows. `partialShards` may have lost rows. Call it after the
+    /// keys' records are loaded, and before the keys are resumed.
     package func load(_ staged: StagedSplits, partialShards: Set<UInt16>) {
         for (name, rows) in staged.all {
             guard let split = rows.split, let keyState = keys.keyState(for: name, in: rows.shard) else { continue }
@@ -79,12 +82,14 @@ package final class PartitionLayer {
             keyState.noteUse(stored: split.id)
             guard !keyState.stem.isOfPartition else {
                 partitions.open(keyState, at: rows.progress.position)
-                // The activity responds with the events that it wants reports on.
+                // Have the partition report soon, so that its activity replies with the events that it wants results
+                // for.
                 partitions.noteChange(of: keyState, isOnlyCounts: false)
                 continue
             }
             var log: ChangeLog = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)
-            // Phones may show newer states than those that have survived a loss or come from a backup.
+            // After data loss or a restore, drop the changes whose events are retired, since phones may show newer
+            // states.
             let limit: Int64 = partialShards.contains(rows.shard) ? .max : context.retiresBefore
             let now: Int64 = context.now.wallMilliseconds
             log.remove { $0.record?.fate(before: limit, isSettled: false, now: now) ?? .kept != .kept }

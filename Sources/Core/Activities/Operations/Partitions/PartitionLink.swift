@@ -5,9 +5,10 @@ import CarillonActivityTypes
 /// `position` never decreases, because reports with a lower one are ignored. While a message has no response, the next
 /// one is sent only when the retry timer fires.
 struct PartitionLink {
-    /// The interval between reports while only the counts change, as phones' requests make them do.
+    /// The interval between a partition's reports while only its totals change, as they do when phones register.
     static let countsMilliseconds: Int64 = 200
-    /// The pause between two messages grows while the reports stay the same.
+    /// The shortest pause between a partition's report and the next message to it. The pause grows while the reports
+    /// stay the same.
     private static let pauseMin: Int64 = 50
     private static let quickPauseMax: Int64 = 800
     private static let retryMilliseconds: Int64 = 200

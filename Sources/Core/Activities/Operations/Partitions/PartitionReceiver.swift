@@ -17,14 +17,14 @@ import Wire
 /// - Changes are applied in order. One that has to wait also holds back those after it.
 /// - A report leaves only after the shard's writes are committed, so the position that it confirms is durable.
 final class PartitionReceiver {
-    /// Times are in milliseconds since boot.
+    /// A partition's side of the exchange with its activity. Times are in milliseconds since boot.
     private struct Partition {
         var position: Version
         var questions: [EventReference] = []
         var isRelayed: Bool = false
         var heardAt: Int64
         var reportAt: Int64
-        /// Before this, changed counts alone cause no report.
+        /// Before this time, the partition sends no unasked report just because its totals have changed.
         var countsDueAt: Int64 = .min
     }
 
@@ -32,10 +32,10 @@ final class PartitionReceiver {
     private static let gatherMilliseconds: Int64 = 20
     private static let forgottenMax: Int = 1_024
 
-    /// In milliseconds since boot.
+    /// When `reportDue` next has work, in milliseconds since boot.
     private(set) var deadline: Int64 = .max
     private var partitions: LargeMap<KeyState, Partition> = LargeMap()
-    /// The last partitions that were forgotten, which a late message must not create again.
+    /// The most recently forgotten partitions, which a late message must not create again.
     private var forgotten: [(key: Key, splitID: Int64)] = []
 
     private let context: OwnerContext
@@ -52,7 +52,7 @@ final class PartitionReceiver {
     /// A partition that hears nothing for this long reports anyway, so that an activity that no longer knows it can
     /// tell it to delete itself.
     private var silenceMilliseconds: Int64 { 4 * context.settings.partitions.pollMilliseconds }
-    /// After this long without a message, an unused partition is forgotten without being told to.
+    /// After this long without a message from its activity, an unused partition is forgotten without being told to.
     private var abandonedMilliseconds: Int64 { 40 * silenceMilliseconds }
 
     func open(_ keyState: KeyState, at position: Version) {
@@ -133,7 +133,8 @@ final class PartitionReceiver {
         inspector.retention.forget(keyState, unoffered: .superseded)
     }
 
-    /// Returns the position that the partition has reached.
+    /// Applies the message's changes after position `start`, in order, until one has to wait. Returns the position that
+    /// the partition has reached.
     private func apply(_ feed: PartitionMessage.Feed, to keyState: KeyState, after start: Version) -> Version {
         var position: Version = start
         for (index, change) in feed.changes.enumerated() where change.position > position {
@@ -145,7 +146,8 @@ final class PartitionReceiver {
         return position
     }
 
-    /// Returns false if the change has to wait.
+    /// Applies one of the activity's changes to a partition. Returns false if it has to wait. `isReplaced` means that a
+    /// later update or end is in the same message.
     private func apply(_ change: ActivityChange, to keyState: KeyState, isReplaced: Bool) -> Bool {
         let app: UInt16 = keyState.account.app
         if change.kind == .revocation {
@@ -206,7 +208,8 @@ final class PartitionReceiver {
                 report: report))
     }
 
-    /// A forgotten partition counts as missing once its rows are deleted.
+    /// Tells the activity that this partition does not exist here. If it was told to forget the partition, that waits
+    /// until the shard's pending deletions are done.
     private func reportMissing(_ message: PartitionMessage) {
         guard
             message.feed?.isOver != true

@@ -12,13 +12,14 @@ package import Wire
 /// Splits this node's activities that have become large, and keeps a `PartitionFeed` for each
 /// (Docs/Internals/Starts.md).
 package final class SplitActivities {
-    /// How often a feed that cannot send is looked at again, in milliseconds.
+    /// How often a split activity is checked again while its shard may not send messages to partitions, in
+    /// milliseconds.
     private static let waitMilliseconds: Int64 = 100
     /// A split activity refuses to move or cancel a start that is due within this time. A partition whose clock is
     /// ahead, or that is failing over, could send the start before it hears of the change.
     private static let marginMilliseconds: Int64 = 5_000
 
-    /// In milliseconds since boot.
+    /// When `endTurn` next has a message to send to a partition, in milliseconds since boot.
     private(set) var deadline: Int64 = .max
     private var feeds: LargeMap<KeyState, PartitionFeed> = LargeMap()
     private var grown: [KeyState] = []
@@ -69,7 +70,7 @@ package final class SplitActivities {
         feed.respond(to: origin, with: reply)
     }
 
-    /// Moves or cancels scheduled starts, of any activity.
+    /// Serves a request to move or cancel scheduled starts, whether the activity is split or not.
     package func serve(_ input: ScheduleInput) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
         let feed: PartitionFeed? = keys.states[input.key].flatMap { feeds[$0] }
@@ -90,7 +91,7 @@ package final class SplitActivities {
         }
     }
 
-    /// Forgets any key on request. The partitions of a split activity go first.
+    /// Serves a request to forget a key, whether it is split or not. A split activity's partitions are forgotten first.
     package func forget(_ origin: UInt64, _ key: Key) {
         guard let feed = keys.states[key].flatMap({ feeds[$0] }) else { return inspector.retention.forget(origin, key) }
         guard context.writableShard(of: key, origin) != nil else { return }
@@ -98,7 +99,8 @@ package final class SplitActivities {
         feed.respond(to: origin, with: .unregistered(wasKnown: true, instance: feed.keyState.instance, tokens: 0))
     }
 
-    /// The sum over all parts; nil unless the activity is split and the event is watched.
+    /// An event's outcome and tally, summed over all parts of a split activity; nil if it is not split or no longer
+    /// tracks the event.
     package func result(of event: EventReference, in keyState: KeyState) -> EventResult? {
         feeds[keyState]?.events[event]
     }
@@ -134,7 +136,8 @@ package final class SplitActivities {
         for (origin, reply) in responses.dropLast() { context.buffer.respondAfterWrites(keyState.shard, origin, reply) }
     }
 
-    /// Begins to forget an activity that is old enough, unless a partition still needs it.
+    /// Begins to forget a split activity that `Retention` has found unused, unless one of its partitions is still in
+    /// use.
     func noteUnused(_ keyState: KeyState) {
         if let feed = feeds[keyState], !feed.isOver, keyState.share?.others.isInUse == false { close(feed) }
     }
@@ -163,7 +166,8 @@ package final class SplitActivities {
         deadline = .min
     }
 
-    /// Call it once the events of a loaded or imported key are resumed.
+    /// Makes a split activity ask its partitions about the events that it remembers. Call it once a loaded or imported
+    /// key's events are resumed.
     package func resume(_ keyState: KeyState) {
         if let feed = feeds[keyState] { feed.events.watchEarlierEvents(at: feed.position) }
     }
@@ -186,7 +190,7 @@ package final class SplitActivities {
     }
 
     private func close(_ feed: PartitionFeed) {
-        // Their changes will reach no partition any more.
+        // Refuse the requests that still wait for the partitions, since their changes will no longer be sent.
         for (origin, _) in feed.takeResponses() { context.outbox.refuseMoved(origin) }
         feed.events.finish()
         feed.close()

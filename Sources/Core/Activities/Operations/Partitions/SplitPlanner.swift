@@ -11,7 +11,7 @@ import Wire
 
 /// Decides whether an activity is split, where its partitions lie, and what they begin with.
 struct SplitPlanner {
-    /// Every partition stores every start, so an activity with many starts for single users stays whole.
+    /// An activity with more start requests than this is not split, because every partition stores all of them.
     private static let startsMax: Int = 64
     private static let usersPerChange: Int = 500
 
@@ -71,7 +71,8 @@ struct SplitPlanner {
         }
     }
 
-    /// Takes equally many shards from each owner.
+    /// Picks the shards for an activity's partitions, equally many from each owner's list. It aims for at least
+    /// `count`, within `partitionsMax` and the shards that there are.
     static func choose(from owners: [[UInt16]], atLeast count: Int, seed: UInt64) -> [UInt16] {
         let most: Int = TransferRecord.Split.partitionsMax
         let owners: [[UInt16]] = Array(owners.filter { !$0.isEmpty }.prefix(most))
@@ -88,7 +89,8 @@ struct SplitPlanner {
         var homes: Set<UInt32> = []
         func add(_ name: DeviceName, token: [UInt8]) {
             homes.insert(registry.table.home(of: name, token: token))
-            // The device has this home once it has signed out, and while an import lacks the registry.
+            // Also add the hash of the device's own name, by which it is assigned to a part after it has signed out, or
+            // while an import has not restored the registry.
             guard name.isNamed || !name.user.isEmpty else { return }
             homes.insert(AudienceSplit.home(user: name.user[...], device: name.device[...]))
         }

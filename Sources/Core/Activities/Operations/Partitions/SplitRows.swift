@@ -6,7 +6,7 @@ package import Wire
 
 /// The key of a row of kind `split`.
 struct SplitRowKey {
-    /// Raw values are on disk.
+    /// What the row holds. Raw values are on disk.
     enum Part: UInt8 {
         /// The `AudienceSplit`, which is written once.
         case layout = 1
@@ -17,7 +17,7 @@ struct SplitRowKey {
 
     var part: Part = .layout
     var position: Version = .zero
-    /// `Key.nameBytes`.
+    /// The `Key.nameBytes` of the activity or partition.
     var name: [UInt8] = []
 
     var bytes: [UInt8] {
@@ -25,7 +25,7 @@ struct SplitRowKey {
         return Coder.encode { key.code(&$0) }
     }
 
-    /// The value of a row with these fields.
+    /// Encodes the value of a `split` row: the layout version, and then whatever `fields` writes.
     static func value(_ fields: (inout Coder) -> Void) -> [UInt8] {
         Coder.encode { coder in
             coder.version(StoredKind.split.newestLayout)
@@ -42,7 +42,7 @@ struct SplitRowKey {
 
 /// How far one part of a split activity has come.
 struct SplitProgress {
-    /// The last change that the activity has made, or that the partition has applied.
+    /// The position of the last `ActivityChange` that the activity has made, or that the partition has applied.
     var position: Version = .zero
     /// Whether the activity is being forgotten.
     var isOver: Bool = false
@@ -94,7 +94,7 @@ package struct StagedSplits {
 
     var all: [(key: [UInt8], value: Rows)] { byName.sorted { $0.key.lexicographicallyPrecedes($1.key) } }
 
-    /// Returns false if the row is unusable.
+    /// Decodes a row of kind `split`, and keeps it for later. Returns false if it is corrupt or of an unknown app.
     package mutating func add(_ row: RowContent, in shard: UInt16, apps: [String: UInt16]) -> Bool {
         var key: SplitRowKey = SplitRowKey()
         guard Coder.decode(row.key, { key.code(&$0) }), let name = Key(nameBytes: key.name), apps[name.app] != nil

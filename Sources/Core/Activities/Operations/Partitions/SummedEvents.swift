@@ -16,9 +16,9 @@ import CarillonRows
 final class SummedEvents {
     private final class Entry {
         let reference: EventReference
-        /// Partitions that lack this change know nothing of the event yet.
+        /// The event's position in the `ChangeLog`. A partition that has not reached it knows nothing of the event yet.
         let position: Version
-        /// Set while the event's receipt is still to be given.
+        /// The event, until its final receipt has been sent.
         var awaitingReceipt: StoredEvent?
         /// The result to assume for a partition that reports the event as absent.
         var ifAbsent: EventResult = EventResult(.absent)
@@ -34,7 +34,7 @@ final class SummedEvents {
     /// This many settled events are still watched, because a late device can change their status.
     private static let settledMax: Int = 2 * RecentEvents.countMax
 
-    /// Oldest first.
+    /// The events whose outcomes are being summed, oldest first.
     private var entries: [Entry] = []
 
     private let keyState: KeyState
@@ -50,7 +50,7 @@ final class SummedEvents {
 
     subscript(reference: EventReference) -> EventResult? { entries.last { $0.reference == reference }?.sum }
 
-    /// Watches an event that has just become the change at `position`.
+    /// Begins to sum the outcomes of an event that was just added to the `ChangeLog` at `position`.
     func watch(_ event: StoredEvent, at position: Version) {
         let entry: Entry = add(EventReference(event.record), at: position)
         (entry.awaitingReceipt, entry.ifAbsent) = (event, EventResult(.active, .unknown))
@@ -86,7 +86,8 @@ final class SummedEvents {
         }
     }
 
-    /// Call it after a report, and after the activity's own events have changed.
+    /// Sums each event's results over all parts again, and sends the receipts that are due. Call it after a partition's
+    /// report, and after the activity's own events have changed.
     func review() {
         for (entry, own) in zip(entries, inspector.results(of: questions, in: keyState)) {
             let others: [EventResult] = entry.partitions.map { result in
@@ -130,7 +131,7 @@ final class SummedEvents {
         return entry
     }
 
-    /// Makes the sum the activity's own outcome, which exports and the console show.
+    /// Stores an event's summed outcome as the activity's own, which exports and the console show.
     private func store(_ outcome: EventOutcome, of reference: EventReference) {
         let events: EventLayer = inspector.events
         inspector.cards.correctOutcome(ofStart: reference, in: keyState, to: outcome)

@@ -44,8 +44,9 @@ final class Deduplication {
                 instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome))
     }
 
-    /// Compares the event with the earlier one by hash. A hash in `RecentEvents` covers the timeline too. A start's own
-    /// record is kept longer, but its hash covers only the payload.
+    /// Whether the event has the same content as the earlier one with its ID, judging by their hashes. A hash in
+    /// `RecentEvents` covers the timeline too. A start's own record is kept longer, but its hash covers only the
+    /// payload.
     private func hasSameContent(
         _ event: PublishInput, as known: RecentEvents.Entry, isOfStart: Bool, _ keyState: KeyState
     ) -> Bool {

@@ -33,7 +33,8 @@ final class PublishCheck {
             if let fault = timelines.fault(of: event, keyState, instance: instance) { return .failure(fault) }
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
             var event: PublishInput = event
-            // An added start cannot cancel the automatic end, so a scheduled one needs a time to postpone it by.
+            // A scheduled start that only adds devices cannot cancel the automatic end, so give it the activity's idle
+            // time, by which it postpones that end.
             if event.audience != nil, event.waits(now), !event.replaces,
                 let idle = keyState?.newest?.record.idleSeconds,
                 event.lifecycle.endAfterIdleSeconds == nil, defaults?.endAfterIdleSeconds ?? 0 == 0
@@ -74,7 +75,8 @@ final class PublishCheck {
         }
         guard Int(event.app) < context.settings.apps.count else { return .failure(Fault(.unknownApp)) }
         if keyState == nil, let fault = keys.refusalToBegin(event.producer, event.keysMax) { return .failure(fault) }
-        // A channel exists before its first event, and may have subscribers.
+        // The memory limit refuses only new activities. A channel exists before its first event, and may have
+        // subscribers.
         if keyState == nil, key.kind == .activity, let fault = context.memoryRoom.refusal { return .failure(fault) }
         if key.kind == .channel, keys.channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
         if let keyState, keyState.deletion.isUnderWay(now: now) {
@@ -121,7 +123,7 @@ final class PublishCheck {
         }
     }
 
-    /// The refusal of an event that would displace an earlier one which is still being sent.
+    /// A temporary refusal if the event would displace an earlier one that is still being sent; otherwise nil.
     func reasonToWait(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Fault? {
         let isNext: Bool = instance != keyState.instance
         if isNext, cards.isStillEnding(keyState) {

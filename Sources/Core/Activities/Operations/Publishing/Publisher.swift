@@ -16,10 +16,11 @@ import Wire
 /// - Every new event enters a key through `store`, whether it comes from a producer, a timer or a split activity.
 /// - A partition skips deduplication and `PublishCheck`, because its activity has already applied them.
 package final class Publisher {
-    /// Half the number of requests that a turn reads, so that producers are served while many timers are due.
+    /// The most timeline entries and automatic ends that one turn publishes. It is half the number of requests that a
+    /// turn reads, so that producers are served while many timers are due.
     private static let timersPerTurn: Int = 512
     private static let retryMilliseconds: Int64 = 1_000
-    /// How often an idle end is checked again while no card can have begun.
+    /// How long an activity's automatic end is postponed while its start is scheduled or cancelled.
     private static let idlePauseMilliseconds: Int64 = 3_600_000
     /// A start within this time after an end may be a late one for the ended instance. Its ack then warns that it has
     /// reopened the activity.
@@ -78,8 +79,8 @@ package final class Publisher {
         }
     }
 
-    /// An event that begins or ends an instance of a split activity is acknowledged once all partitions have it, so
-    /// that later requests about single devices find it there.
+    /// Acknowledges an event once it is committed. One that begins or ends an instance of a split activity also waits
+    /// until all partitions have it, so that later requests about single devices find it there.
     private func acknowledge(
         _ event: PublishInput, of keyState: KeyState, with response: Acknowledgement, isNext: Bool = false
     ) {
@@ -96,7 +97,8 @@ package final class Publisher {
         if let newest = keyState.newest {
             let (isNext, isState): (Bool, Bool) = (instance > keyState.instance, event.audience == nil)
             let isFinal: Bool = newest.isEnd && !newest.isRetired && !keyState.isOvertaken(by: event, now: now)
-            // Only an activity that has lost data can be behind its partition.
+            // Skip an event for an instance that is over in this partition. Only an activity that has lost data sends
+            // one.
             guard isNext || instance == keyState.instance && !(isState && isFinal) else { return true }
             if isNext, cards.isStillEnding(keyState) { return false }
             if isNext || isState, keyState.protectedSlotConflict(for: event, beginsInstance: isNext, now: now) != nil {
@@ -175,7 +177,8 @@ package final class Publisher {
         return 0
     }
 
-    /// Ends an instance whose `end_after_idle_s` has passed. Returns the same kind of delay as `publishEntry`.
+    /// Ends an instance whose `end_after_idle_s` has passed. Returns the minimum delay until the key's timer fires
+    /// again, in milliseconds.
     private func endIdle(_ keyState: KeyState) -> Int64 {
         guard !cards.hasScheduledStart(keyState), !cards.isCancelled(keyState) else {
             return Self.idlePauseMilliseconds
@@ -187,8 +190,9 @@ package final class Publisher {
         return 0
     }
 
-    /// A start that only adds devices does not become the newest record, so it postpones that record's automatic end.
-    /// A scheduled one does so when it is due, unless an older node could own the key by then.
+    /// Sets the key's timer for its automatic end, and postpones that end to `seconds` if that is later, as after a
+    /// start that only adds devices. A scheduled start postpones it only when it is due, unless an older node could own
+    /// the key by then.
     private func scheduleIdleEnd(of keyState: KeyState, at seconds: Int64, isScheduled: Bool) {
         if !isScheduled || !context.featureLevel.supports(.cardControl), let former = keyState.idleEndMilliseconds,
             former < seconds * 1000

@@ -4,7 +4,7 @@ package import CarillonEvents
 import CarillonKeys
 package import CarillonRows
 
-/// Gives keys and cards the turns that the budgets allow.
+/// Sends the events, starts and fallback notifications that `Admission` lets through in each turn.
 package final class Releaser {
     /// A reused buffer for the tickets that `Admission` releases.
     private var released: [UInt64] = []

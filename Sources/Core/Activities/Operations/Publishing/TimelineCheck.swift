@@ -35,7 +35,8 @@ struct TimelineCheck {
         return grows ? context.memoryRoom.refusal : nil
     }
 
-    /// When the key's next entry will be due once the event is accepted, in milliseconds since 1970.
+    /// When the key's next timeline entry will be due once the event is accepted, in milliseconds since 1970; nil if
+    /// there will be none.
     func nextEntry(after event: PublishInput, _ keyState: KeyState?, instance: UInt32) -> Int64? {
         if let entries = event.timeline { return entries.first?.atMilliseconds }
         guard let keyState, let next = keyState.nextEntryMilliseconds, instance == keyState.instance else { return nil }

@@ -5,17 +5,17 @@ import CarillonPrimitives
 struct Deletions {
     /// Most rows deleted immediately in one turn, a few milliseconds' work. Larger deletions are done in pieces.
     static let rowsPerTurn = 1_000
-    /// Rows of a piece, and the pause after it in milliseconds.
+    /// How many rows a large deletion removes at a time. Each such piece is followed by `pauseMilliseconds`.
     private static let rowsPerPiece = 500
     private static let pauseMilliseconds: Int64 = 20
 
-    /// The deletion in progress, and the deletions that wait.
+    /// The deletion that is partly done, which goes before those in `queue`.
     private var open: Remains?
     private var queue = FIFO<Remains>()
     private var pieceAt = Int64.min
     private var rowsLeftInTurn = Self.rowsPerTurn
 
-    /// When the next piece is due, in milliseconds since boot.
+    /// When the next batch of rows is to be deleted, in milliseconds since boot; nil if none is waiting.
     var nextDeadline: Int64? { queue.isEmpty && open == nil ? nil : pieceAt }
 
     func hasAny(of shard: UInt16) -> Bool {
@@ -31,7 +31,7 @@ struct Deletions {
 
     mutating func endTurn() { rowsLeftInTurn = Self.rowsPerTurn }
 
-    /// Returns how many rows the piece may delete.
+    /// Begins the next batch of deletions, and schedules the one after it. Returns how many rows it may delete.
     mutating func beginPiece(now: Int64) -> Int {
         pieceAt = now + Self.pauseMilliseconds
         return Self.rowsPerPiece
@@ -39,7 +39,7 @@ struct Deletions {
 
     mutating func append(_ rest: Remains) { queue.append(rest) }
     mutating func takeFirst() -> Remains? { open.take() ?? queue.removeFirst() }
-    /// Returns what `takeFirst` gave to the front of the queue.
+    /// Puts an unfinished deletion from `takeFirst` back at the front of the queue.
     mutating func putBack(_ rest: Remains) { open = rest }
 
     mutating func takeAll() -> [Remains] {

@@ -13,7 +13,7 @@ package struct Remains {
     }
 
     let shard: UInt16
-    /// Nil if only starts are deleted.
+    /// The key whose update tokens are deleted; nil if only start rows are.
     var keyState: KeyState?
     var tokens = Tokens.none
     var quarantined: [Destination] = []

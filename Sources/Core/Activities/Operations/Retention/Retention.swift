@@ -22,7 +22,7 @@ package final class Retention {
     private static let forgottenPerTurn = 256
 
     package let deleter: RowDeleter
-    /// When keys may be old enough to be forgotten.
+    /// When each key is next checked for being old enough to forget, in milliseconds since boot.
     private var aging = TimeLine<KeyState>()
     /// The tickets of keys that were forgotten in this turn, if lanes may have their offers.
     private var forgottenTickets: [UInt64] = []
@@ -53,7 +53,7 @@ package final class Retention {
         if !keyState.lifetime.isWatched { watchAge(keyState) }
     }
 
-    /// How long a key is kept after its last use; nil: until its channel is deleted.
+    /// How long a key is kept after its last use; nil for a channel that is kept until it is deleted.
     private func keepMilliseconds(_ keyState: KeyState) -> Int64? {
         guard events.keys.isKnownChannel(keyState) else {
             // An activity is not forgotten before its automatic end, which a cancelled one does not get.
@@ -78,7 +78,7 @@ package final class Retention {
         if aging.count > 2 * events.keys.states.count + 1024 { aging.keep { $0.item.isUsed } }
         let left: Int64? = keepMilliseconds(keyState).map { $0 - keyState.lifetime.idleMilliseconds(now: now) }
         var wait: Int64 = min(left ?? .max, checkMilliseconds(keyState))
-        // Android cards prolong its life only until the end, which may come at any time.
+        // Android cards keep the key only until its end, which may come at any time, so check again within an hour.
         if wait <= 0, mayBeShownOnAndroid(keyState) { wait = min(3_600_000, context.settings.activityKeepMilliseconds) }
         wait = max(wait, keyState.lifetime.wasUsedHere ? 1_000 : secondLookMilliseconds)
         aging.append(TimeLine.Entry(item: keyState, milliseconds: now.bootMilliseconds + wait))
@@ -130,7 +130,8 @@ package final class Retention {
             }
     }
 
-    /// The parts of split activities that were found unused. They are forgotten only together.
+    /// Returns and clears the parts of split activities that were found unused. The caller forgets an activity's parts
+    /// together.
     func takeUnusedParts() -> [KeyState] {
         defer { unusedParts = [] }
         return unusedParts
@@ -181,7 +182,7 @@ package final class Retention {
     private func withdrawOffers(of keyState: KeyState) {
         let tickets = keyState.ticketsInLanes
         forgottenTickets += tickets
-        // An offer that still waits for its batch would reach the lanes after that, with nobody left to withdraw it.
+        // An offer that still waits for its commit would reach the lanes after that withdrawal, so withdraw again then.
         if keyState.offeredBatch > context.shards[keyState.shard].committed, !context.shards.isCommitted(keyState.shard)
         {
             context.buffer.afterWrites(keyState.shard, .withdraw(tickets: tickets))
@@ -211,8 +212,9 @@ package final class Retention {
         deleter.scheduleDeletion(rest)
     }
 
-    /// Forgets the quarantined tokens of instances before the one that has just ended, which no trial may ever remove.
-    /// While deletions are queued it leaves them to the next instance, so that no token is queued twice.
+    /// When a new instance begins, forgets the quarantined tokens of instances before the one that has just ended,
+    /// since they may never be retried. While the shard has deletions queued, it leaves that to the next instance, so
+    /// that no token is queued twice.
     func forgetOldQuarantined(_ keyState: KeyState) {
         let held = events.tokens.quarantine.destinations(of: keyState)
         guard !held.isEmpty, !deleter.isDeleting(in: keyState.shard) else { return }

@@ -21,7 +21,8 @@ package final class RowDeleter {
 
     private var now: Moment { context.now }
 
-    /// When the next piece is due, in milliseconds since boot.
+    /// When `deleteRemains` next has rows to delete, in milliseconds since boot; nil if it has none, or the disk is
+    /// failing.
     package var remainsDeadline: Int64? { context.buffer.storeIsFailing ? nil : deletions.nextDeadline }
 
     package func isDeleting(in shard: UInt16) -> Bool { deletions.hasAny(of: shard) }
@@ -36,7 +37,7 @@ package final class RowDeleter {
         delete(&rest, &left)
     }
 
-    /// Deletes the next piece when it is due.
+    /// Deletes the next batch of queued rows, if the pause after the last batch is over. Call it once in each turn.
     package func deleteRemains() {
         deletions.endTurn()
         guard let due = remainsDeadline, due <= now.bootMilliseconds else { return }
@@ -46,7 +47,7 @@ package final class RowDeleter {
         }
     }
 
-    /// Deletes up to `left` rows. Returns whether that was all.
+    /// Deletes up to `left` rows, and subtracts them from it. Returns true if the deletion is complete.
     @discardableResult private func delete(_ rest: inout Remains, _ left: inout Int) -> Bool {
         if var rows = rest.cards.take() {
             cards.delete(&rows, atMost: &left)

@@ -16,21 +16,23 @@ import Wire
 /// every owner then sees. The next round makes up for a lost message or a failover.
 package final class FullPhones {
     private static let stepMilliseconds: Int64 = 50
-    /// The pause between rounds.
+    /// The pause between two scans of all full phones.
     private static let pauseMilliseconds: Int64 = 1_000
     /// A released end counts as delivered this long after it was due, since a large audience may take longer to settle.
     private static let endMilliseconds: Int64 = 30_000
     private static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
-    /// Bounds the registry's rows of one turn, because they travel to the replicas in one message.
+    /// The most bytes of device rows that one turn writes, because they travel to the registry's replicas in one
+    /// message.
     private static let bytesPerTurn: Int = 262_144
 
-    /// By how much the pause can grow on a node that has no other work.
+    /// How much longer than `pauseMilliseconds` a node may wait for the next scan if nothing else wakes it.
     var idlePauseMilliseconds: Int64 = 10_000
 
     private var nextSlot: Int = 0
-    /// In milliseconds since boot.
+    /// When the next group of full phones is examined, in milliseconds since boot.
     private var nextStepAt: Int64 = 0
-    /// Whether a card may have stopped without the last step having dealt with it.
+    /// Whether the next step is needed promptly: the scan is unfinished or has found stopped cards, or another turn has
+    /// run since.
     private var isBehind: Bool = false
 
     private let context: OwnerContext
@@ -45,10 +47,11 @@ package final class FullPhones {
     private var now: Moment { context.now }
     private var hasWork: Bool { registry.table.mayHaveFullPhones && context.featureLevel.supports(.fullPhones) }
 
-    /// In milliseconds since boot.
+    /// When `takeTurn` next needs a turn, in milliseconds since boot; `.max` if no phone is full.
     package var deadline: Int64 { hasWork ? nextStepAt + (isBehind ? 0 : idlePauseMilliseconds) : .max }
 
-    /// Whether the list must be stored, because it makes its phone full or the phone was full before.
+    /// Whether a phone's list of cards must be stored, because it shows as many as the phone can hold, or the previous
+    /// list did.
     package func mustStore(_ list: CardList) -> Bool {
         registry.table.isFull(list.device) || registry.table.provider(of: list.device).isFull(with: list.cards)
     }
@@ -65,7 +68,7 @@ package final class FullPhones {
         context.outbox.emit(.partitionMessage(message.bytes, shard: Shard.registry, isRelayed: false))
     }
 
-    /// Returns false if the message is of another kind.
+    /// Applies a `StoppedCards` message from another node. Returns false if the bytes are not such a message.
     package func receive(_ bytes: [UInt8]) -> Bool {
         guard let message = StoppedCards(bytes: bytes) else { return false }
         store(message)
@@ -87,7 +90,8 @@ package final class FullPhones {
             app: Array(app.utf8), user: name.user, device: name.device, listedAt: listedAt, positions: positions)
     }
 
-    /// False for a card that another node serves.
+    /// Whether a card that a phone listed as running at `listedAt` has since stopped. False if another node serves its
+    /// activity.
     private func hasStopped(_ card: ReportedCard, on name: DeviceName, app: String, listedAt: Int64) -> Bool {
         let text: String = String(decoding: card.activity, as: UTF8.self)
         // A card that the app has started itself may be named after a channel, and need not know its instance.
@@ -119,8 +123,8 @@ package final class FullPhones {
         return end.isSettled || end.isReleased && now.wallMilliseconds >= end.dueAtMilliseconds + Self.endMilliseconds
     }
 
-    /// Clears the status of the stopped cards. They then count as arrived but not running, so no other decision
-    /// changes.
+    /// Clears the `running` status of the stopped cards in their devices' stored lists. They then no longer fill the
+    /// phone, but still count as having arrived, so no other decision changes.
     private func store(_ message: StoppedCards) {
         guard context.shards.releases(Shard.registry), !context.buffer.storeIsFailing else { return }
         for entry in message.entries where registry.bytesInTurn < Self.bytesPerTurn {

@@ -7,9 +7,9 @@ struct StoppedCards {
         var app: [UInt8] = []
         var user: [UInt8] = []
         var device: [UInt8] = []
-        /// Identifies the list, in milliseconds since 1970.
+        /// When the phone sent the list of cards that this entry is about, in milliseconds since 1970.
         var listedAt: Int64 = 0
-        /// One bit for each position in that list.
+        /// A bit mask of the stopped cards, by their position in the phone's list.
         var positions: UInt64 = 0
     }
 

@@ -14,10 +14,12 @@ import Wire
 package final class PhoneRules {
     /// Most activities without an event that one user's phones may have created on this node.
     private static let activitiesPerUserMax: Int = 200
-    /// Under a low `limits.keys`, a user may create at most 1/`sharesOfKeys` of the keys that all phones may.
+    /// One user's phones may create at most one in this many of the keys that all phones may. It matters only if
+    /// `limits.keys` is low.
     private static let sharesOfKeys: Int = 20
 
-    /// The activities that the phones of each user have created, by the hash of the user. Lists may be outdated.
+    /// The activities that each user's phones have created, by the hash of the user. Some may since have had an event
+    /// or been forgotten, until `prune` drops them.
     private var created: LargeMap<Int, [Key]> = LargeMap()
     /// The position in `created` that is checked next for outdated entries.
     private var sweepAt: Int = 0
@@ -34,7 +36,7 @@ package final class PhoneRules {
         self.cards = cards
     }
 
-    /// The refusal of a request that names an update token or a start of another user or device.
+    /// Refuses a phone's request that names an update token or a start of another user or device; otherwise nil.
     func refusal(ofOthers input: RegisterInput) -> Fault? {
         guard input.producer.isOfPhones, namesOtherStart(input) || namesOtherToken(input) else { return nil }
         return Fault(.phoneNotAllowed, "another device has this card", at: "token")
@@ -46,8 +48,8 @@ package final class PhoneRules {
         input.producer.isOfPhones && row(of: input).map { $0.user.isEmpty && $0.device.isEmpty } == true
     }
 
-    /// The refusal of a new token at a limit of its user. `keyState` is nil if the registration would create the
-    /// activity.
+    /// Refuses a phone's new update token if its user has too many activities without an event, or too many devices in
+    /// this activity; otherwise nil. `keyState` is nil if the registration would create the activity.
     func refusal(toAdd input: RegisterInput, to keyState: KeyState?) -> Fault? {
         guard input.producer.isOfPhones else { return nil }
         guard let keyState else {
@@ -62,18 +64,19 @@ package final class PhoneRules {
         return Fault(.phoneLimit, "the user has tokens of \(most) devices for this activity")
     }
 
-    /// Call it when a registration has created its activity.
+    /// Counts an activity against its user's limit, after a phone's registration has created it.
     func noteCreation(by input: RegisterInput) {
         guard input.producer.isOfPhones else { return }
         created.change(Self.account(of: input), from: []) { $0.append(input.key.base) }
-        // Checking two lists for each one that may be new keeps the table in proportion to the activities.
+        // Prune two users' lists for each one that may be new, so that the table stays in proportion to the activities.
         for _ in 0..<2 where !created.isEmpty {
             sweepAt = sweepAt > 0 ? min(sweepAt, created.count) - 1 : created.count - 1
             prune(created.entry(at: sweepAt).key)
         }
     }
 
-    /// Drops the activities that are gone or have had an event, and returns how many are left.
+    /// Drops from a user's list in `created` the activities that are gone or have had an event, and returns how many
+    /// are left.
     @discardableResult private func prune(_ account: Int) -> Int {
         let count: Int? = created.change(account) { list in
             list.removeAll { keys.states[$0].map { $0.newest != nil } ?? true }
@@ -110,7 +113,7 @@ package final class PhoneRules {
         tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
     }
 
-    /// The user, or the device if it has none.
+    /// Whom a registration counts against: its user, or its device if it names no user.
     private static func owner(of input: RegisterInput) -> DeviceName {
         DeviceName(app: input.destination.app, user: input.user, device: input.user.isEmpty ? input.device : [])
     }

@@ -189,7 +189,8 @@ package final class Registrar {
         cards.noteCreator(keyState, input.producer)
         if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.keyState) }
         events.settler.removeToken(destination)
-        // The token may pass to another user as it leaves quarantine, or another part of its activity on this node.
+        // If the token passes to another user of the same activity, treat its former user as signed out. It may come
+        // from quarantine, or from another part of a split activity on this node.
         if let former, former.keyState.key.whole == keyState.key.whole, former.loses(to: input.user) {
             cards.reports.noteSignOutEnd(of: former)
         }
@@ -236,8 +237,9 @@ package final class Registrar {
         return kind.map { "this is the device's \($0) token; register the token from activity.pushTokenUpdates" }
     }
 
-    /// An app that registers a token after the end still shows the activity: APNs stores only one push for an offline
-    /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
+    /// Handles a repeated registration of a known update token, which may change its user, device or environment. After
+    /// the activity's end, it shows that the phone still has the card, as APNs stores only one push for an offline
+    /// phone. The token then gets the end again, without its alert.
     private func registerAgain(_ known: TokenEntry, as input: RegisterInput, isOwn: Bool) {
         let keyState = known.keyState
         let former: Destination = known.destination
@@ -268,7 +270,8 @@ package final class Registrar {
         events.tokens.remove(known.destination)
         if isRenamed {
             if changesHands {
-                // The card has left its former user, who must get no fallback beside it.
+                // The card now belongs to another user, so record a sign-out for the former one, who must get no
+                // fallback.
                 cards.reports.noteSignOutEnd(of: known.owner)
                 replaceToken(of: owner)
             }
@@ -299,8 +302,8 @@ package final class Registrar {
         .registered(isNew: isNew, instance: instance, tokens: keyState.wholeTokenCount(of: instance))
     }
 
-    /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity
-    /// on a phone has its own token, and a late repeat must not replace the device's current one.
+    /// The instance that a registered token belongs to; nil if `KeyState.takesTokens` refuses it. A known token keeps
+    /// its instance: each card has its own token, and a late repeat must not replace the device's current one.
     private func instance(for input: RegisterInput, _ keyState: KeyState?) -> UInt32? {
         guard let keyState else { return input.instance ?? 1 }
         guard let asked = input.instance ?? events.tokens.knownInstance(input.destination, keyState) else {
@@ -309,8 +312,9 @@ package final class Registrar {
         return keyState.takesTokens(of: asked) ? asked : nil
     }
 
-    /// Ends a card whose token has arrived only after its run was replaced. It must have a generation, and so a label:
-    /// otherwise its instance may just be a client's default.
+    /// Sends an end to a card whose update token has arrived only after `replace` began a later instance. The
+    /// registration must name a generation, which shows that the card has a `CardLabel`: otherwise its instance may
+    /// just be a client's default.
     private func endIfReplaced(_ input: RegisterInput, _ keyState: KeyState) {
         let token: Destination = input.destination
         guard keyState.hasReplacedEarlierRuns, input.generation != nil, let instance = input.instance,
@@ -334,7 +338,8 @@ package final class Registrar {
         return Refusal(.ended, "\(detail). For a card of the running one, set `instance` to \(keyState.instance)")
     }
 
-    /// A new token of a device makes the one before invalid (Docs/APNs.md 4.5), also one in quarantine.
+    /// Removes the device's previous update tokens for the instance, including quarantined ones, because a new token
+    /// makes them invalid (Docs/APNs.md 4.5).
     private func replaceToken(of owner: TokenOwner) {
         guard !owner.device.isEmpty else { return }
         if let old = events.tokens.active[owner] {

@@ -11,7 +11,7 @@ package import CarillonRows
 package final class SignOutEnforcer {
     private static let stepsAtOnce: Int = 1_000
 
-    /// Tokens of shards that are still being loaded.
+    /// Tokens of signed-out users, by shard, that are removed once their shard has finished loading.
     private var parked: [UInt16: [TokenEntry]] = [:]
 
     private let context: OwnerContext
@@ -28,7 +28,8 @@ package final class SignOutEnforcer {
 
     package var hasWork: Bool { registry.signOuts.hasNews || !events.tokens.signedOut.isEmpty }
 
-    /// Call it before the turn releases events.
+    /// Removes a bounded number of signed-out users' update tokens, and offers the ends that are due. Call it before
+    /// the turn releases events.
     package func endTurn() {
         for shard in parked.isEmpty ? [] : parked.keys.sorted()
         where context.shards.serves(shard) || !context.shards.owns(shard) {

@@ -29,7 +29,7 @@ package final class TokenRemover {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
         if let fault = phones.refusal(ofOthers: input) { return context.outbox.refuseWithoutRetry(input.origin, fault) }
         guard !phones.namesUnownedToken(input) else {
-            // APNs reports the token as dead if the card is really gone.
+            // Keep a token that nothing shows to be this phone's. APNs will report it dead if the card is really gone.
             return context.buffer.respondAfterWrites(
                 shard, input.origin, .unregistered(wasKnown: false, instance: 0, tokens: 0))
         }
@@ -66,9 +66,10 @@ package final class TokenRemover {
             single.destination = destination
             _ = removeToken(single, end)
         }
-        // A card on a channel has no token.
+        // Also record the end for devices without an update token, whose card may be on a channel.
         for device in devices where found.isEmpty || input.device.isEmpty {
-            // The activity's report shows its records, so they must not reveal devices that the caller may not list.
+            // Recording the end could add the device to the activity's report, so skip those that the caller may not
+            // list.
             guard
                 !input.device.isEmpty || cards.queries.starts(of: keyState).start(on: device) != nil
                     || context.mayManage(device, producer: input.producer)
@@ -92,8 +93,8 @@ package final class TokenRemover {
             events.settler.removeToken(input.destination)
         }
         if isQuarantined { events.tokens.removeQuarantined(input.destination) }
-        // A token that passes to another user is removed like this from its former part of a split activity, if that is
-        // on another node.
+        // A removal without an end that names another user means that the token has passed to that user, in a part of
+        // the split activity on another node. Treat the former user as signed out.
         if let owner, end == nil, owner.loses(to: input.user) { cards.reports.noteSignOutEnd(of: owner) }
         if let end { cards.noteEnd(end, input, owner) }
         return .unregistered(

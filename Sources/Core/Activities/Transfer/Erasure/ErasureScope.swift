@@ -5,7 +5,8 @@ import CarillonEvents
 import CarillonKeys
 import CarillonRows
 
-/// Decides what an erasure covers: a user's data up to its time, and the activities that involve nobody else.
+/// Decides what erasing a user removes: the user's data up to the time of the erasure, and the activities that involve
+/// nobody else.
 struct ErasureScope {
     private let registry: DeviceRegistry
     private let tokens: UpdateTokens

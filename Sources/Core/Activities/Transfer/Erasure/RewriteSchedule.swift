@@ -18,7 +18,8 @@ package struct RewriteSchedule: Sendable {
         if revision != self.revision {
             self.revision = revision
             nextAt = min(nextAt, now + interval)
-            // A tombstone may last for two periods, and the owners' scans get five minutes.
+            // Allow twice `tombstoneKeep` for the tombstones to go, and five minutes for the owners to find the user's
+            // rows.
             repeatUntil = now + 2 * tombstoneKeep + 300_000
         }
         guard nextAt <= now else { return false }

@@ -26,7 +26,8 @@ package final class UserEraser {
     private static let stepMilliseconds: Int64 = 10
     private static let restMilliseconds: Int64 = 1_000
 
-    /// A stack of the tables left in this pass. Each is scanned from its end, which concurrent changes do not disturb.
+    /// The tables left to scan for erased users, as a stack. Each is scanned backwards from `end`, so that insertions
+    /// and removals in between make it skip nothing.
     private var pass: [(table: Table, end: Int)] = []
     /// `revision` when the last pass began; nil if that pass had to skip a shard.
     private var scanned: Int?
@@ -55,7 +56,7 @@ package final class UserEraser {
 
     private var revision: Int { registry.erasures.revision + context.shards.openCount }
 
-    /// In milliseconds since boot.
+    /// When `step` next has work, in milliseconds since boot; `.max` if no scan is needed.
     package var deadline: Int64 { !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .max }
 
     package func step(now: Int64) {
@@ -121,7 +122,7 @@ package final class UserEraser {
         if scope.coversWhole(keyState) { retention.forget(keyState, unoffered: .superseded) } else { removal() }
     }
 
-    /// A shard that is loading or moving is left to another pass.
+    /// Whether the shard may be changed now. If it is loading or moving, this returns false and arranges another scan.
     private func mayChange(_ shard: UInt16) -> Bool {
         if !context.shards.releases(shard) { scanned = nil }
         return context.shards.releases(shard)

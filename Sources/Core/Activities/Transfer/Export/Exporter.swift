@@ -21,7 +21,8 @@ package struct Exporter {
         let sections: (_ instance: UInt32) -> [ExportSection]
     }
 
-    /// Bounds a page whose entries are mostly left out, such as the free slots of the registry.
+    /// The most entries that one page examines. It bounds the work if most yield no record, like the registry's free
+    /// slots.
     private static let visitsMax: Int = 50_000
 
     private let context: OwnerContext
@@ -68,7 +69,8 @@ package struct Exporter {
         return true
     }
 
-    /// Returns false if the page is full before the item is complete.
+    /// Appends the records of one key, channel or the registry to the page. Returns false if the page is full before
+    /// they are complete.
     private func write(_ item: Item, to page: inout ExportPage, epoch: UInt64, _ visits: inout Int) -> Bool {
         var progress: ExportCursor.Position = page.next.position
         defer { page.next.position = progress }
@@ -112,7 +114,8 @@ package struct Exporter {
         }
     }
 
-    /// Automatic channels come after the shard's keys, because they may outlive their activities.
+    /// The export item of an automatic channel. It sorts after the shard's keys, and is separate because the channel
+    /// may outlive its activity.
     private func item(_ channel: Key, _ row: ActivityChannelRow, _ shard: UInt16) -> Item {
         Item(sortKey: [1] + channel.nameBytes) { _ in
             let keyState: KeyState? = events.keys.keyState(stored: row.activity, in: shard)
@@ -120,7 +123,8 @@ package struct Exporter {
         }
     }
 
-    /// Tokens come first, so that an unsent event finds all of them when it is imported.
+    /// The export sections of one key. Its tokens come before its state, so that an unsent event finds all of them when
+    /// it is imported.
     private func sections(of keyState: KeyState, instance: UInt32) -> [ExportSection] {
         let (key, rest) = (keyState.key, UInt64(UInt32.max))
         var sections: [ExportSection] = keyState.subscribers.tokensByInstance.map { list in

@@ -20,7 +20,8 @@ struct ErasedRecords {
         let exportedAt: Int64 = importer.options.exportedAt
         guard importer.registry.erasures.count > 0 else { return }
         for case (let key?, let lines) in Dictionary(grouping: records, by: \.key) where coversWhole(lines, of: key) {
-            // Tokens from before the export have come in an earlier batch, and are not an erased user's.
+            // Keep the activity if it has tokens from before the export. An earlier batch has imported those, so they
+            // are not an erased user's.
             let earlier = (importer.events.keys.states[key]?.subscribers.tokensByInstance ?? []).joined().contains {
                 ($0 as? TokenEntry).map { $0.registeredAtMilliseconds <= exportedAt } ?? false
             }

@@ -8,7 +8,7 @@ struct ImportedEvent {
     var fields: EventRecordFields
     private(set) var outcome: EventOutcome
     let mayBeSent: Bool
-    /// Whether the exporting cluster had lost it already.
+    /// Whether a recovery had already dropped this scheduled event in the exporting cluster.
     private let wasLost: Bool
     /// The event as the import report lists it; nil unless it was scheduled and has no outcome, or was lost.
     let plan: PlanView?
@@ -53,8 +53,8 @@ struct ImportedEvent {
 
     var sequence: UInt64 { fields.version.sequence }
 
-    /// Keeps the event from ever being sent, also to later subscribers and by later owners. With `losesPlan`, a
-    /// scheduled one counts as lost, which a start does only until its audience is opened.
+    /// Keeps the event from ever being sent, even to later subscribers or by later owners. With `losesPlan`, a
+    /// scheduled event is marked as lost; a start stays so only until the import opens its audience.
     mutating func retire(losesPlan: Bool = false) {
         let isLost: Bool = wasLost || plan != nil && losesPlan
         fields.expiresAtMilliseconds = isLost ? EventRecord.lostExpiry : fields.acceptedAtMilliseconds
@@ -71,7 +71,8 @@ extension EventOutcome {
 }
 
 extension RecentEvents {
-    /// `events` are added if the list lacks them, and their outcomes override the list's.
+    /// Builds a key's recent events from an export's `list`. The imported `events` are added if it lacks them, and
+    /// their outcomes override the list's.
     init(_ list: [TransferRecord.RecentEvent], with events: [ImportedEvent]) throws(Fault) {
         let items: [Item] = list.map {
             var item: Item = Item(

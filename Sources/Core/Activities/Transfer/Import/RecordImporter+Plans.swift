@@ -8,7 +8,7 @@ import Wire
 /// Reports which *plans* of an export an import restores, and which it loses. A plan is a scheduled event or a timeline
 /// entry.
 extension RecordImporter {
-    /// Collects the reported plans of one batch.
+    /// Collects the scheduled events and timeline entries that one batch of an import restores or loses.
     final class PlanReport {
         /// The line that is being imported.
         var line: Int = 0
@@ -28,8 +28,8 @@ extension RecordImporter {
         return timeline
     }
 
-    /// Reports the plans of a state, except those that the cluster already has or has replaced. Starts are reported
-    /// with their `audience` lines instead.
+    /// Adds a state's scheduled event and timeline entries to the import report as restored or lost, except those that
+    /// the cluster already has or has replaced. Starts are reported with their `audience` lines instead.
     func reportPlans(
         of state: TransferRecord.State, _ newest: ImportedEvent, _ timeline: StoredTimeline?, known: KeyState?
     ) {
@@ -43,7 +43,7 @@ extension RecordImporter {
             for entry in pending { report.add(entry, isLost: false) }
             return
         }
-        // A key that the cluster has is skipped, even if its last event is older than the plan.
+        // The import skips a key that already has an event here, so its exported schedule is lost if that is newer.
         let knownAt: Int64 = max(stored.acceptedAtMilliseconds, known.timeline?.acceptedAt ?? .min)
         let isUnaware: Bool = runsWithoutPlans(known, of: state)
         if knownAt < state.newest.acceptedAt || isUnaware && event?.kind == .end { report.add(event, isLost: true) }
@@ -55,8 +55,8 @@ extension RecordImporter {
         for plan in stillLost where plan == event || missed.contains(plan) { report.add(plan, isLost: true) }
     }
 
-    /// Whether the key runs on with no sign of having had the exported plans, as when its producer has kept updating it
-    /// in a cluster that came back empty. Plain updates replace neither a timeline nor a scheduled end.
+    /// Whether the key is running here with no sign of having had the exported timeline or scheduled end, as when its
+    /// producer has kept updating it in a cluster that came back empty. Plain updates replace neither.
     private func runsWithoutPlans(_ known: KeyState, of state: TransferRecord.State) -> Bool {
         known.timelineBytes == 0 && !known.hasEnded && known.instance <= state.newest.instance
             && known.recent.find(id: state.newest.id) == nil

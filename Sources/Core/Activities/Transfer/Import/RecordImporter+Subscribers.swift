@@ -106,7 +106,8 @@ extension RecordImporter {
 
     // MARK: Devices
 
-    /// A known device keeps its profile and platform, and gets only the tokens for which it has no replacement.
+    /// Imports a device, and returns whether that adds anything. A device that is already registered keeps its profile
+    /// and platform, and gains a token only if it has none of that kind and attributes type.
     func add(_ device: TransferRecord.Device) throws(Fault) -> Bool {
         let name = DeviceName(app: try index(ofApp: device.app), user: device.user, device: device.device)
         let (profile, tokens) = try contents(of: device, name)
@@ -166,7 +167,8 @@ extension RecordImporter {
         return (profile, tokens)
     }
 
-    /// The device's sign-out covers these names, so none may be another user's.
+    /// The device's former user and device IDs. Throws if one is of another user, because the device's sign-out would
+    /// then affect that user.
     private func formerNames(of device: TransferRecord.Device) throws(Fault) -> [StartTargets.Recipient] {
         let most: Int = DeviceProfile.formerNamesMax
         guard device.formerNames.count <= most,
@@ -192,7 +194,7 @@ extension RecordImporter {
 extension DeviceToken {
     fileprivate var isForAnyType: Bool { attributesType == Self.anyType }
 
-    /// Whether one device cannot have both.
+    /// Whether one device cannot hold both tokens, because they are equal or have the same kind and attributes type.
     fileprivate func collides(with other: DeviceToken) -> Bool {
         destination == other.destination
             || destination.kind == other.destination.kind && attributesType == other.attributesType

@@ -7,7 +7,7 @@ import Wire
 
 /// Checks the timeline of an imported state, whose entries no gateway has seen.
 extension RecordImporter {
-    /// Stands in for the state of entries that have none.
+    /// A placeholder state for checking timeline entries that have no state of their own.
     private static let emptyState: [UInt8] = Array(#"{"aps":{"event":"update","content-state":{}}}"#.utf8)
 
     func checkTimeline(of state: TransferRecord.State, hasEnded: Bool) throws(Fault) {

@@ -51,13 +51,14 @@ struct RecordImporter {
         throw Fault(.unknownApp, "The app '\(app)' is not configured; add [app.\(app)] and import again", at: "app")
     }
 
-    /// Refuses a line that older nodes could not store whole.
+    /// Throws unless all nodes have the feature `cardControl`. Call it for a line that nodes of 0.3 could not store
+    /// whole.
     func requireCardControl() throws(Fault) {
         guard !context.featureLevel.supports(.cardControl) else { return }
         throw Fault(.upgradeIncomplete, "nodes of 0.3 cannot store this line; finish the upgrade and import again")
     }
 
-    /// Finds a key, after checking its app.
+    /// The key's state on this node; nil if it has none. Throws if its app is not configured.
     func find(_ key: Key) throws(Fault) -> KeyState? {
         if let keyState = events.keys.states[key] { return keyState }
         _ = try index(ofApp: key.app)
@@ -122,7 +123,7 @@ struct RecordImporter {
         return true
     }
 
-    /// The events to keep, the newest last. A start stays retired until its audience is opened.
+    /// The state's events to import, the newest last. A start is marked as expired until the import opens its audience.
     private func importedEvents(of state: TransferRecord.State) throws(Fault) -> [ImportedEvent] {
         let epoch: UInt64 = context.shards[context.shards.shard(of: state.key)].epoch
         var newest = try ImportedEvent(state.newest, of: state.key, epoch: epoch)

@@ -10,7 +10,7 @@ package import Wire
 package final class ActivityLister {
     private static let visitsPerRequest: Int = 10_000
     private static let visitsPerTurn: Int = 20_000
-    /// What listing an activity costs, in visits.
+    /// How many scanned keys one listed activity counts as, against `visitsPerRequest` and `visitsPerTurn`.
     private static let entryCost: Int = 8
 
     private var visitsInTurn: Int = 0
@@ -24,7 +24,8 @@ package final class ActivityLister {
 
     package func endTurn() { visitsInTurn = 0 }
 
-    /// `scope` has the prefixes of the names that the caller may see.
+    /// Replies with this node's part of a page of an app's activities. `scope` has the name prefixes that the caller
+    /// may see.
     package func serve(_ origin: UInt64, _ app: UInt16, _ listing: ActivityListing, _ scope: [[UInt8]]) {
         guard visitsInTurn < Self.visitsPerTurn else {
             return context.outbox.refuse(origin, .overloaded, "the node is busy with other lists of activities")
@@ -68,7 +69,8 @@ package final class ActivityLister {
         return part
     }
 
-    /// Spares the caller many empty pages when few of many keys are scheduled. Nil if there are too many.
+    /// The activities with a scheduled start, by shard, so that listing them need not scan all keys. Nil if there are
+    /// `visitsPerRequest` or more.
     private func scheduledByShard() -> [UInt16: [KeyState]]? {
         let all: [KeyState] = cards.schedules.activities(atMost: Self.visitsPerRequest)
         visitsInTurn += all.count
@@ -103,7 +105,7 @@ package final class ActivityLister {
 }
 
 extension ScheduleEditor {
-    /// The earliest scheduled starts, as callers see them.
+    /// The activity's earliest scheduled starts, at most `ScheduledStartView.listedMax`, in the form of API responses.
     func views(of keyState: KeyState) -> [ScheduledStartView] {
         starts(of: keyState, atMost: ScheduledStartView.listedMax).map { start in
             ScheduledStartView(

@@ -18,7 +18,8 @@ package final class KeyInspector {
     private static let lookMax = 20_000
     /// Most topics of one activity that are listed.
     private static let topicsMax: Int = 16
-    /// Waits up to this long are normal, because of pacing and budgets.
+    /// A key is listed as failing once its newest state has been unsent for longer than this. Shorter waits are normal,
+    /// because of pacing and budgets.
     private static let lateMilliseconds: Int64 = 3_000
 
     private let context: OwnerContext
@@ -33,8 +34,8 @@ package final class KeyInspector {
         self.cards = cards
     }
 
-    /// The keys that have lacked their newest state for longer than this, by app. Withheld events are left out,
-    /// because neither budgets nor devices are to blame; `withheldEvents` has them.
+    /// Summarizes, for each app, the keys whose newest state has been unsent for longer than `milliseconds`. Events
+    /// that are withheld for lack of rights are left to `OwnerStatus.withheldEvents`.
     package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         var found: [UInt16: LateStates] = [:]
         let limit = now.bootMilliseconds &- milliseconds
@@ -60,14 +61,15 @@ package final class KeyInspector {
         return found.values.sorted { $0.app < $1.app }
     }
 
-    /// How many of the keys that `missedCount` counts had their miss in the last 15 minutes, and some of them.
+    /// How many keys have had a state refused or expired in the last 15 minutes, with none accepted since, and rows for
+    /// up to `count` of them.
     package func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [KeyRow]) {
         let found = events.monitor.misses.recent(now: now)
         let rows: [KeyRow] = keyRows(found.prefix(count), now)
         return (found.count, rows)
     }
 
-    /// Some of the keys that `tokenlessCount` counts.
+    /// Rows for up to `count` activities whose last state found no token to go to.
     package func tokenlessKeys(atMost count: Int, now: Moment) -> [KeyRow] {
         events.monitor.misses.tokenless.keyStates.suffix(count).reversed().map { keyRow($0, now) }
     }
@@ -77,7 +79,8 @@ package final class KeyInspector {
         keyRows(events.monitor.longestUnsent(atMost: count).map(\.item), now)
     }
 
-    /// Keys that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
+    /// Rows for the keys whose name contains `text`, scanning `KeyTable` from slot `first`. `next` is the slot to
+    /// continue from; nil at the end.
     package func keyRows(
         holding text: [UInt8], in list: DocumentQuery.List? = nil, from first: Int, atMost count: Int, now: Moment
     ) -> (rows: [KeyRow], next: Int?) {
@@ -197,7 +200,7 @@ package final class KeyInspector {
         return (rows, index < total ? index : nil)
     }
 
-    /// One key; nil when nothing is known of it here.
+    /// The details of a key for operators; nil if this node does not have it.
     package func view(of key: Key, now: Moment) -> KeyView? {
         guard let keyState = events.keys.states[key] else { return nil }
         return KeyView(
@@ -309,14 +312,16 @@ package final class KeyInspector {
         // Without a start, only an iOS app can have subscribed.
         guard var funnel = cards.queries.funnel(of: keyState) else { return .apns }
         if let others { funnel.add(others.funnel) }
-        // The funnel tells the platform of accepted starts only.
+        // `StartFunnel` counts the platform only of accepted starts, so the provider is known only if all were
+        // accepted.
         guard funnel.accepted > 0, funnel.accepted >= funnel.targeted else { return nil }
         if funnel.onAndroid == 0 { return .apns }
         let tokenCount: Int = keyState.tokenCount + (others?.tokenCount ?? 0)
         return funnel.onAndroid >= max(funnel.accepted, tokenCount) ? .fcm : nil
     }
 
-    /// Quarantined tokens come first, since they are the likely reason for the query.
+    /// A sample of the key's update tokens and its started devices' tokens. Quarantined ones come first, since they are
+    /// the likely reason for the query.
     private func views(_ keyState: KeyState) -> [ActivityToken] {
         var views = (events.tokens.quarantine.destinations(of: keyState)).prefix(ActivityResponse.entriesMax).compactMap
         {
@@ -375,7 +380,7 @@ extension ActivityToken {
             registeredAtMilliseconds: row.registeredAtMilliseconds, isBehind: isBehind, fault: row.fault)
     }
 
-    /// A token that belongs to a device.
+    /// Describes a device's push-to-start or ordinary token.
     init(_ token: DeviceToken, of device: DeviceName) {
         self.init(
             destination: token.destination, attributesType: token.attributesType, name: device,

@@ -5,9 +5,9 @@ package import Wire
 
 /// The summary of a key in an operator's listing.
 package struct KeyRow: Hashable, Sendable {
-    /// App and name with the newest instance.
+    /// The key's app and name, with its newest instance.
     package var key: Key
-    /// The newest event; nil before the first.
+    /// The kind of the key's newest event; nil before the first.
     package var event: EventKind?
     /// When the newest event was accepted, in milliseconds since 1970.
     package var acceptedAtMilliseconds: Int64?
@@ -15,7 +15,7 @@ package struct KeyRow: Hashable, Sendable {
     package var unsentMilliseconds: Int64?
     /// Why the newest event has not reached the devices.
     package var delay: Delay?
-    /// What became of its newest state. A refusal or an expiry stays here until APNs accepts a state.
+    /// What became of the key's newest state. A refusal or an expiry stays here until APNs accepts a state.
     package var outcome: EventOutcome?
     /// Whether its last state found no token to go to.
     package var isTokenless: Bool
@@ -23,7 +23,8 @@ package struct KeyRow: Hashable, Sendable {
     package var isPartial: Bool
     /// Why a lane has deferred its newest event; empty when none has.
     package var deferral: String
-    /// The ID of its channel, if that has lately replaced one that APNs had lost.
+    /// The new APNs channel ID, if the key's channel has recently been created again because APNs had lost it;
+    /// otherwise nil.
     package var newChannelID: [UInt8]?
     /// How many phones get its updates by token, and how many were started on a channel.
     package var tokenCount: Int = 0
@@ -34,7 +35,7 @@ package struct KeyRow: Hashable, Sendable {
     package var startsAt: Int64?
     /// When its next timeline entry is due, in milliseconds since 1970.
     package var nextEntryAt: Int64?
-    /// When its scheduled end is due, if that is still to come.
+    /// When the key's scheduled end is due, in milliseconds since 1970; nil unless that is still to come.
     package var endsAt: Int64?
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
@@ -48,11 +49,11 @@ package struct KeyView: Sendable {
     package var record: EventRecord?
     /// The ticket that identifies the key to the lanes.
     package var ticket: UInt64
-    /// The newest events, oldest first, with hashes of their IDs.
+    /// The key's recent events, oldest first. `mark` is the hash of the event ID (`EventID.mark`).
     package var events: [(mark: UInt64, instance: UInt32, outcome: EventOutcome)]
     /// The key's update tokens and starts.
     package var activity: ActivityResponse
-    /// Apple's ID of its channel.
+    /// The ID that APNs has given the key's channel; nil if it is not a channel, or has none yet.
     package var channelID: [UInt8]?
     /// What is left of the key's own budget.
     package var allowance: BudgetLeft?

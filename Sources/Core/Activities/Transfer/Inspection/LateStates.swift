@@ -3,7 +3,7 @@ package import Wire
 
 /// A summary of one app's keys whose devices have lacked the newest state for too long.
 package struct LateStates: Hashable, Sendable {
-    /// Index of the app.
+    /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
     /// How many keys are late.
     package var keyCount = 0

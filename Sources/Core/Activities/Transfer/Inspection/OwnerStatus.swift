@@ -28,8 +28,8 @@ package final class OwnerStatus {
 
     package var channelCounts: [String: Int] { events.keys.channelCounts }
 
-    /// What is wrong with the cluster's channels, by app. An automatic one matters only while its activity runs, which
-    /// only the activity's owner knows.
+    /// What is wrong with the cluster's channels, by app. An automatic channel is reported only by its activity's
+    /// owner, and only while the activity runs.
     package func channelProblems(now: Moment) -> [ChannelProblems] {
         lazy var running: Set<Key> = channelsOfRunningActivities(now: now)
         return events.keys.channels.watch.problems(now: now.bootMilliseconds) {
@@ -56,7 +56,8 @@ package final class OwnerStatus {
         events.monitor.timestampsAhead(now: now)
     }
 
-    /// The events that have been held back for longer than this, by producer.
+    /// For each producer, the events that have been withheld for longer than `milliseconds` because it has lost the
+    /// right to publish them.
     package func withheldEvents(longerThan milliseconds: Int64, now: Moment) -> [WithheldEvents] {
         var found: [[UInt8]: (keyCount: Int, since: Int64)] = [:]
         let holds: [KeyHolds.Hold] = events.scheduler.holds.all + cards.queries.holds
@@ -95,7 +96,7 @@ package final class OwnerStatus {
 
     // MARK: Limits and budgets
 
-    /// The current use of each `[limits]` setting at which this node refuses new entries.
+    /// For each `[limits]` setting that caps one of this node's tables, how many entries it has and may have.
     package var fillings: [(setting: String, count: Int, most: Int)] {
         var all: [(setting: String, count: Int, most: Int)] = [
             ("keys", events.keys.states.count, context.settings.keysMax),
@@ -119,7 +120,7 @@ package final class OwnerStatus {
         cards.queries.waitingCount(app: app, now: now)
     }
 
-    /// The app's events of priority 10.
+    /// How many events of priority 10 the app has sent or had demoted, and which key uses the most.
     package func priorityUse(app: UInt16, now: Moment) -> PriorityUse {
         events.scheduler.priorities.use(of: app, now: now.bootMilliseconds)
     }

@@ -14,7 +14,7 @@ package final class PhoneLookup {
     private static let phonesMax = 256
     /// Most tokens, devices and activities that a search scans. There is no index of device IDs.
     private static let phoneLookMax = 50_000
-    /// Most times that a search looks for a device among an activity's starts.
+    /// The most pairs of a device and an activity that one search checks for a start record.
     private static let probesMax: Int = 200_000
 
     private struct Pair: Hashable {
@@ -63,7 +63,8 @@ package final class PhoneLookup {
         return PhoneFindings(rows: rows, devices: rows.compactMap(\.token?.name).map(describe), isWhole: true)
     }
 
-    /// `direct` are the devices that an index has found. In a large registry, only their tokens are looked up.
+    /// Finds the tokens, starts and cards of the users and devices that match `text`. `direct` are the devices that an
+    /// index has already found; if there are any, a large registry is not scanned for more.
     private func search(for text: [UInt8], _ direct: [DeviceName], _ now: Moment) -> PhoneFindings {
         let isLarge: Bool = max(registry.table.load, tokens.active.positionCount) > Self.phoneLookMax
         let scanMax: Int = isLarge && !direct.isEmpty ? 0 : Self.phoneLookMax
@@ -175,7 +176,7 @@ package final class PhoneLookup {
             start: cards.queries.starts(of: keyState).start(on: device))
         guard let explanation = cards.queries.explain(device, in: keyState) else { return row }
         row.card = card(pair, explanation, cancelledAt: row.start == nil ? cancelledAt : nil)
-        // A reader of release 0.3 knows only starts, and a scheduled or queued one has no record yet.
+        // Make up a start record for a scheduled or queued start, because readers of release 0.3 ignore `card`.
         if row.start == nil, explanation.reason == .scheduled || explanation.reason == .starting {
             row.start = ActivityStart(
                 name: device, instance: keyState.instance, state: .wanted, sinceMilliseconds: now.wallMilliseconds,

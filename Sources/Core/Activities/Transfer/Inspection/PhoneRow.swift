@@ -10,16 +10,16 @@ package struct PhoneRow: Hashable, Sendable {
         package var explanation: CardExplanation
         /// When the state on this card goes stale, in milliseconds since 1970.
         package var staleAt: Int64?
-        /// When the only start for this device was cancelled.
+        /// When the device's start was cancelled, in milliseconds since 1970, if that is why it has no card.
         package var cancelledAt: Int64?
         package var typeMismatch: TypeMismatch?
-        /// The topic of this activity that the device has left together with its cards.
+        /// The activity's topic that the device has unfollowed, asking for its cards to be ended.
         package var endedTopic: DeviceProfile.EndedTopic?
     }
 
-    /// Index of the app.
+    /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
-    /// The activity; nil for a token that belongs to the device.
+    /// The activity that the row is about; nil for a device's push-to-start or ordinary token.
     package var name: KeyRow?
     package var token: ActivityToken?
     package var start: ActivityStart?
@@ -30,12 +30,12 @@ package struct PhoneRow: Hashable, Sendable {
 package struct DeviceRow: Sendable {
     package var name: DeviceName
     package var profile: DeviceProfile
-    /// Its latest registration or report; 0 if it is not registered.
+    /// When the device last registered or listed its cards; 0 if it is not registered.
     package var seenAt: Int64
     package var hasStartToken: Bool
-    /// Nil if it has not signed out lately, or has registered since.
+    /// When the device signed out; nil if it has not done so lately, or has registered since.
     package var signedOutAt: Int64?
-    /// Nil without a token, since only that tells the platform.
+    /// Whether the device uses APNs or FCM; nil if it has no token, since only that tells the platform.
     package var provider: PushProvider?
 }
 
@@ -43,7 +43,7 @@ package struct DeviceRow: Sendable {
 package struct UnregisteredRow: Sendable {
     package var recipient: DeviceName
     package var name: KeyRow
-    /// In milliseconds since 1970.
+    /// When the start was cancelled, in milliseconds since 1970; nil if it was not.
     package var cancelledAt: Int64?
 }
 

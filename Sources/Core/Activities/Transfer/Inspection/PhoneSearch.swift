@@ -9,12 +9,13 @@ import CarillonDevices
 struct PhoneSearch {
     private let text: [UInt8]
     private var devices: Set<DeviceName> = []
-    /// The devices without their users, leaving out names that other users have too.
+    /// The matching devices with their user removed, leaving out device IDs that other users have too.
     private var uniqueDevices: Set<DeviceName> = []
 
     init(text: [UInt8]) { self.text = text }
 
-    /// Adds the devices that were asked about. `known` may repeat devices, and proves a name unique only if complete.
+    /// Sets the devices that the query is about: `direct`, and those in `known` that match the text. Device IDs count
+    /// as unique only with `isComplete`, which says that `known` lists every device.
     mutating func follow(_ direct: [DeviceName], among known: [DeviceName], isComplete: Bool) {
         devices = Set(direct + known.filter(matches))
         guard !devices.isEmpty, isComplete else { return }
@@ -34,7 +35,8 @@ struct PhoneSearch {
         device.user == text || device.device == text || devices.contains(device)
     }
 
-    /// Whether an update token that was registered under `owner` counts. `starts` are those of its activity.
+    /// Whether an update token that was registered under `owner` belongs to the user or device that was asked about.
+    /// `starts` are the start records of its activity.
     func matches(token owner: DeviceName, starts: @autoclosure () -> StartList) -> Bool {
         if matches(owner) { return true }
         guard owner.user.isEmpty, !devices.isEmpty else { return false }

@@ -9,7 +9,7 @@ package struct ScheduleListing {
     package struct Row {
         package let key: Key
         package let start: ScheduledStart
-        /// Some of the start's topics.
+        /// The start's first topics, at most `topicsMax`.
         package let topics: [TopicRow]
     }
 
@@ -17,9 +17,9 @@ package struct ScheduleListing {
     private static let lookMax: Int = 20_000
     private static let topicsMax: Int = 8
 
-    /// The earliest first.
+    /// The matching scheduled starts, the earliest first.
     package private(set) var rows: [Row] = []
-    /// How many starts match.
+    /// How many scheduled starts match, including those that `rows` leaves out.
     package private(set) var count: Int = 0
     package private(set) var isWhole: Bool
 

@@ -21,14 +21,14 @@ struct StartInspector {
     struct Match {
         let keyState: KeyState
         let name: DeviceName
-        /// In milliseconds since 1970.
+        /// When the start was cancelled, in milliseconds since 1970; nil if it was not.
         let cancelledAt: Int64?
     }
 
     /// Most starts, topics and recipients that one query compares.
     private static let effortMax: Int = 200_000
     private static let matchesMax: Int = 32
-    /// Most starts of one activity whose types are compared, and most of its devices.
+    /// How many of an activity's starts, and of its devices without a token, are examined for a `TypeMismatch`.
     private static let sampleMax: (starts: Int, devices: Int) = (64, 1_000)
 
     let table: DeviceTable
@@ -53,7 +53,8 @@ struct StartInspector {
         }
     }
 
-    /// Looks for a mismatch in a sample of the devices that had no token for their start.
+    /// Whether devices got no start because their push-to-start tokens are for another attributes type. It examines a
+    /// sample, and returns the first mismatch with the number found; nil if there is none.
     func typeMismatch(in keyState: KeyState) -> TypeMismatch? {
         let types: [[UInt8]] = attributesTypes(of: keyState)
         let tokenless = cards.queries.starts(of: keyState).prefix(20 * Self.sampleMax.devices).lazy.filter {

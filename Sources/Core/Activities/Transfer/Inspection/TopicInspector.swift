@@ -7,13 +7,13 @@ import Wire
 
 /// A topic in an operator's listing.
 package struct TopicRow: Sendable {
-    /// Index of the app.
+    /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
     package var name: [UInt8]
     package var followerCount: Int
     /// A running or scheduled activity that has the topic; empty in a listing of the registry.
     package var activity: String = ""
-    /// Some followers, for a topic that was asked for by its exact name.
+    /// Up to 20 of the devices that follow the topic; empty unless it was asked for by its exact name.
     package var followers: [DeviceName] = []
 }
 
@@ -22,7 +22,8 @@ package struct TopicInspector {
     /// Most topics or activities that one query scans.
     private static let lookMax: Int = 20_000
     private static let followersShown: Int = 20
-    /// Most topics of devices, and of activities, that are compared with each other.
+    /// How many topics `resembling` compares at most: `own` that the devices follow, and `used` of running or scheduled
+    /// activities.
     private static let comparedMax: (own: Int, used: Int) = (32, 1_000)
 
     let table: DeviceTable
@@ -32,7 +33,8 @@ package struct TopicInspector {
     /// How many topics have a follower.
     package var count: Int { table.followedTopicCount }
 
-    /// The most followed topics that contain `text` among those from `first` on, and where the scan has ended.
+    /// Scans the followed topics from position `first`, and returns the most followed ones that contain `text`, after
+    /// any exact match. `next` is the position to continue from; nil at the end.
     package func largest(holding text: [UInt8], from first: Int, atMost most: Int) -> (rows: [TopicRow], next: Int?) {
         let positions: Range<Int> = (0..<count).dropFirst(max(0, first)).prefix(Self.lookMax)
         let found = positions.lazy.map(table.followedTopic).filter { $0.name != text && $0.name[...].holds(text) }
@@ -42,7 +44,8 @@ package struct TopicInspector {
         return (called(text) + rows, positions.upperBound < count ? positions.upperBound : nil)
     }
 
-    /// The topics of this node's running and scheduled activities that contain `text`, once for each activity.
+    /// The topics that contain `text` among those of this node's running and scheduled activities, once for each
+    /// activity. `isWhole` is false if the list was cut short.
     package func inUse(holding text: [UInt8], atMost most: Int) -> (rows: [TopicRow], isWhole: Bool) {
         var (rows, effort): ([TopicRow], Int) = ([], 0)
         for keyState in cards.queries.activities(atMost: Self.lookMax + 1) {

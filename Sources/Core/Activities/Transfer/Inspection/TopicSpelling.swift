@@ -1,11 +1,12 @@
 /// A topic's name, for telling a misspelling from another topic of the same family, such as `line.u2` and `line.u5`.
 struct TopicSpelling {
-    /// In shorter words, one different letter is no misspelling, as in `group.a` and `group.b`.
+    /// The shortest word in which one different letter counts as a misspelling. `group.a` and `group.b` are simply
+    /// different topics.
     private static let wordBytesMin: Int = 4
 
     private let name: [UInt8]
     private let lowercased: [UInt8]
-    /// Without punctuation.
+    /// The name in lower case, with only its letters and digits.
     private let bare: [UInt8]
 
     init(_ name: [UInt8]) {
