@@ -20,25 +20,25 @@ public struct Settings: Sendable, Hashable {
     public var coordinator = CoordinatorSettings()
     /// `[keys]`.
     public var keys = KeySettings()
-    /// `[node.NAME]`, by name; at least one, unless there is `thisNode`.
+    /// The `[node.NAME]` sections, sorted by name. There is at least one, unless there is `thisNode`.
     public var nodes: [NodeSettings] = []
     /// `[this_node]`. It is also among `nodes` if the process has a node name without a section of its own.
     public var thisNode: NodeSettings?
-    /// `[app.NAME]`, by name; at least one. An app's index here is its index everywhere in the process.
+    /// The `[app.NAME]` sections; at least one. An app's index here identifies it everywhere in the process.
     public var apps: [AppSettings] = []
-    /// `[environment.…]`; every environment has one.
+    /// The `[environment.…]` sections: the APNs hosts of the simulator, sandbox and production.
     public var environments = EnvironmentTable()
-    /// `[producer.NAME]`, by name.
+    /// The `[producer.NAME]` sections, sorted by name.
     public var producers: [ProducerSettings] = []
-    /// `[admin.NAME]`, by name.
+    /// The `[admin.NAME]` sections, sorted by name.
     public var admins: [AdminSettings] = []
-    /// `[reader.NAME]`, by name.
+    /// The `[reader.NAME]` sections, sorted by name.
     public var readers: [ReaderSettings] = []
     /// `[delivery]`.
     public var delivery = DeliverySettings()
     /// `[network]`.
     package var network: NetworkSettings = NetworkSettings()
-    /// `[webhook.NAME]`, by name, without those that are off.
+    /// The `[webhook.NAME]` sections, sorted by name, except those whose `url` is empty.
     package var webhooks: [WebhookSettings] = []
     /// `[budget.…]`.
     public var budgets = Budgets()
@@ -59,7 +59,8 @@ public struct Settings: Sendable, Hashable {
     /// The node of this name.
     public func node(_ name: String) -> NodeSettings? { nodes.first { $0.name == name } }
 
-    /// The other named seeds, assuming that they use the ports of `[this_node]`; empty without that section.
+    /// Presumed settings for each named seed that is not in `nodes`: a copy of `[this_node]` with the seed's name and
+    /// host. Empty if the file has no `[this_node]`.
     public var seedNodes: [NodeSettings] {
         cluster.seedEndpoints.compactMap { seed in
             guard var other = thisNode, node(seed.name) == nil else { return nil }
@@ -68,7 +69,7 @@ public struct Settings: Sendable, Hashable {
         }
     }
 
-    /// The section that configures a node.
+    /// The header of the section that configures `node`: `this_node` or `node.NAME`.
     func section(of node: NodeSettings) -> String { node.name == thisNode?.name ? "this_node" : "node.\(node.name)" }
 
     /// The names of the nodes that vote when the cluster is bootstrapped: the configured voters, or else every node.
@@ -80,7 +81,7 @@ public struct Settings: Sendable, Hashable {
     /// The index of the app of this name.
     public func appIndex(_ name: String) -> Int? { apps.firstIndex { $0.name == name } }
 
-    /// The node's secret certificate: as configured, or by convention.
+    /// The path of the node's secret certificate: its `secret_key_file`, or else the default in `keys.directory`.
     public func secretKeyFile(of node: NodeSettings) -> String {
         node.secretKeyFile.isEmpty ? keys.secretFile(.node, keys.nodeKeyName(node.name)) : node.secretKeyFile
     }
@@ -92,7 +93,7 @@ public struct EnvironmentTable: Sendable, Hashable {
     private var sandbox = EnvironmentSettings.preset(.sandbox)
     private var production = EnvironmentSettings.preset(.production)
 
-    /// With the presets.
+    /// Creates a table with each environment's default hosts and ports.
     public init() {}
 
     /// The settings of one environment.

@@ -10,7 +10,7 @@ package struct ConvertedData {
     package let writes: [StoreWrite]
     /// How many records of each type were read.
     package private(set) var counts: [String: Int] = [:]
-    /// Data that is, or may be, missing from the result.
+    /// A message for each kind of data that is, or may be, missing from `writes`, such as corrupt rows.
     package private(set) var losses: [String] = []
     /// Apps that have data but are not configured. 0.1 ignored that data too.
     package private(set) var ignoredApps: Set<String> = []

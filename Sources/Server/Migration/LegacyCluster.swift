@@ -28,7 +28,7 @@ struct LegacyCluster {
     private var clusterID: ArraySlice<UInt8>?
 
     var rows: some Sequence<Row> { shards.values.lazy.flatMap(\.rows) }
-    /// The members whose directories were not added.
+    /// The names of the 0.1 cluster's nodes whose data directories were not passed to `add`.
     var missingNodes: [String] { log.members.filter { !nodes.contains($0.key) }.map(\.value).sorted() }
 
     mutating func add(_ directory: LegacyDirectory) throws(Fault) {

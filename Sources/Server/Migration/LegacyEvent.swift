@@ -2,7 +2,7 @@ import Wire
 
 /// An event as 0.1 stored it, with the recent events of its key.
 struct LegacyEvent {
-    /// In the order of their stored codes.
+    /// The names of the outcomes, indexed by the code that 0.1 stored for each.
     private static let outcomes: [String] = ["accepted", "apns_accepted", "superseded", "expired", "failed", "unknown"]
 
     private(set) var recent: [TransferRecord.RecentEvent] = []
@@ -37,7 +37,7 @@ struct LegacyEvent {
         event.fallback = row.byte() != 0
     }
 
-    /// Applies the row in which 0.1 stored later outcomes.
+    /// Reads 0.1's settlement row, and updates the outcome and reason of the matching entries in `recent`.
     mutating func readSettlement(_ row: inout Coder) {
         row.version(1)
         for _ in 0..<row.byte() {
@@ -48,7 +48,8 @@ struct LegacyEvent {
         }
     }
 
-    /// The event with its outcome. Alerts up to version `intended` may have reached APNs.
+    /// Returns the event for import, with the outcome that `recent` lists for it. `intended` is the version in the
+    /// key's intent row: an event first stored at or below that version is marked `mayBeSent`.
     func event(among recent: [TransferRecord.RecentEvent], intended: UInt64) -> TransferRecord.Event {
         var event = event
         if let entry = recent.first(where: { $0.version == event.version }) {

@@ -3,7 +3,7 @@ import Wire
 
 /// The members and channels that result from replaying a 0.1 coordinator's log.
 struct LegacyLog {
-    /// The term and index of the last entry. The highest log of a cluster has every committed entry.
+    /// The Raft term and index of the last entry. The node for which this is highest has every committed entry.
     private(set) var last: (term: UInt64, index: UInt64) = (0, 0)
     /// The names of the members, by ID.
     private(set) var members: [NodeID: String] = [:]
@@ -12,7 +12,8 @@ struct LegacyLog {
 
     init() {}
 
-    /// Nil if a row is corrupt or missing. `entries` has big-endian indexes as keys.
+    /// Replays the Raft snapshot and then `entries`, whose keys are big-endian log indexes. Returns nil if a row is
+    /// corrupt or an entry is missing.
     init?(snapshot: [UInt8]?, entries: [[UInt8]: [UInt8]]) {
         if let snapshot, !Coder.decode(snapshot, sealedWith: [1], { readSnapshot(&$0) }) { return nil }
         for (key, row) in entries.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
@@ -72,7 +73,7 @@ struct LegacyLog {
         let id = row.node()
         row.skip(8)
         let name = String(decoding: row.string(), as: UTF8.self)
-        // The zone and three addresses, then weight, version and flags.
+        // Skips the member's zone and three addresses, then its weight, version and flags.
         for _ in 0..<4 { row.skipList(of: 1) }
         row.skip(4)
         return (id, name)
@@ -81,14 +82,14 @@ struct LegacyLog {
     private static func skipPlacement(_ row: inout Coder) {
         row.skipList(of: 16)
         for _ in 0..<row.short() {
-            // The shard and its epoch, then its replicas, learners and former replicas.
+            // Skips the shard's number and epoch, then its lists of replicas, learners and former replicas.
             row.skip(10)
             for _ in 0..<3 { row.skipList(of: 2) }
         }
     }
 }
 
-/// The fields of 0.1's rows: big-endian integers, and lists behind a two-byte count.
+/// Reads the fields of 0.1's rows: big-endian integers, and lists that begin with a two-byte count.
 extension Coder {
     mutating func byte() -> UInt8 { read() }
     mutating func short() -> UInt16 { read() }

@@ -22,7 +22,7 @@ struct LegacyRecords {
                 rows[row.kind, default: [:]][row.key] = row.value
                 continue
             }
-            // A token that moved to another activity has a row in both shards, and the later one counts.
+            // A token that moved to another activity has a row in both shards. The later registration wins.
             guard let token = read(row.key + row.value, Self.token) else { continue }
             if token.registeredAt > tokens[row.key]?.registeredAt ?? .min { tokens[row.key] = token }
         }
@@ -45,13 +45,13 @@ struct LegacyRecords {
         }
         for (var device, tokens) in devices {
             device.tokens = tokens
-            // 0.1 did not record the last use, so the time until an unused token expires begins now.
+            // 0.1 did not record when a token was last used, so its expiry is counted from the migration.
             for index in tokens.indices { device.tokens[index].registeredAt = wallMilliseconds }
             records.append(.device(device))
         }
     }
 
-    /// Nil if there is no row or it is corrupt.
+    /// Decodes `row` with `fields`. Returns nil if `row` is nil or corrupt, and counts the latter in `corruptRows`.
     private mutating func read<Value>(_ row: [UInt8]?, _ fields: (inout Coder) -> Value?) -> Value? {
         guard let row else { return nil }
         var value: Value?
@@ -99,7 +99,7 @@ struct LegacyRecords {
         return state
     }
 
-    // These three read a row's key, followed by its value.
+    // `token`, `start` and `deviceToken` each decode a row's key followed by its value.
 
     private static func token(_ row: inout Coder) -> TransferRecord.Token? {
         var token = TransferRecord.Token()

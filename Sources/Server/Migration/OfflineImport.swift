@@ -13,12 +13,12 @@ final class OfflineImport {
 
     /// The rows of the node's new database.
     private(set) var writes: [StoreWrite] = []
-    /// A line for each record that the import refused.
+    /// An error message for each record that the import refused.
     private(set) var refusals: [String] = []
     private let core: NodeCore
     private var now: Moment
     private var reply: Reply?
-    /// Stands in for APNs while a channel is adopted.
+    /// The response that the core gets, in place of one from APNs, when it looks up a channel that is being imported.
     private var channelResponse: ChannelAnswer = .missing
 
     init(_ settings: NodeCoreSettings, _ node: NodeDescription, wallMilliseconds: Int64) throws(Fault) {
@@ -28,7 +28,8 @@ final class OfflineImport {
         core = NodeCore(settings: settings, description: node, random: .random(in: 0...UInt64.max))
         let random: [UInt8] = (0..<64).map { _ in .random(in: 0...255) }
         if let fault = core.finishRestore(randomBytes: random, now: now).first { throw fault }
-        // Releasing an event would record that its alert may have been sent.
+        // Pretending that the lanes are full keeps the core from releasing events for sending, which would record that
+        // their alerts may have been sent.
         core.lanesAreFull = true
         try run { (0...Shard.registry).allSatisfy { core.route(shard: $0, now: now) == .here } }
     }
@@ -67,7 +68,8 @@ final class OfflineImport {
         return reply.take()
     }
 
-    /// Runs turns until the condition holds. Time passes only while the core has nothing else to do.
+    /// Runs turns of the core until `isDone`, and throws after `turnsMax` turns. The virtual clock advances only after
+    /// a turn without effects.
     private func run(until isDone: () -> Bool) throws(Fault) {
         for _ in 0..<Self.turnsMax {
             var effects: [NodeEffect] = []

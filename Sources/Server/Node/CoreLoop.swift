@@ -24,7 +24,8 @@ internal import Wire
 actor CoreLoop {
     private enum Phase: Equatable {
         case running
-        /// The loop only waits for pending store batches to become durable, at most until this time since boot.
+        /// The loop is stopping. It waits for pending store batches and lane reports, at most until `by`, in
+        /// milliseconds since boot.
         case finishing(by: Int64)
         case stopped
     }
@@ -46,7 +47,7 @@ actor CoreLoop {
         let audit: AuditLog
         let port: ProducerPort
         let web: WebEnd?
-        /// Nil in a cluster of one.
+        /// The sockets for traffic between nodes; nil in a one-node cluster.
         let mesh: MeshPort?
         let allowList: AllowList?
         /// This node's public key and the allow-list of other nodes; nil without certificates.
@@ -75,7 +76,7 @@ actor CoreLoop {
 
     let poll: LoopPoll
     let producers: ProducerListener
-    /// Nil when the node has no HTTP listener.
+    /// The core thread's end of the HTTP listeners; nil when the node has none.
     let web: WebEnd?
     let mesh: MeshTransport
     let store: StoreLink
@@ -132,7 +133,7 @@ actor CoreLoop {
         documents = Documents(core: core, reloader: reloader, history: history, status: status, keys: keys)
     }
 
-    /// A summary of the data restored from disk; nil until this node serves some of it.
+    /// A summary of the data that the node restored from disk at startup; nil until it serves some of that data.
     var recovery: RecoveryReport? { notices.recovery }
 
     // MARK: Running
@@ -173,7 +174,8 @@ actor CoreLoop {
 
     /// How long the loop may sleep, in milliseconds.
     private func sleepMilliseconds(now: Moment) -> Int {
-        // Poll: the sending threads free mailbox space within about a millisecond, but do not signal it.
+        // Offers are waiting for room in an APNs thread's mailbox. Room appears within about a millisecond, but nothing
+        // signals it, so poll.
         if dispatcher.hasOffers { return 1 }
         // A finishing loop ends after a turn without work, so start that turn soon.
         if case .finishing = phase { return 1 }
@@ -229,12 +231,14 @@ actor CoreLoop {
         carryOutGateway(now: Moment.now())
     }
 
-    /// Reads the files and applies them, unless this is a trial. Reading may be slow, so it runs off the core's thread.
+    /// Reads the configuration and the files that it names, and applies them unless `isTrial`. Reading may be slow, so
+    /// it runs off the core's thread.
     private nonisolated func reload(isTrial: Bool) async -> ReloadReport {
         let (number, reader) = await beginReading()
         var report = ReloadReport(isTrial: isTrial)
         let reading = reader.read(&report)
-        // Faults are remembered even after a trial, because the node could not restart with this file.
+        // A successful trial ends here. A failed one goes on to `finishReading`, which remembers its errors, because
+        // the node could not restart with this file.
         guard !isTrial || reading == nil else { return report }
         if await finishReading(number, reading, report) { return report }
         return await reload(isTrial: isTrial)

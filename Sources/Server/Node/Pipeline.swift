@@ -21,8 +21,8 @@ extension CoreLoop {
         memory.measure(for: core, now: now)
 
         if poll.controlWaits { takeControl(now: now) }  // Peers' pings, votes and leases come first.
-        if ingest(now: now) { takeControl(now: Moment.now()) }  // Ingest and Route: the gateway gets messages
-        takeWeb(now: now)  // the same for callers over HTTP
+        if ingest(now: now) { takeControl(now: Moment.now()) }  // Ingest and Route: requests over ZeroMQ
+        takeWeb(now: now)  // Ingest and Route: requests over HTTP
         producers.watchConnections(now: now)
         if poll.dataWaits { takeData(now: now) }  // Route and Replicate: forwarded requests and replicated rows
         store.takeCommits { core.handle($0, now: now) }  // Replicate: commits allow acks and offers to leave
@@ -48,7 +48,8 @@ extension CoreLoop {
         if mesh.takeControl(now: now) { carryOut(now: now) }
     }
 
-    /// Takes messages from the producers' socket; returns true if there were enough to check the control plane again.
+    /// Passes requests from the producers' socket to the gateway. Returns true if there were so many that control
+    /// messages from other nodes should be handled again now.
     private func ingest(now: Moment) -> Bool {
         guard var batch = producers.beginBatch(isReadable: poll.producersWait, &gateway, now: now) else { return false }
         while producers.receive(&batch, &gateway, now: now) { carryOutGateway(now: now) }
@@ -59,13 +60,14 @@ extension CoreLoop {
     private func takeWeb(now: Moment) {
         guard let web else { return }
         web.takeMail {
-            // While the node shuts down, stopped sending loops are not a liveness failure.
+            // During a shutdown the APNs threads have been stopped on purpose, which must not fail the liveness probe.
             (
                 isReady: readiness.hasCaughtUp && gateway.isReady(core),
                 isLive: gateway.stage != .serving || dispatcher.sendersAreLive(now: now)
             )
         } status: {
-            // This needs no authentication, so `DocumentShelf` bounds its cost. It never refuses the status.
+            // Probes need no authentication, so `DocumentShelf` bounds the cost of rendering the status. It never
+            // refuses that document, so the fallback is not used.
             documents.document(DocumentQuery(sequence: 0), gateway, asker: 0, now: now) ?? []
         }
         guard producers.acceptsRequests(now: now), web.hasRequests else { return }
@@ -74,7 +76,7 @@ extension CoreLoop {
         if web.hasRequests { handle.thread.wakeup.signal() }
     }
 
-    /// Takes data frames up to the turn's budget.
+    /// Handles replication messages and forwarded requests from other nodes, as many as `MeshBudget` allows in a turn.
     private func takeData(now: Moment) {
         var budget = MeshBudget(forwardsTaken: gateway.counters.forwardsTaken)
         while budget.hasRoom(forwardsTaken: gateway.counters.forwardsTaken) {

@@ -8,7 +8,8 @@ package enum BudgetReport {
     ]
     private static let highest: [String] = ["cluster_per_second", "priority_10_hour_max"]
 
-    /// An object with `apps`, each with its totals and `nodes`, and the `missing` nodes with the reason.
+    /// Builds the report: `apps` has each app's totals and its figures by node, and `missing` has the nodes without
+    /// figures, each with the reason.
     package static func document(_ responses: [NodeResponse]) -> JSONValue {
         var rows: [String: [JSONValue]] = [:]
         var missing: [JSONValue] = []

@@ -2,17 +2,19 @@ package import Codes
 
 /// Which health conditions must clear before a node is stopped, beyond the replicas and votes that `SafeStops` counts.
 extension ClusterHealth {
-    /// These affect neither replicas nor votes, and the remedy for several of them is a rolling restart.
+    /// Health conditions that do not forbid stopping a node. They affect neither replicas nor votes, and the remedy for
+    /// several of them is a rolling restart.
     private static let harmlessToStops: [Code] = [
         .memoryFull, .limitReached, .certificateExpired, .configurationsDiffer, .statesLate, .budgetShort,
         .tokensRefused, .eventsRefused, .channelsMissing,
     ]
-    /// These may affect only some nodes, as after a bad change. A node that still delivers must keep its shards.
+    /// Failures to send that may affect only some nodes. They forbid stopping a node unless it has that failure itself,
+    /// because a node that still delivers must keep its shards.
     private static let sendingFaults: [Code] = [
         .apnsCutOff, .apnsServesNothing, .fcmFailing, .appUnserved, .eventsWithheld,
     ]
 
-    /// The conditions that forbid stopping these nodes.
+    /// The codes of the current health conditions that forbid stopping `nodes`; empty if none does.
     package func obstacles(toStop nodes: [String], among responses: [NodeResponse]) -> [Code] {
         let stopped: [NodeResponse] = responses.filter { nodes.contains($0.name) }
         return Code.troubles.filter { code in
@@ -23,7 +25,7 @@ extension ClusterHealth {
     }
 
     private static func suffers(_ node: NodeResponse, from code: Code) -> Bool {
-        // Every node reports the peers that are cut off.
+        // A node also reports `apnsCutOff` about its peers, so that code counts only if it is about the node itself.
         let told: [HealthCondition] = node.document.map(conditions(toldBy:)) ?? []
         return told.contains { $0.code == code && (code != .apnsCutOff || $0.about == node.name) }
     }

@@ -24,7 +24,7 @@ public struct ClusterHealth: Sendable {
     /// Whether there are no health conditions other than warnings.
     public var isHealthy: Bool { reasons.isEmpty }
 
-    /// Health conditions that usually follow from another one of the same node.
+    /// Health conditions that are left out when the same node has one of `causes`, from which they usually follow.
     private static let consequences: [Code] = [
         .nodeSilent, .nodeUnheard, .nodeUnasked, .leaseMissing, .votersMissing, .shardsUnserved, .nodeFlapping,
     ]
@@ -38,7 +38,7 @@ public struct ClusterHealth: Sendable {
     /// Health conditions that already explain why shards are not served.
     private static let beforeShards: [Code] = [.clusterUnmade, .nodeDoubled, .namesUnknown]
 
-    /// Judges the nodes' status documents.
+    /// Determines the cluster's health conditions from each node's response to a status query.
     public init(_ responses: [NodeResponse]) {
         stops = SafeStops(responses)
         rebalance = RebalanceState(responses.compactMap(\.document))
@@ -48,7 +48,8 @@ public struct ClusterHealth: Sendable {
         let silent = responses.compactMap { response -> String? in
             guard case .failure(let fault) = response.result else { return nil }
             add(Self.silence(of: response.name, fault, among: responses))
-            // In a status relayed by another node, only this condition explains why the node accepts no connection.
+            // The node did not respond, but a peer may have relayed its status. Take only `descriptorsRunOut` from
+            // that, which explains why the node accepts no connection.
             let told = response.relayed.map(Self.conditions(toldBy:)) ?? []
             for condition in told where condition.code == .descriptorsRunOut { add(condition) }
             return response.name
@@ -66,8 +67,8 @@ public struct ClusterHealth: Sendable {
         checkNextLoss(responses)
     }
 
-    /// Classifies a node that did not respond: it is not a member, is unreachable, or runs but does not respond to this
-    /// caller.
+    /// The health condition for a node that did not respond: `nodeAbsent` if it is not a member, `nodeUnasked` if it
+    /// seems to run but did not answer this caller, and otherwise `nodeSilent`.
     private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> HealthCondition {
         let text = "\(name) is not responding (\(fault.code.slug))"
         let enrolled = responses.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
@@ -113,11 +114,12 @@ public struct ClusterHealth: Sendable {
             } else if code == .shardsStuck, !about.isEmpty,
                 Self.ends(of: found).allSatisfy({ Self.runs($0, responses) })
             {
-                // These nodes have just responded, so do not advise the operator to accept the loss of their replicas.
+                // The nodes with the missing replicas have just responded, so do not advise the operator to accept
+                // their loss.
                 let text = "shards are waiting for replicas on \(about) (running, but unreachable from \(name))"
                 add(HealthCondition(.shardsUnread, about: about, text))
             } else if code == .apnsCutOff {
-                // Every peer reports this, but only the affected node knows the cause.
+                // Every peer reports that a node cannot reach APNs. Prefer that node's own report, which has the cause.
                 let own = responses.first { $0.name == about }?.document.map(Self.conditions(toldBy:))
                 add(own?.first { $0.code == code && $0.about == about } ?? found)
             } else {
@@ -161,14 +163,14 @@ public struct ClusterHealth: Sendable {
             let id = found["code"]?.string ?? ""
             let (about, text) = (found["about"]?.string ?? "", found["text"]?.string ?? "")
             if let code = Code.named(id) { return HealthCondition(code, about: about, text) }
-            // A newer node may report codes that this release does not know. The code goes into the subject to keep
-            // such conditions apart.
+            // A newer node may report codes that this release does not know. They share two generic codes, so the
+            // original code goes into `about` to keep them apart.
             let code: Code = found["unhealthy"]?.bool == false ? .warningUnknown : .troubleUnknown
             return HealthCondition(code, about: about.isEmpty ? id : "\(id) \(about)", text)
         }
     }
 
-    /// The node that reports itself as coordinator.
+    /// The name of the first node that reports itself as coordinator; nil if none does.
     private static func coordinator(in responses: [NodeResponse]) -> String? {
         responses.first { $0.document?["cluster"]?["coordinator"]?.string == $0.name }?.name
     }
@@ -191,14 +193,15 @@ public struct ClusterHealth: Sendable {
         var differences = Set(sections.flatMap(\.marks.keys)).sorted().compactMap { section in
             Self.difference(in: "[\(section)]", sections.map { ($0.name, $0.marks[section] ?? "") })
         }
-        // A node of another version may not report a value, so each is compared among those that do.
+        // A node of another version may not report a setting, so each is compared only among the nodes that do.
         let values = Self.configurations("values", responses)
         differences += Set(values.flatMap(\.marks.keys)).sorted().compactMap { key in
             Self.difference(in: key, values.compactMap { node in node.marks[key].map { (node.name, $0) } })
         }
         guard let first = differences.first else { return }
         let more = differences.count > 1 ? " (and \(differences.count - 1) more)" : ""
-        // A recent difference is only a warning, because a rolling change waits for a healthy cluster between nodes.
+        // A difference is only a warning shortly after a node's settings changed. Otherwise a rolling change, which
+        // waits for a healthy cluster before each node, could not proceed.
         let isNew = responses.contains { response in
             guard let since = response.document?["configuration"]?["since_ms"]?.integer,
                 let now = response.document?["time_ms"]?.integer
@@ -218,12 +221,12 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// Says which nodes differ from the others; nil when all agree. An empty `mark` means that the node lacks the
-    /// section.
+    /// A sentence that names the nodes on which the section or setting `subject` differs from most; nil if all agree.
+    /// `said` has each node's hash or value of it, which is empty if the node lacks it.
     private static func difference(in subject: String, _ said: [(name: String, mark: String)]) -> String? {
         let marks = said.map(\.mark)
         guard Set(marks).count > 1 else { return nil }
-        // Take the most common mark as the right one; in a tie, the first.
+        // Take the most common hash or value as the right one; in a tie, the first.
         let counts = marks.map { mark in marks.count { $0 == mark } }
         let usual = marks[counts.firstIndex(of: counts.max() ?? 0) ?? 0]
         let others = said.filter { $0.mark != usual }
@@ -231,7 +234,7 @@ public struct ClusterHealth: Sendable {
         return "\(subject) \(verb) on \(others.map(\.name).joined(separator: ", "))"
     }
 
-    /// How long a change of the configuration may take from the first node to the last, in milliseconds.
+    /// For how many milliseconds after a node's settings changed a difference between nodes is only a warning.
     private static let changeMilliseconds: Int64 = 600_000
 
     private mutating func leaveOutConsequences(_ silent: [String]) {
@@ -244,8 +247,8 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// Leaves out the conditions whose advice is to wait or to check a clock, if a missing coordinator or stuck shards
-    /// mean that neither can help.
+    /// Removes conditions that merely result from a missing coordinator or from stuck or lost shards. Their advice, to
+    /// wait or to check a clock, could not help.
     private mutating func leaveOutWaits() {
         let codes = conditions.map(\.code)
         if codes.contains(.coordinatorMissing) {
@@ -257,10 +260,11 @@ public struct ClusterHealth: Sendable {
         conditions.removeAll { $0.code == .shardsUnserved }
     }
 
-    /// Reports a lost quorum instead of the conditions whose advice cannot help.
+    /// If too many voters have lost their data for an election, reports `quorumLost` in place of its symptoms.
     private mutating func checkQuorum(_ responses: [NodeResponse]) {
         guard let lost = LostQuorum.condition(responses) else { return }
-        // A survivor cannot reach the voters' former identities, which looks like a fault of the network.
+        // The link conditions are dropped too: a surviving node cannot reach the lost voters under their old IDs, which
+        // only looks like a network fault.
         let results: [Code] = [
             .coordinatorMissing, .clusterUnmade, .leaseMissing, .shardsUnserved, .copiesMissing, .nodeStranded,
             .linkSick, .linkMissing,
@@ -313,7 +317,7 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// Living members that the configuration does not name.
+    /// The names of the live members that were not queried, because the caller's configuration does not list them.
     private static func unlisted(_ responses: [NodeResponse]) -> [String] {
         let members = responses.flatMap { $0.document?["members"]?.array ?? [] }
         let living = Set(members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string })

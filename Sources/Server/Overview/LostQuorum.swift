@@ -4,7 +4,8 @@ import LiveActivity
 /// Finds out whether so many voters have lost their data that no election can succeed. A node that starts with an empty
 /// data directory has a new ID, so it has a voter's name but not its vote.
 enum LostQuorum {
-    /// Names the empty voters and the survivors. Nil if there is a coordinator, or if one may yet be elected.
+    /// Returns the `quorumLost` condition, which names the voters that lost their data and the nodes that still have
+    /// it. Nil if there is a coordinator, or if one may yet be elected.
     static func condition(_ responses: [NodeResponse]) -> HealthCondition? {
         let nodes: [Node] = responses.compactMap(Node.init)
         guard nodes.allSatisfy({ $0.cluster["coordinator"]?.string == nil }),

@@ -5,7 +5,7 @@ import LiveActivity
 struct MetCluster {
     let identity: String
     var nodes: [String] = []
-    /// The highest row count among its nodes.
+    /// The highest number of stored rows that any of this cluster's nodes reports.
     var rows: Int64 = 0
     /// The length of the coordinator's log. It grows every minute, so it indicates the cluster's age.
     var entries: Int64 = 0
@@ -26,7 +26,8 @@ struct MetCluster {
         return found.sorted { ($0.rows, $0.entries, $1.identity) > ($1.rows, $1.entries, $0.identity) }
     }
 
-    /// Says which nodes belong to which cluster, how many rows each cluster has, and which is the oldest.
+    /// The text of the `clustersDiffer` condition: which nodes belong to which cluster, each cluster's rows, which is
+    /// the oldest and, if that one also has the most rows, the advice to keep its data.
     static func advice(_ clusters: [MetCluster]) -> String {
         let oldest = clusters.map(\.entries).max() ?? 0
         let parts = clusters.map { cluster in

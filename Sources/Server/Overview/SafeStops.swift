@@ -3,15 +3,16 @@ public import LiveActivity
 
 /// Works out which nodes can be stopped, or lost with their disks, one at a time, without data loss or an outage.
 public struct SafeStops: Sendable {
-    /// Why a node is needed.
+    /// Why a node or a zone must not be stopped.
     public enum Why: Equatable, Sendable {
-        /// This many shards would have too few replicas.
+        /// Stopping would leave this many shards with too few replicas.
         case replicas(Int64)
-        /// No coordinator could be elected; the value is the number of voters.
+        /// Stopping would leave too few voters to elect a coordinator. The value is the total number of voters.
         case votes(Int)
-        /// No coordinator could be elected, because these voters are running but cannot vote.
+        /// After the stop no coordinator could be elected, because these voters are running but cannot vote.
         case muteVoters([String])
-        /// There is no coordinator, some shards are not served, or the node is the only one.
+        /// A stop is not known to be safe: there is no coordinator, some shards are not served, or there is only one
+        /// node.
         case unknown
 
         /// The reason in words.
@@ -32,11 +33,11 @@ public struct SafeStops: Sendable {
     public private(set) var notSafe: [(node: String, why: Why)] = []
     /// The zones whose nodes can all be stopped together, with the nodes that run in each.
     public private(set) var safeZones: [String: Set<String>] = [:]
-    /// Why the other zones cannot be stopped. No zone is in either list while some node's release does not report on
-    /// zones.
+    /// The zones that must not be stopped as a whole, and why. This and `safeZones` are both empty while some node runs
+    /// a release that does not report on zones.
     public private(set) var notSafeZones: [String: Why] = [:]
 
-    /// Judges the nodes' status documents.
+    /// Works out the safe stops from each node's response to a status query.
     public init(_ responses: [NodeResponse]) {
         let documents = responses.compactMap(\.document)
         let names = responses.filter { $0.document != nil }.map(\.name)
@@ -49,7 +50,7 @@ public struct SafeStops: Sendable {
         let voters = leader["voters"]?.array?.compactMap(\.string) ?? []
         let owned = documents.reduce(Int64(0)) { $0 + ($1["shards"]?["active"]?.integer ?? 0) }
         let total = documents.compactMap { $0["shards"]?["total"]?.integer }.max() ?? 0
-        // These nodes respond but cannot vote.
+        // The health conditions of the nodes that respond but cannot vote, as with a failing disk.
         let mute = documents.flatMap(ClusterHealth.conditions(toldBy:)).filter { Self.withoutVote.contains($0.code) }
         let able = Set(names).subtracting(mute.map(\.about))
         func obstacle(toStop nodes: [String], neededBy shards: Int64) -> Why? {
@@ -91,7 +92,7 @@ public struct SafeStops: Sendable {
         }
     }
 
-    /// The result as one line of text.
+    /// The safe and unsafe nodes as one line, such as `safe to stop: n1, n2, one at a time; not n3: REASON`.
     public var text: String {
         let first = safe.isEmpty ? "none" : safe.joined(separator: ", ") + (safe.count > 1 ? ", one at a time" : "")
         var reasons: [(why: String, nodes: [String])] = []
@@ -106,7 +107,7 @@ public struct SafeStops: Sendable {
             .joined(separator: "; ")
     }
 
-    /// The result as JSON.
+    /// A JSON object with the nodes that are safe to stop in `nodes`, and the others with their reasons in `not`.
     public var json: JSONValue {
         [
             "nodes": .array(safe.map { .string($0) }),

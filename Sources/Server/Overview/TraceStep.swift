@@ -7,16 +7,16 @@ public struct TraceStep: Equatable, Sendable {
     ]
     private static let order = ["Ingest", "Route", "Replicate", "Admit", "Dispatch", "Settle"]
 
-    /// The stage, as `Ingest`.
+    /// The stage's capitalized name, such as `Ingest`.
     public let stage: String
     /// The node that ran the stage.
     public let node: String
-    /// By the clock of that node, in milliseconds since 1970.
+    /// When the step was recorded, in milliseconds since 1970 by the clock of `node`.
     public let atMilliseconds: Int64
     /// What happened there, in a few words.
     public let text: String
 
-    /// `APP/KIND/NAME`; empty if no node knows it. Nodes of release 0.2 do not report keys.
+    /// The event's key as `APP/KIND/NAME`; empty if no node knows it. Nodes of release 0.2 do not report keys.
     public private(set) var key: String = ""
     /// The identifying headers of an APNs response, by header name.
     public private(set) var identifiers: [String: String] = [:]
@@ -46,7 +46,8 @@ public struct TraceStep: Equatable, Sendable {
         }.map(\.element)
     }
 
-    /// One trace for each key that used the event ID, oldest first; only that of `key` if it is not empty.
+    /// Groups the nodes' steps into one trace for each key that used the event ID, oldest first. If `key` is not empty,
+    /// returns only that key's trace.
     public static func byKey(_ responses: [NodeResponse], key: String = "") -> [[TraceStep]] {
         let steps = all(responses)
         var groups: [String: [TraceStep]] = Dictionary(grouping: steps, by: \.keyHash)
@@ -58,13 +59,13 @@ public struct TraceStep: Equatable, Sendable {
         }
     }
 
-    /// A warning if a node left out keys because too many share the event ID.
+    /// A warning for the user if a node left keys out of its trace because too many share the event ID; otherwise nil.
     public static func omission(_ responses: [NodeResponse]) -> String? {
         guard responses.contains(where: { ($0.document?["omitted_keys"]?.integer ?? 0) > 0 }) else { return nil }
         return "Too many keys share this event ID, so only the most recent are traced. Use unique event IDs."
     }
 
-    /// The identifiers as `name: value` lines.
+    /// The APNs response headers in `identifiers` as sorted `name: value` lines.
     public var identifierLines: [String] { identifiers.map { "\($0.key): \($0.value)" }.sorted() }
 
     private var rank: Int { Self.order.firstIndex(of: stage) ?? Self.order.count }

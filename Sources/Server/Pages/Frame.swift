@@ -30,7 +30,7 @@ struct Frame {
     let title: String
     /// The command line that shows the same information.
     let command: String
-    /// Whether the page is to be kept up to date.
+    /// Whether the page refreshes itself in the browser.
     let isLive: Bool
 
     init(_ known: Knowledge?, _ place: Place?, title: String, command: String, isLive: Bool = true) {
@@ -41,7 +41,7 @@ struct Frame {
         self.isLive = isLive
     }
 
-    /// The whole page.
+    /// The HTTP response with the whole page: `body` inside the shared layout.
     func response(_ body: HTML, status: Int = 200) -> HTTPResponse {
         let page: HTML = """
             <!doctype html>
@@ -119,7 +119,7 @@ extension HTTPResponse {
             \(detail)<p>\(.prose(fault.code.action))</p>
             </section>
             """
-        // After an overload or a failover, the page recovers without a reload.
+        // For status 429 and 5xx the error page refreshes itself, so that it recovers after an overload or a failover.
         let isLive: Bool = status == 429 || status >= 500
         self = Frame(nil, nil, title: "Error", command: "carillon errors \(fault.code.slug)", isLive: isLive)
             .response(body, status: status)

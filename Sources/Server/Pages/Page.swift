@@ -75,7 +75,7 @@ public struct Page: Sendable {
         }
     }
 
-    /// Parses each node's paging cursor: `n1:400,n2:20`.
+    /// Parses the `after` parameter, such as `n1:400,n2:20`, into a paging cursor for each node.
     private static func places(_ text: String) -> [String: Int64] {
         var places: [String: Int64] = [:]
         for part in text.split(separator: ",").prefix(64) {
@@ -111,7 +111,7 @@ public struct Page: Sendable {
     public func response(_ known: Knowledge) -> HTTPResponse {
         switch view {
         case .now:
-            // The verdict is in the title, so that it also shows on a background tab.
+            // The delivery status is the page's title, so that it also shows on a background tab.
             let page = NowPage(known)
             return Frame(known, .now, title: page.verdict.word, command: "carillon status").response(page.body)
         case .names(let text, let status, _):

@@ -18,7 +18,7 @@ public struct Redacted: Sendable, Hashable, CustomStringConvertible {
         self.init(secret.utf8)
     }
 
-    /// `~1f02b3c4`.
+    /// The hash as it appears in logs, such as `~1f02b3c4`.
     public var description: String {
         let digits = String(hash, radix: 16)
         return "~" + String(repeating: "0", count: 8 - digits.count) + digits

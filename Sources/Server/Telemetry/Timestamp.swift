@@ -1,4 +1,4 @@
-/// ISO 8601 in UTC with milliseconds, without a calendar library.
+/// Formats times as ISO 8601 in UTC with milliseconds, without a calendar library.
 public enum Timestamp {
     /// Formats milliseconds since 1970 as `2026-05-26T16:00:00.000Z`. Times outside the years 0000 to 9999 are clamped.
     public static func text(_ milliseconds: Int64) -> String {
@@ -7,7 +7,7 @@ public enum Timestamp {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// Appends the 24 bytes of `text`.
+    /// Appends the time to `output` as 24 ASCII bytes, such as `2026-05-26T16:00:00.000Z`.
     static func append(_ milliseconds: Int64, to output: inout [UInt8]) {
         let milliseconds = min(max(milliseconds, -62_167_219_200_000), 253_402_300_799_999)
         let days = milliseconds.flooredQuotient(86_400_000)
@@ -29,15 +29,16 @@ public enum Timestamp {
         output.append(UInt8(ascii: "Z"))
     }
 
-    /// Days since 1970-01-01 of a Gregorian date; the year begins in March, so that leap days come last.
+    /// Converts a Gregorian date to days since 1970-01-01. The calculation starts each year in March, so that leap days
+    /// come last.
     package static func days(year: Int64, month: Int64, day: Int64) -> Int64 {
         let shifted = month <= 2 ? year - 1 : year
         let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
         return shifted * 365 + shifted / 4 - shifted / 100 + shifted / 400 + dayOfYear - 719_468
     }
 
-    /// Days since 1970 to a date of the proleptic Gregorian calendar, counting in eras of 400 years that begin in
-    /// March.
+    /// Converts days since 1970-01-01 to a date of the proleptic Gregorian calendar. The calculation uses eras of 400
+    /// years that begin in March.
     private static func civil(_ days: Int64) -> (year: Int64, month: Int64, day: Int64) {
         let shifted = days + 719_468
         let era = shifted.flooredQuotient(146_097)

@@ -2,7 +2,7 @@
 public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
     /// A host name, an address (IPv6 in brackets), or `*` for every interface.
     public var host: String
-    /// 1…65535.
+    /// The TCP port, 1…65535.
     public var port: Int
 
     /// Parses `tcp://HOST:PORT`; returns nil for any other text.
@@ -28,7 +28,7 @@ public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
         byte == UInt8(ascii: ".") || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
     }
 
-    /// The same port at another host.
+    /// Returns a copy of this endpoint with its host replaced by `host`.
     public func at(_ host: String) -> Endpoint {
         var endpoint = self
         endpoint.host = host

@@ -1,15 +1,15 @@
-/// One key of a section: its type, its documentation, and the property that holds its value.
+/// One setting of a TOML section: its type, its documentation, and access to the property that holds its value.
 struct Field<Section>: Sendable {
     let name: String
     let type: FieldType
-    /// What the key means and what changing it does, in full sentences for the reference.
+    /// What the setting means and what changing it does, in full sentences for Docs/Reference/Configuration.md.
     let meaning: String
-    /// Must be written in the file: there is no sensible default.
+    /// Whether the setting has no default, so that its section is invalid unless the file or a variable sets it.
     let required: Bool
     let set: @Sendable (inout Section, FieldValue) -> Void
     let get: @Sendable (Section) -> FieldValue
 
-    /// A whole number in a range.
+    /// Declares a setting that takes a whole number within `range`.
     static func integer(
         _ name: String, _ path: any WritableKeyPath<Section, Int> & Sendable, _ range: ClosedRange<Int64>,
         _ meaning: String
@@ -21,7 +21,7 @@ struct Field<Section>: Sendable {
         }
     }
 
-    /// A number with or without a fraction.
+    /// Declares a setting that takes a whole or decimal number within `range`.
     static func number(
         _ name: String, _ path: any WritableKeyPath<Section, Double> & Sendable, _ range: ClosedRange<Double>,
         _ meaning: String
@@ -33,7 +33,6 @@ struct Field<Section>: Sendable {
         }
     }
 
-    /// true or false.
     static func boolean(
         _ name: String, _ path: any WritableKeyPath<Section, Bool> & Sendable, _ meaning: String
     ) -> Field {
@@ -44,7 +43,7 @@ struct Field<Section>: Sendable {
         }
     }
 
-    /// Text that must match a `TextForm`.
+    /// Declares a setting that takes a string accepted by `form`.
     static func text(
         _ name: String, _ path: any WritableKeyPath<Section, String> & Sendable, _ form: TextForm, _ meaning: String,
         required: Bool = false
@@ -52,7 +51,7 @@ struct Field<Section>: Sendable {
         string(name, path, .text(form), meaning, required)
     }
 
-    /// A file or directory.
+    /// Declares a setting that takes the path of a file or directory. It may be empty if `optional`.
     static func path(
         _ name: String, _ path: any WritableKeyPath<Section, String> & Sendable, _ meaning: String,
         optional: Bool = false,
@@ -61,7 +60,7 @@ struct Field<Section>: Sendable {
         string(name, path, .path(optional: optional), meaning, required)
     }
 
-    /// One word of an enumeration.
+    /// Declares a setting that takes the raw value of one of the cases of `Word`.
     static func word<Word: RawRepresentable<String> & CaseIterable & Sendable>(
         _ name: String, _ path: any WritableKeyPath<Section, Word> & Sendable, _ meaning: String, required: Bool = false
     ) -> Field {
@@ -73,7 +72,7 @@ struct Field<Section>: Sendable {
         }
     }
 
-    /// A list of texts.
+    /// Declares a setting that takes a list of strings, each accepted by `form`. The list may be empty if `optional`.
     static func list(
         _ name: String, _ path: any WritableKeyPath<Section, [String]> & Sendable, of form: TextForm, _ meaning: String,
         optional: Bool = false, required: Bool = false
@@ -102,11 +101,11 @@ struct Field<Section>: Sendable {
 protocol SettingsSection: Sendable {
     /// Creates the default settings.
     init()
-    /// The section's keys, in the order of the reference.
+    /// The section's settings, in the order in which Docs/Reference/Configuration.md lists them.
     static var fields: [Field<Self>] { get }
 }
 
-/// A section of which there are several, each under a name of its own: `[node.n1]`.
+/// A kind of section that the file can have several of, each under its own name, such as `[node.n1]`.
 protocol NamedSection: SettingsSection {
     /// The name in the section's header.
     var name: String { get set }

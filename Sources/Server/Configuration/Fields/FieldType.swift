@@ -16,7 +16,8 @@ enum FieldValue: Sendable, Equatable {
         }
     }
 
-    /// Advice on the first character that a web page may have put in place of an ASCII one.
+    /// A hint for the user about the value's first character that only looks like ASCII, such as a curly quote pasted
+    /// from a web page. Nil if there is none.
     var lookalike: String? { texts.compactMap { SavedText($0.utf8).lookalike()?.advice }.first }
 }
 
@@ -45,7 +46,7 @@ enum FieldType: Sendable {
         }
     }
 
-    /// Checks a value from the file. The caller adds the position to a fault.
+    /// Converts a TOML value to this type and validates it. A returned `Fault` has no file position yet.
     func check(_ node: TomlNode) -> Result<FieldValue, Fault> {
         switch (self, node.value) {
         case (.integer, .integer(let number)): check(.integer(number))
@@ -130,7 +131,7 @@ func plain(_ number: Double) -> String {
     Int64(exactly: number).map(String.init) ?? String(number)
 }
 
-/// A value quoted in a message: short, and without control characters.
+/// Prepares a value for an error message: keeps its first 60 characters, and replaces control characters with `?`.
 private func shown(_ text: String) -> String {
     String(text.unicodeScalars.prefix(60).map { $0.value < 0x20 || $0.value == 0x7F ? "?" : Character($0) })
 }

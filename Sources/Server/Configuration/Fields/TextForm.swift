@@ -1,6 +1,7 @@
 /// A validation rule for a text setting.
 struct TextForm: Sendable {
-    /// The phrase that messages and the reference use after "is not" or "list of", such as `a host name or address`.
+    /// What the rule accepts, such as `a host name or address`. Error messages and the settings reference put this
+    /// phrase after "is not" or "list of".
     let description: String
     let accepts: @Sendable (String) -> Bool
 
@@ -14,19 +15,19 @@ struct TextForm: Sendable {
 
     static let nodeName = TextForm(description: "node names") { isNodeName($0) }
 
-    /// A name, or nothing.
+    /// Accepts what `TextForm.name` accepts, and the empty string.
     static let optionalName: TextForm = TextForm(description: name.description + ", or empty") {
         $0.isEmpty || isName($0)
     }
 
-    /// Another node with its control endpoint.
+    /// An entry of `cluster.seeds`: another node's control endpoint, optionally preceded by its name and `=`.
     static let seed = TextForm(description: "nodes as [NAME=]tcp://HOST:PORT") { text in
         guard let sign = text.firstIndex(of: "=") else { return Endpoint(text)?.isWildcard == false }
         let address = Endpoint(String(text[text.index(after: sign)...]))
         return isNodeName(String(text[..<sign])) && address.map { !$0.isWildcard } ?? false
     }
 
-    /// The name of an app, or a star for all.
+    /// The name of an app, or `*` for all apps.
     static let appName = TextForm(description: "app names, or \"*\" for all") { $0 == "*" || isName($0) }
 
     /// A prefix of channel names, activity names or user IDs.
@@ -41,12 +42,12 @@ struct TextForm: Sendable {
         return prefix.accepts(String(text[..<sign])) && isTypeName(text[text.index(after: sign)...])
     }
 
-    /// A property of an attributes type, or nothing.
+    /// The name of a property of the app's `ActivityAttributes` type, other than `carillon`, or the empty string.
     static let cardAttribute: TextForm = TextForm(description: "a property name other than carillon, or empty") {
         $0.isEmpty || isTypeName($0[...]) && $0 != "carillon"
     }
 
-    /// A Swift identifier, at most 128 bytes.
+    /// Whether `text` has 1 to 128 bytes, each a letter, a digit, `_` or non-ASCII, roughly as in a Swift identifier.
     private static func isTypeName(_ text: Substring) -> Bool {
         (1...128).contains(text.utf8.count)
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: "_") || $0 >= 0x80 }
@@ -54,13 +55,13 @@ struct TextForm: Sendable {
 
     static let host = TextForm(description: "a host name or address") { isHost($0) }
 
-    /// A host, or nothing.
+    /// A host name or address, or the empty string.
     static let optionalHost = TextForm(description: "a host name or address, or empty") { $0.isEmpty || isHost($0) }
 
-    /// Where a ZeroMQ socket binds.
+    /// An address to listen on, as `tcp://HOST:PORT`.
     static let endpoint = TextForm(description: "an endpoint like tcp://127.0.0.1:7701") { Endpoint($0) != nil }
 
-    /// Where a ZeroMQ socket binds, or nothing.
+    /// An address to listen on, as `tcp://HOST:PORT`, or the empty string.
     static let optionalEndpoint = TextForm(description: "an endpoint like tcp://127.0.0.1:7711, or empty") {
         $0.isEmpty || Endpoint($0) != nil
     }
@@ -80,8 +81,8 @@ struct TextForm: Sendable {
         $0.isEmpty || tenCharacters.accepts($0)
     }
 
-    /// Node names may be as long as a Kubernetes pod's name, because a node with `[this_node]` can be named after its
-    /// pod.
+    /// Whether `text` is a valid node name. It may have 63 bytes instead of the usual 32, because a node that is
+    /// configured by `[this_node]` can be named after its Kubernetes pod.
     static func isNodeName(_ text: String) -> Bool { isName(text, bytesMax: 63) }
 
     static func isName(_ text: String, bytesMax: Int = 32) -> Bool {

@@ -1,6 +1,6 @@
 internal import Loops
 
-/// The hosts that are reached without the proxy, in the syntax of `NO_PROXY`. No name is resolved to decide.
+/// The hosts that are reached without the proxy, in the syntax of `NO_PROXY`. Matching uses no DNS lookups.
 struct ProxyBypass: Sendable, Hashable {
     static let loopback: [String] = ["localhost", "127.0.0.0/8", "::1"]
 

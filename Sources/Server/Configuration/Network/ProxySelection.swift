@@ -4,7 +4,8 @@ internal import Codes
 enum ProxySelection {
     private static let credentialBytesMax: Int = 16_384
 
-    /// Call it after the apps and environments have been read.
+    /// Sets the proxy, its credentials and the hosts that bypass it in `settings.network`. The apps and environments
+    /// must have been read already.
     static func read(into settings: inout Settings, _ reader: inout SettingsReader) {
         if settings.network.proxyText.isEmpty {
             readVariables(into: &settings, &reader)
@@ -36,7 +37,8 @@ enum ProxySelection {
         let listed: String = reader.firstVariable(of: ["no_proxy", "NO_PROXY"])?.value ?? ""
         let entries: [String] = listed.split { $0 == "," || $0.isWhitespace }.map(String.init)
         let bypass: ProxyBypass = ProxyBypass(ProxyBypass.loopback + settings.network.noProxy + entries)
-        // The variable may be meant for other programs, so it is only reported if it concerns an app.
+        // `HTTPS_PROXY` may be meant for other programs. It causes a hint or an error only if it would apply to one of
+        // the APNs hosts of a configured app.
         let isRelevant: Bool = settings.apps.contains { app in
             let apns: EnvironmentSettings = settings.environments[app.environment]
             let endpoints: [(String, Int)] = [

@@ -3,14 +3,14 @@ internal import Loops
 
 /// An outbound proxy, written as `[http://][USER:PASSWORD@]HOST[:PORT]`.
 package struct ProxyURL: Sendable, Hashable, CustomStringConvertible {
-    /// A name, or an address without brackets.
+    /// The proxy's host name or IP address. An IPv6 address has no brackets.
     package let host: String
-    /// 80 if the URL has none.
+    /// The proxy's TCP port; 80 if the URL has none.
     package let port: UInt16
     /// `USER:PASSWORD`, percent-decoded.
     package internal(set) var credentials: Secret?
 
-    /// Errors quote nothing of `text`, because any part of a malformed URL may be the password.
+    /// Parses a proxy URL. Errors quote nothing of `text`, because any part of a malformed URL may be the password.
     init(_ text: String) throws(Fault) {
         var rest: Substring = text.drop(while: \.isWhitespace)
         while let last = rest.last, last == "/" || last.isWhitespace { rest = rest.dropLast() }
@@ -37,7 +37,7 @@ package struct ProxyURL: Sendable, Hashable, CustomStringConvertible {
         !host.isEmpty && host.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-_".contains($0)) }
     }
 
-    /// A percent sign without two hex digits stays as it is.
+    /// Decodes the `%XX` escapes in `text`. A percent sign without two hex digits stays as it is.
     private static func decoded(_ text: Substring) -> String {
         var bytes: [UInt8] = []
         var rest: Substring = text

@@ -1,6 +1,7 @@
 internal import Codes
 
-/// Decides where an app's APNs key comes from, and checks that its bundle ID is not another of Apple's identifiers.
+/// Chooses between file and environment variable for an app's APNs and FCM keys. Also reports a `bundle_id` that is
+/// really an APNs topic or starts with the team ID.
 enum AppCredentials {
     static func read(_ app: inout AppSettings, _ reader: inout SettingsReader) {
         let section: String = "app.\(app.name)"

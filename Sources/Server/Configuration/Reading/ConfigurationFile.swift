@@ -1,7 +1,7 @@
 public import Codes
 internal import Loops
 
-/// Reads the file's bytes.
+/// Reads a small file whole, such as cluster.toml or a schema file.
 enum ConfigurationFile {
     /// Larger files are refused.
     static let bytesMax = 1_048_576
@@ -18,8 +18,8 @@ enum ConfigurationFile {
 }
 
 extension AppSettings {
-    /// The bytes of `schema_file`, at most 1 MB; nil when there is none. Throws `configuration-unreadable` with its
-    /// path.
+    /// Reads the app's `schema_file`, which may have at most 1 MiB; returns nil if that setting is empty. Throws
+    /// `configuration-unreadable` with the file's path.
     public func readSchemaFile() throws(Fault) -> [UInt8]? {
         schemaFile.isEmpty ? nil : try ConfigurationFile.read(schemaFile).get()
     }

@@ -1,6 +1,6 @@
 internal import Codes
 
-/// Checks that involve several keys; each problem is reported at the key that is easiest to change.
+/// Checks that compare several settings. Each problem is reported at the setting that is easiest to change.
 struct CrossChecks {
     let settings: Settings
 

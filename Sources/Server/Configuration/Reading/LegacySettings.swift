@@ -5,21 +5,23 @@ enum LegacySettings {
     private static let endedKeep: Field<StorageSettings> = Field(
         name: "ended_keep_ms", type: .integer(60_000...2_592_000_000), meaning: "", required: false
     ) { storage, value in
-        // The old setting never expired a running activity, so a short time must not start doing that.
+        // `ended_keep_ms` never expired a running activity, so it may only raise `activity_keep_ms`, not lower it.
         guard case .integer(let time) = value else { return }
         storage.activityKeepMilliseconds = max(storage.activityKeepMilliseconds, Int(time))
     } get: {
         .integer(Int64($0.activityKeepMilliseconds))
     }
 
-    /// Call this after the producers are read. In 0.1 every producer could register devices and start activities.
+    /// Reads `[storage]`, accepting the `ended_keep_ms` of 0.1. If the file has that setting, producers get the
+    /// `devices` and `starts` rights by default, as in 0.1, so they must have been read already.
     static func readStorage(_ entry: TomlEntry?, into settings: inout Settings, _ reader: inout SettingsReader) {
-        // The old field comes first, so that an explicit activity_keep_ms wins.
+        // `ended_keep_ms` is read first, so that an explicit `activity_keep_ms` overrides it.
         settings.storage = reader.read(
             "storage", entry, base: settings.storage, fields: [endedKeep] + StorageSettings.fields)
         let key: String = "storage.\(endedKeep.name)"
         guard reader.knows(key) else { return }
-        // A leftover variable says nothing about the age of the file, so it grants no rights.
+        // Producers get their 0.1 rights only if `ended_keep_ms` is in the file. An environment variable that sets it
+        // does not show that the file was written for 0.1.
         if entry?.node.table?.contains(where: { $0.key == endedKeep.name }) == true {
             for index in settings.producers.indices { restoreRights(&settings.producers[index], &reader) }
         }

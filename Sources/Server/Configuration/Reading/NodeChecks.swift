@@ -2,7 +2,7 @@ internal import Codes
 
 /// Checks the nodes' endpoints, the voters and seeds, and the cluster's timing settings against each other.
 struct NodeChecks {
-    /// More would only make the coordinator's log slower.
+    /// The maximum number of voters. More would only slow down the coordinator's Raft log.
     static let votersMax = 9
 
     let settings: Settings
@@ -53,8 +53,8 @@ struct NodeChecks {
         }
     }
 
-    /// Restricts `insecure` to loopback by default. Without certificates, any client has the rights of an admin and a
-    /// node.
+    /// Reports endpoints outside loopback if `insecure` is set without `insecure_for_everyone`. Without certificates,
+    /// any client has the rights of an admin and a node.
     private func checkInsecure(_ node: NodeSettings, _ reader: inout SettingsReader) {
         guard settings.cluster.insecure, !settings.cluster.insecureForEveryone else { return }
         let all = [
@@ -69,7 +69,8 @@ struct NodeChecks {
         }
     }
 
-    /// Requires TLS outside loopback by default, so that access tokens are not sent in the clear.
+    /// Checks the TLS settings of the listener `name` (`http` or `phones`). Certificate and key must be set together.
+    /// Outside loopback they are required unless `allowsPlain`, so that access tokens are not sent in the clear.
     private func checkTLS(
         _ name: String, _ bound: String, files paths: (certificate: String, key: String), allowsPlain: Bool,
         of node: NodeSettings, _ reader: inout SettingsReader
@@ -104,7 +105,8 @@ struct NodeChecks {
     private struct BoundSocket {
         let key: String
         let bound: Endpoint
-        /// The advertised endpoint. Nodes are compared by it, because two machines may bind the same wildcard.
+        /// The advertised endpoint, or `bound` if there is none. Port conflicts between nodes are detected with this,
+        /// because two machines may bind the same wildcard.
         let place: Endpoint
     }
 

@@ -6,7 +6,8 @@ package struct PhoneKeyFile: Sendable {
 
     package let algorithm: String
     package let path: String
-    /// Names the entry in messages. Its text is never shown, because it may be a misplaced secret.
+    /// The entry's name in error messages, such as `app.cricket.phone_keys[0]`. Messages never quote the entry itself,
+    /// because it may be a misplaced secret.
     package let setting: String
 
     fileprivate init?(_ index: Int, of app: AppSettings, directory: String) {

@@ -16,7 +16,7 @@ public struct LoadedSettings: Sendable {
 
 /// All errors in a configuration, sorted by position.
 public struct SettingsProblems: Error, Sendable, CustomStringConvertible {
-    /// At least one.
+    /// The errors. There is at least one.
     public var faults: [Fault]
     /// The warnings found along with the errors.
     public var warnings: [Fault] = []
@@ -66,7 +66,8 @@ extension Settings {
         }
     }
 
-    /// Checks `config_version` first, because all other errors in a file of another version would be misleading.
+    /// Returns whether `config_version` is the supported one, and reports an error if not. It is checked first, because
+    /// all other errors in a file of another version would be misleading.
     private static func checkVersion(_ entries: [TomlEntry], _ reader: inout SettingsReader) -> Bool {
         guard let entry = entries.first(where: { $0.key == "config_version" }) else {
             reader.report(.configurationVersion, "config_version is missing", SourcePosition(line: 1, column: 1))

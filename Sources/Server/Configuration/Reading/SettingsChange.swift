@@ -11,9 +11,9 @@
 public struct SettingsChange: Sendable, Hashable {
     /// The settings now in effect: the old ones plus the changes that apply at once.
     public let settings: Settings
-    /// Changed keys and sections that apply at once, for example `producer.scores.prefixes`.
+    /// The names of the changed settings and sections that apply at once, such as `producer.scores.prefixes`.
     public let changed: [String]
-    /// Changed keys and sections that need a restart.
+    /// The names of the changed settings and sections that need a restart.
     public let waiting: [String]
     /// The new settings of the apps whose change of environment waits for a restart. Their provider keys must not be
     /// used yet.
@@ -26,7 +26,8 @@ public struct SettingsChange: Sendable, Hashable {
         settings.apps = old.apps.map { app in
             guard var read = new.apps.first(where: { $0.name == app.name }) else { return app }
             guard read.environment != app.environment else { return read }
-            // A bundle ID or a key that is meant for another environment must not be used in the present one.
+            // The app keeps its old APNs environment until the restart. It also keeps its old bundle ID and
+            // credentials, because the new ones may be valid only in the new environment.
             (read.environment, read.bundleID) = (app.environment, app.bundleID)
             (read.teamID, read.keyID, read.keyFile) = (app.teamID, app.keyID, app.keyFile)
             (read.otherKeyID, read.otherKeyFile) = (app.otherKeyID, app.otherKeyFile)
@@ -49,8 +50,8 @@ public struct SettingsChange: Sendable, Hashable {
         waiting = Self.differences("app", settings.apps, new.apps) + Self.fixed(settings, new, node)
     }
 
-    /// Differences outside `[app.NAME]` that need a restart. Other nodes announce their own addresses, so their
-    /// sections matter only when they change the list of voters.
+    /// Returns the names of the changed settings outside `[app.NAME]` that need a restart of `node`. Other nodes
+    /// announce their own addresses, so their sections matter only when they change the list of voters.
     private static func fixed(_ old: Settings, _ new: Settings, _ node: String) -> [String] {
         var keys = differences("cluster", old.cluster, new.cluster)
         if old.voters != new.voters, !keys.contains("cluster.voters") { keys.append("cluster.voters") }
@@ -84,7 +85,8 @@ public struct SettingsChange: Sendable, Hashable {
         fields.filter { $0.get(old) != $0.get(new) }.map { "\(path).\($0.name)" }
     }
 
-    /// An added or removed section is reported by its name, not key by key.
+    /// Returns the names of the settings that differ between two lists of named sections. An added or removed section
+    /// appears once, as `path.NAME`.
     private static func differences<Section: NamedSection>(
         _ path: String, _ old: [Section], _ new: [Section]
     ) -> [String] {

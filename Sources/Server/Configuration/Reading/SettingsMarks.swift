@@ -44,14 +44,15 @@ extension Settings {
             ("coordinator.lease_heartbeat_ms", coordinator.leaseHeartbeatMilliseconds),
             ("coordinator.rebalance_after_ms", coordinator.rebalanceAfterMilliseconds),
             ("storage.activity_keep_ms", storage.activityKeepMilliseconds),
-            // These two also bound the size of a shard that a replica accepts from its owner.
+            // These two limits must be equal because they also bound the size of a shard that a replica accepts.
             ("limits.device_tokens", limits.deviceTokens),
             ("limits.tokens_per_activity", limits.tokensPerActivity),
         ]
         return values.map { ($0.0, String($0.1)) }
     }
 
-    /// Combines the hashes into one number. It is never 0, and is below 2^53 because Prometheus stores it in a float.
+    /// Combines section hashes, as in `Settings.marks`, into one number for a metric. It is never 0, and is below 2^53
+    /// because Prometheus stores it in a float.
     public static func fingerprint(of marks: [(String, String)]) -> Int64 {
         // The hashes are sorted because an app that a reload has added has a different index than after a restart.
         Int64(FNV1a.hash(text(marks.sorted { $0.0 < $1.0 }.map { [$0.0, $0.1] }).utf8) >> 11) | 1

@@ -17,11 +17,12 @@ struct SettingsReader {
     private var problems: [Problem] = []
     /// Warnings in the order found.
     private(set) var warnings: [Fault] = []
-    /// Maps each environment variable that could override a key read so far to that key.
+    /// For each setting read so far, maps the environment variable that can override it to the setting's name.
     private var variables: [String: String] = [:]
-    /// Where each key and section got its value, so that checks across keys can report errors there.
+    /// The file position or environment variable from which each setting and section came, by its dotted name. Checks
+    /// that compare several settings report their errors there.
     private var origins: [String: (place: String, position: SourcePosition)] = [:]
-    /// Keys whose value was invalid.
+    /// The dotted names of the settings whose value was invalid.
     private var rejected: Set<String> = []
 
     init(file: String, environment: [String: String]) {
@@ -74,7 +75,7 @@ struct SettingsReader {
         return sections.sorted { $0.name < $1.name }
     }
 
-    /// The entries of a table that must be a section; reports anything else.
+    /// Returns the entries of the section `[path]`; empty if it is absent. Reports an error if `entry` is not a table.
     mutating func table(_ path: String, _ entry: TomlEntry?) -> [TomlEntry] {
         guard let entry else { return [] }
         if let entries = entry.node.table { return entries }
@@ -97,7 +98,8 @@ struct SettingsReader {
         }
     }
 
-    /// The value of a secret, which only an environment variable can hold. An empty variable counts as not set.
+    /// Reads the secret setting `key` from its environment variable, since the file holds no secrets. Returns nil if
+    /// the variable is unset or empty.
     mutating func secret(_ key: String) -> Secret? {
         let variable: String = Variables.name(of: key)
         variables[variable] = key
@@ -105,7 +107,8 @@ struct SettingsReader {
         return Secret(text, origin: "environment variable \(variable)")
     }
 
-    /// The name of the node that `[this_node]` configures; nil if the process has none, or an invalid one.
+    /// The name of the node that `[this_node]` configures, from `CARILLON_NAME`. Returns nil if that is unset, and
+    /// also, after reporting an error, if it is invalid.
     mutating func nodeName() -> String? {
         variables["CARILLON_NAME"] = "this_node"
         guard let name = environment["CARILLON_NAME"], !name.isEmpty else { return nil }
@@ -167,20 +170,20 @@ struct SettingsReader {
         }
     }
 
-    /// Makes a relative path relative to the directory of the file.
+    /// If `field` holds a relative path, prepends the directory of the configuration file to it.
     private func resolve<Section>(_ field: Field<Section>, _ section: inout Section) {
         guard case .path = field.type, case .text(let path) = field.get(section), !path.isEmpty, !path.hasPrefix("/")
         else { return }
         field.set(&section, .text(directory + path))
     }
 
-    /// Reports a problem at a key or section read before.
+    /// Records an error at the place where the setting or section named `key` got its value.
     mutating func report(_ code: Code, _ detail: String, at key: String) {
         let origin = origins[key] ?? (file, SourcePosition())
         problems.append(Problem(position: origin.position, fault: Fault(code, detail, at: origin.place)))
     }
 
-    /// Whether a key or section was written or overridden.
+    /// Whether the setting or section named `key` was given explicitly, in the file or by an environment variable.
     func knows(_ key: String) -> Bool { origins[key] != nil }
 
     /// Reports a problem at a position of the file.
@@ -188,7 +191,7 @@ struct SettingsReader {
         problems.append(Problem(position: position, fault: Fault(code, detail, at: place(position))))
     }
 
-    /// Adds a warning at a key read before.
+    /// Records a warning at the place where the setting or section named `key` got its value.
     mutating func warn(_ code: Code, _ detail: String, at key: String) {
         warnings.append(Fault(code, detail, at: origins[key]?.place ?? file))
     }

@@ -1,7 +1,7 @@
 /// Detects changes to files that a node has read, to tell the operator what a restart or a reload would apply.
 public struct StartFiles: Sendable {
     private struct File {
-        /// The setting that names it.
+        /// The name of the setting that holds the file's path, such as `app.cricket.key_file`.
         let key: String
         /// Candidate paths; the first readable one is used.
         let paths: [String]
@@ -56,7 +56,8 @@ public struct StartFiles: Sendable {
         files = found
     }
 
-    /// Returns a copy with the hashes of `former` for the settings in `keys`, whose files the node has not reloaded.
+    /// Returns a copy in which the settings named in `keys` have their file hashes from `former`. It is used for files
+    /// that a reload did not apply, so that `changed()` still reports them.
     public func keeping(_ keys: [String], of former: StartFiles) -> StartFiles {
         var kept = self
         kept.files = files.filter { !keys.contains($0.key) } + former.files.filter { keys.contains($0.key) }

@@ -1,4 +1,4 @@
-/// The names of environment variables that override keys.
+/// The names of the environment variables that override settings.
 enum Variables {
     static let prefix = "CARILLON_"
 

@@ -1,5 +1,5 @@
 extension SectionDescription {
-    /// Every section there is, in the order of the reference and of the default file.
+    /// Every section of the configuration file, in the order of the settings reference and of `config default`.
     static let all: [SectionDescription] = [
         .plain(
             "cluster", ClusterSettings(), "Settings shared by all nodes.",
@@ -68,7 +68,7 @@ extension SectionDescription {
         .plain("simulator", SimulatorSettings(), "The APNs simulator, `carillon apns-simulator`."),
         .plain("demo", DemoSettings(), "The size of `carillon demo`."),
     ]
-    /// The default file's values for a node on loopback; `number` counts from 1.
+    /// The example settings that `carillon config default` prints for the node `n<number>`; `number` counts from 1.
     static func nodeExample(_ number: Int) -> [String: FieldValue] {
         let zones = Array("abcdefghi")
         return [

@@ -1,42 +1,42 @@
-/// One key as the reference, the default file and `config explain` show it.
+/// One setting as Docs/Reference/Configuration.md, `config default` and `config explain` describe it.
 struct KeyDescription: Sendable {
     let name: String
     let type: FieldType
     let meaning: String
     let required: Bool
-    /// The default.
+    /// The setting's default value.
     let fallback: FieldValue
 
-    /// The key's type and its default, as shown in parentheses.
+    /// The setting's type and default as text, such as `integer, 1 to 64; default 10`.
     var rule: String {
         required ? "\(type.description); required" : "\(type.description); default \(literal(fallback))"
     }
 }
 
-/// One section as the reference and the default file show it.
+/// One section of the configuration file as the settings reference and `carillon config default` describe it.
 struct SectionDescription: Sendable {
-    /// How the default file shows it.
+    /// How `carillon config default` prints a section.
     enum Style: Sendable {
-        /// Every key with its explanation.
+        /// Each setting is printed with its explanation.
         case explained
-        /// Keys without explanations, because the named section explains the same keys.
+        /// The settings are printed without explanations, with a pointer to the named section, which explains them.
         case like(String)
-        /// Like `like`, but commented out, because the defaults rarely need changing.
+        /// As in `.like`, but the lines are commented out, because the defaults rarely need changing.
         case commented(like: String)
     }
 
-    /// `delivery`, `budget.app`, or `node.NAME` when there can be several.
+    /// The section's header without brackets: `delivery`, `budget.app`, or `node.NAME` when there can be several.
     let path: String
     let summary: String
     let keys: [KeyDescription]
     let style: Style
-    /// The name that the default file uses for a section of which there can be several.
+    /// The name that `carillon config default` puts in place of `NAME` in `path`, such as `n1`.
     var example = ""
-    /// What the default file writes where it differs from the defaults.
+    /// The example values that `carillon config default` prints instead of the defaults, by setting name.
     var values: [String: FieldValue] = [:]
     var isNamed: Bool { path.hasSuffix(".NAME") }
 
-    /// The header in the default file.
+    /// The section's header as `carillon config default` prints it, such as `node.n1` for `node.NAME`.
     var examplePath: String { isNamed ? path.dropLast(4) + example : path }
 
     static func plain<Section: SettingsSection>(
@@ -65,7 +65,7 @@ struct SectionDescription: Sendable {
         if roots.last != String(root) { roots.append(String(root)) }
     }
 
-    /// The only section that has a key of this name; nil when none or several have it.
+    /// The path of the only section that has a setting named `key`; nil if none or several have one.
     static func home(of key: String) -> String? {
         let homes = all.filter { $0.keys.contains { $0.name == key } }
         return homes.count == 1 ? homes[0].path : nil

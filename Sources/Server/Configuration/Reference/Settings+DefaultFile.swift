@@ -5,7 +5,8 @@ extension Settings {
     /// A working configuration with every setting and its description, as `config default` prints it.
     public static let defaultFile = defaultFile(nodes: 3)
 
-    /// The same for 1 to 9 nodes on loopback, `n1` and so on.
+    /// A working configuration file with every setting, for `count` nodes on loopback named `n1`, `n2` and so on.
+    /// `count` is clamped to 1…9.
     public static func defaultFile(nodes count: Int) -> String {
         let names = (1...min(max(count, 1), defaultNodesMax)).map { "n\($0)" }
         var text = opening(names)

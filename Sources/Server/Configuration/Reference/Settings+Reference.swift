@@ -1,7 +1,8 @@
 public import Codes
 
 extension Settings {
-    /// Docs/Reference/Configuration.md, made from the table that also checks the file.
+    /// The text of Docs/Reference/Configuration.md, generated from the `Field` declarations that also validate
+    /// settings.
     public static let reference: String = {
         var text = referenceOpening
         for section in SectionDescription.all { text += "\n" + rendered(section) }
@@ -37,7 +38,8 @@ extension Settings {
         return text
     }
 
-    /// What a key or section means: `delivery.connections`, `node.n1.producers`, `budget.app`.
+    /// Returns the help text of `carillon config explain` for a setting or section, such as `delivery.connections` or
+    /// `budget.app`. Fails with `unknown-setting` if there is no such name.
     public static func explain(_ key: String) -> Result<String, Fault> {
         for section in SectionDescription.all {
             if matches(section, key) { return .success(explained(section)) }

@@ -22,39 +22,42 @@ public struct AppSettings: Sendable, Hashable {
     public var teamID = ""
     /// Apple's key ID, `kid` of the provider token.
     public var keyID = ""
-    /// The key's file, PKCS 8 in PEM. Empty when `key` is set.
+    /// The path of the APNs signing key (.p8), PKCS 8 in PEM. Empty when `key` is set.
     public var keyFile = ""
-    /// The key itself, from `CARILLON_APP_NAME_KEY`.
+    /// The text of the APNs signing key, from `CARILLON_APP_NAME_KEY`; nil if `keyFile` is used.
     public var key: Secret?
-    /// The ID, file and variable of the key for the other environment; empty if one key serves both.
+    /// The ID, path and text of a second APNs key, for sandbox tokens of a production app or the reverse. All are empty
+    /// or nil if one key serves both environments.
     package var otherKeyID: String = ""
     package var otherKeyFile: String = ""
     package var otherKey: Secret?
-    /// The Firebase service account's file and variable; empty if the app does not send to Android.
+    /// The Firebase service account's JSON key: its path, or its text from an environment variable. Neither is set if
+    /// the app does not send to Android.
     package var fcmKeyFile: String = ""
     package var fcmKey: Secret?
     package var sendsToAndroid: Bool { fcmKey != nil || !fcmKeyFile.isEmpty }
-    /// The quota of its Firebase project.
+    /// The quota of the app's Firebase project, in messages per minute.
     package var fcmPerMinute: Int = 600_000
-    /// The path of the schema of the app's types. If it is empty, events are not checked against types.
+    /// The path of the file from `carillon schema` that describes the app's Swift types. If it is empty, payloads are
+    /// not checked against them.
     public var schemaFile = ""
     /// Rules that choose an event's type in the schema: `*`, `NAME` or `PREFIX=NAME`. The first match wins.
     public var attributesTypes = ["*"]
     /// Seconds from an event to its default `stale-date`; 0: none.
     public var staleAfterSeconds: Int = 0
-    /// Seconds from an end to its default `dismissal-date`; 0: immediately; -1: none.
+    /// Seconds from an end event to its default `dismissal-date`. 0 dismisses immediately, and -1 adds no such date.
     public var dismissAfterSeconds: Int = -1
-    /// Seconds without an event after which an instance is ended; 0: never.
+    /// Seconds without an event after which Carillon ends an activity or channel; 0: never.
     public var endAfterIdleSeconds: Int = 0
-    /// Seconds for which APNs stores a start; 0: as long as other events.
+    /// Seconds for which APNs stores a start for an offline phone; 0 uses the 8 hours of other events.
     public var startExpirationSeconds: Int = 0
     /// The keys that verify the JWTs of phones, as `ALGORITHM=FILE`.
     package var phoneKeys: [String] = []
-    /// Whether starts get `attributes.carillon`.
+    /// Whether each start's attributes get a `carillon` object with the activity's name, instance and generation.
     public var identifyCards: Bool = false
-    /// A string attribute that also gets the card's identity; empty: none.
+    /// The name of a string attribute of each start to which the card's identity is also appended; empty for none.
     package var cardAttribute: String = ""
-    /// Whether `identifyCards` is set or implied.
+    /// Whether `identifyCards` is set, or implied by renewal, `cardAttribute` or sending to Android.
     package var tracksCards: Bool {
         identifyCards || renewAfterMilliseconds > 0 || !cardAttribute.isEmpty || sendsToAndroid
     }
@@ -64,13 +67,14 @@ public struct AppSettings: Sendable, Hashable {
     public var exclusiveChannels = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
     public var deleteChannelsAfterMilliseconds = 0
-    /// The app's own cluster ceiling in requests per second; 0: that of `[budget.app]`.
+    /// The most pushes per second for this app from all nodes together; 0 uses the value in `[budget.app]`.
     public var clusterPerSecond: Double = 0
 
     /// Creates the default settings.
     public init() {}
 
-    /// The four lifecycle settings; empty if all are off.
+    /// The values of `stale_after_s`, `dismiss_after_s`, `end_after_idle_s` and `start_expiration_s`; empty if all four
+    /// have their defaults.
     package var lifecycleValues: [Int] {
         let values: [Int] = [staleAfterSeconds, dismissAfterSeconds, endAfterIdleSeconds, startExpirationSeconds]
         return values == [0, -1, 0, 0] ? [] : values

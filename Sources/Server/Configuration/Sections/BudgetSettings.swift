@@ -1,14 +1,14 @@
-/// `[budget.…]`: one kind of token bucket.
+/// `[budget.…]`: one rate limit on pushes, implemented as a token bucket.
 public struct BudgetSettings: Sendable, Hashable {
-    /// The refill rate, in tokens per second.
+    /// The sustained number of requests per second from each node: the token bucket's refill rate.
     public var perSecond = 1.0
-    /// The capacity of the bucket.
+    /// The most requests that can be sent at once after an idle period: the token bucket's capacity.
     public var burst = 10.0
     /// Share of the burst, in percent, that only `end` and important events may use; the same for all budgets.
     public var reservePercent = 20
     /// The most requests per second of each app from all nodes together; 0 for no ceiling.
     public var clusterPerSecond: Double = 0
-    /// Events of priority 10 per key and hour, beyond which plain updates go at 5; 0 for no limit.
+    /// The priority-10 events that a key may send per hour before its plain updates drop to priority 5; 0: no limit.
     public var priority10PerHour: Int = 0
 
     /// Creates the default settings.
@@ -43,24 +43,24 @@ extension BudgetSettings: SettingsSection {
             """),
     ]
 
-    /// The keys of a channel budget, which takes `reserve_percent` from the app budget.
+    /// The settings of a `[budget.channel_…]` section. It has no `reserve_percent`, and uses that of `[budget.app]`.
     static let channelFields = fields.filter { $0.name == "per_second" || $0.name == "burst" }
 }
 
 extension Settings {
-    /// An app's cluster ceiling in requests per second; 0 if it has none.
+    /// The most pushes per second that all nodes together may send for `app`; 0 if there is no such limit.
     public func clusterPerSecond(of app: AppSettings) -> Double {
         app.clusterPerSecond > 0 ? app.clusterPerSecond : budgets.app.clusterPerSecond
     }
 }
 
-/// The three kinds of budget. A request needs a token from each budget that applies to it.
+/// The three kinds of rate limit on pushes. A request is sent only if every budget that applies to it has room.
 public struct Budgets: Sendable, Hashable {
-    /// All requests of one app.
+    /// The rate limit for all pushes of one app.
     public var app = BudgetSettings(perSecond: 1_000_000, burst: 10_000, reservePercent: 20)
-    /// Broadcasts of one channel that stores its most recent message.
+    /// The rate limit for the broadcasts of one channel whose most recent message APNs stores.
     public var channelStored = BudgetSettings(perSecond: 1, burst: 10, reservePercent: 20)
-    /// Broadcasts of one channel that stores nothing.
+    /// The rate limit for the broadcasts of one channel whose messages APNs does not store.
     public var channelUnstored = BudgetSettings(perSecond: 2, burst: 20, reservePercent: 20)
 
     /// Creates the default settings.

@@ -26,7 +26,8 @@ public struct ClusterSettings: Sendable, Hashable {
     /// Creates the default settings.
     public init() {}
 
-    /// The seeds without a name, at which any node may respond.
+    /// The entries of `seeds` that have no `NAME=`. Any node may respond at such an endpoint, as behind a load
+    /// balancer.
     public var unnamedSeeds: [Endpoint] { seeds.compactMap { Endpoint($0) } }
 
     /// The named seeds, parsed into name and control endpoint.

@@ -2,7 +2,7 @@
 public struct DeliverySettings: Sendable, Hashable {
     /// Threads that talk to APNs.
     public var loops = 1
-    /// The maximum number of connections in one pool.
+    /// The maximum number of HTTP/2 connections to APNs in one `ConnectionPool`.
     public var connections = 10
     /// The maximum number of requests in flight on one connection. A lower limit from APNs takes precedence.
     public var streamsMax = 1000
@@ -14,7 +14,8 @@ public struct DeliverySettings: Sendable, Hashable {
     public var keyIntervalMilliseconds = 1_000
     /// The window in milliseconds for batching a steady stream of events; 0 turns batching off.
     public var gatherMilliseconds = 10
-    /// Milliseconds after a start within which its update token should be registered.
+    /// Milliseconds after a start within which the app should register the card's update token. After that, the token
+    /// is reported as missing.
     public var startTokenWaitMilliseconds = 900_000
     /// How long a start waits for a device's push-to-start token, in milliseconds.
     public var lateStartMilliseconds: Int = 900_000

@@ -1,8 +1,8 @@
 /// `[demo]`: the size of `carillon demo`.
 public struct DemoSettings: Sendable, Hashable {
-    /// Devices that follow the channel.
+    /// The number of simulated phones that get the match through a broadcast channel.
     public var channelDevices = 3_000
-    /// Devices that hold a token.
+    /// The number of simulated phones that get the match through an update token of their own.
     public var tokenDevices = 300
     /// Share of the devices that are offline for a while, in percent.
     public var offlinePercent = 10

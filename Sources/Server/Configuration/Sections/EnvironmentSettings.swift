@@ -1,18 +1,18 @@
 /// `[environment.…]`: how to reach APNs in one environment.
 public struct EnvironmentSettings: Sendable, Hashable {
-    /// Host of device pushes.
+    /// The APNs host for pushes to device tokens.
     public var sendHost = ""
     /// Port of device pushes and broadcasts.
     public var sendPort = 443
     /// Host of broadcasts; empty: `sendHost`.
     public var broadcastHost = ""
-    /// Host of channel management.
+    /// The APNs host for creating, listing and deleting channels.
     public var manageHost = ""
     /// Port of channel management.
     public var managePort = 443
-    /// Trusted authorities in PEM; empty: those of the system.
+    /// The path of a PEM file with the trusted CA certificates; empty to use the system's trust store.
     public var caFile = ""
-    /// The name that the server's certificate must carry; empty: the host's.
+    /// The name that the server's certificate must carry; empty to expect the name of the host being connected to.
     public var serverName = ""
 
     /// Creates settings without hosts. Use `preset` for working ones.

@@ -1,6 +1,6 @@
 /// `[keys]`: where certificates are stored.
 public struct KeySettings: Sendable, Hashable {
-    /// What a certificate allows.
+    /// The role of a certificate's holder, which decides what it may do.
     public enum Role: String, Sendable, CaseIterable {
         /// Publishes events.
         case producer

@@ -8,7 +8,7 @@ public struct LimitSettings: Sendable, Hashable {
     public var updateTokens = 3_000_000
     /// The maximum number of push-to-start and notification tokens.
     public var deviceTokens = 5_000_000
-    /// The maximum number of start records of topic audiences on a node.
+    /// The maximum number of start records that a node keeps for starts to topics: one for each device and activity.
     public var topicStarts: Int = 20_000_000
     /// The maximum number of starts per hour from one producer to one device.
     public var startsPerDeviceHour = 10
@@ -20,7 +20,7 @@ public struct LimitSettings: Sendable, Hashable {
     public var frameBytes = 65_536
     /// The maximum number of write batches that wait for the disk.
     public var storeQueue = 16_384
-    /// The capacity of one APNs loop's mailbox.
+    /// The maximum number of pushes queued for one APNs thread.
     public var dispatchQueue = 65_536
     /// The maximum number of receipts queued for one producer.
     public var receiptsPerProducer = 10_000
@@ -28,7 +28,7 @@ public struct LimitSettings: Sendable, Hashable {
     public var httpConnections = 1_000
     /// The maximum number of HTTP connections from one address.
     public var httpConnectionsPerAddress = 500
-    /// The limits of one device on the phone listener.
+    /// What one device may do at a node's phone listener: requests per minute, and new update tokens per day.
     package var phoneRequestsPerMinute: Int = 120
     package var phoneTokensPerDay: Int = 200
 

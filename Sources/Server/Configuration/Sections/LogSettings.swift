@@ -22,7 +22,7 @@ public struct LogSettings: Sendable, Hashable {
         case auto
         /// One JSON object a line.
         case json
-        /// For people.
+        /// Plain text for people to read.
         case text
     }
 

@@ -2,11 +2,12 @@
 public struct MembershipSettings: Sendable, Hashable {
     /// Milliseconds between two probes of a node.
     public var probeMilliseconds = 500
-    /// Milliseconds that a probe waits before others are asked to probe too.
+    /// Milliseconds that a node waits for the ack of its direct probe before it asks other nodes to probe the target.
     public var ackTimeoutMilliseconds = 250
-    /// How many other members are asked to probe.
+    /// How many other nodes are asked to probe a node that has not answered a direct probe.
     public var indirectProbes = 3
-    /// The minimum suspicion timeout, in probe intervals for each power of ten of members.
+    /// Scales the minimum time for which a node is suspected before it is declared dead. That time is this factor,
+    /// times the probe interval, times the number of digits in the node count.
     public var suspicionFactor = 6
     /// The maximum suspicion timeout, as a multiple of the minimum.
     public var suspicionMaxFactor = 3

@@ -2,7 +2,7 @@ internal import Loops
 
 /// `[network]`: the outbound proxy toward APNs, and reverse proxies in front of the HTTP API.
 package struct NetworkSettings: Sendable, Hashable {
-    /// The `proxy` key. `ProxySelection` removes the credentials from it.
+    /// The text of the `proxy` setting. `ProxySelection` removes the credentials from it.
     var proxyText: String = ""
     var proxyFromEnvironment: Bool = false
     var noProxy: [String] = []
@@ -11,13 +11,13 @@ package struct NetworkSettings: Sendable, Hashable {
     /// The outbound proxy, from the setting or the environment.
     var proxy: ProxyURL?
     var bypass: ProxyBypass = ProxyBypass([])
-    /// The variable that would apply if `proxy_from_environment` were on.
+    /// `HTTPS_PROXY` or `https_proxy`, if that variable is ignored only because `proxy_from_environment` is off.
     var ignoredVariable: String?
 
     /// The proxy for an APNs endpoint; nil to connect directly.
     package func proxy(host: String, port: Int) -> ProxyURL? { bypass.contains(host: host, port: port) ? nil : proxy }
 
-    /// Advice for a process whose proxy variable has no effect.
+    /// A hint to turn on `proxy_from_environment` if `HTTPS_PROXY` is set but ignored; otherwise nil.
     package var ignoredProxyHint: String? {
         ignoredVariable.map { "\($0) is ignored. To use it, set network.proxy_from_environment = true." }
     }

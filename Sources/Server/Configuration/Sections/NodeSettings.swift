@@ -4,15 +4,15 @@ public struct NodeSettings: Sendable, Hashable {
     public var name = ""
     /// Endpoint that the producers' socket binds.
     public var producers = "tcp://127.0.0.1:7701"
-    /// Endpoint that the control plane of the mesh binds: membership, coordinator, leases. Empty: a cluster of one.
+    /// The ZeroMQ endpoint for membership, elections and leases between nodes. May be empty in a one-node cluster.
     public var control = ""
-    /// Endpoint that the data plane of the mesh binds: replication and forwarded events. Empty: a cluster of one.
+    /// The ZeroMQ endpoint for replication and forwarded events between nodes. May be empty in a one-node cluster.
     public var data = ""
     /// Endpoint that the HTTP interface binds; empty: there is none.
     public var http = ""
     /// Certificate chain of the HTTP interface, PEM; empty: without TLS.
     public var httpCertificateFile = ""
-    /// The private key of the HTTP certificate.
+    /// The path of the private key for `httpCertificateFile`.
     public var httpKeyFile = ""
     /// Allows HTTP without TLS on an endpoint that other machines can reach.
     public var httpUnencryptedForEveryone = false
@@ -21,17 +21,17 @@ public struct NodeSettings: Sendable, Hashable {
     package var phonesCertificateFile: String = ""
     package var phonesKeyFile: String = ""
     package var phonesUnencryptedForEveryone: Bool = false
-    /// Endpoint that probes and metrics bind; empty: there are none.
+    /// The endpoint that serves /live, /ready, /health and /metrics; empty if they are off.
     public var probes = ""
     /// Host under which others reach this node; empty: the host of the bound endpoints.
     public var advertiseHost = ""
     /// Directory of the node's database.
     public var dataDirectory = "data/n1"
-    /// Failure domain; empty when there is only one.
+    /// The node's failure domain, such as a rack or availability zone; empty if none is configured.
     public var zone = ""
-    /// Share of the keys relative to other nodes, in per cent.
+    /// The node's share of the shards, relative to the weights of the other nodes. 0 assigns it none.
     public var weight = 100
-    /// The node's secret certificate; empty: by convention in `[keys] directory`.
+    /// The path of the node's secret certificate; empty to use `node/NAME.key_secret` in `keys.directory`.
     public var secretKeyFile = ""
     /// How long the node keeps serving after SIGTERM while it reports that it is not ready.
     public var shutdownDelayMilliseconds: Int = 0
@@ -48,7 +48,8 @@ public struct NodeSettings: Sendable, Hashable {
     /// Where remote callers reach the node over HTTP; nil if unset, or a wildcard without `advertiseHost`.
     public var advertisedHTTP: Endpoint? { advertised(http) }
 
-    /// The endpoint at which others reach a socket bound to `bound`.
+    /// The endpoint at which others reach a socket bound to `bound`. Nil if `bound` is not an endpoint, or is a
+    /// wildcard and `advertiseHost` is empty.
     func advertised(_ bound: String) -> Endpoint? {
         guard let endpoint = Endpoint(bound) else { return nil }
         if !advertiseHost.isEmpty { return endpoint.at(advertiseHost) }

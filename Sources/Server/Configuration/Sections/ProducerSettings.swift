@@ -2,15 +2,17 @@
 public struct ProducerSettings: Sendable, Hashable {
     /// The certificate's name.
     public var name = ""
-    /// Apps it may publish to; `*` for all.
+    /// The apps that the producer may publish to; `*` for all.
     public var apps: [String] = []
-    /// Prefixes of the names it may use; an empty prefix allows all.
+    /// Prefixes of the activity and channel names that the producer may publish to; an empty prefix allows all.
     public var prefixes: [String] = []
-    /// Prefixes of the user IDs whose push-to-start and ordinary tokens it may register; an empty prefix allows all.
+    /// Prefixes of the user IDs whose push-to-start and notification tokens the producer may register; an empty prefix
+    /// allows all.
     public var devices: [String] = []
-    /// Prefixes of the user IDs on whose devices it may start activities; an empty prefix allows all.
+    /// Prefixes of the user IDs on whose devices the producer may start activities; an empty prefix allows all.
     public var starts: [String] = []
-    /// Prefixes of the topics it may use. If nil, `devices` and `starts` extend to all topics if they allow all users.
+    /// Prefixes of the topics that the producer may use; nil if the setting is absent. In that case an empty prefix in
+    /// `devices` allows following and listing all topics, and one in `starts` allows starting them.
     public var topics: [String]?
     /// Whether publishing to an unknown channel creates that channel.
     public var makesChannels = false
@@ -115,8 +117,8 @@ extension ProducerSettings: NamedSection {
     ]
 }
 
-/// One producer's resource limits on a node, summed over all its connections and credentials. Other roles get
-/// `operators`.
+/// One producer's resource limits on a node, summed over all its connections and credentials. Admins, readers and nodes
+/// get `ProducerLimits.operators` instead.
 public struct ProducerLimits: Sendable, Hashable {
     /// The maximum number of ZeroMQ connections.
     public var connections = 64
@@ -145,7 +147,7 @@ public struct ProducerLimits: Sendable, Hashable {
     public static let operators: ProducerLimits = {
         var limits = ProducerLimits()
         limits.connectionsPerMinute = 120
-        // This rate also bounds their status queries, which cost far more than a line of a batch.
+        // Lower than a producer's rate, because a status query costs far more than an item of a batch.
         limits.requestsPerSecond = 50_000
         return limits
     }()
@@ -163,7 +165,7 @@ public struct ProducerLimits: Sendable, Hashable {
 public struct AdminSettings: Sendable, Hashable {
     /// The certificate's name.
     public var name = ""
-    /// Apps whose channels it may create and delete; `*` for all.
+    /// The apps whose channels the admin may create and delete; `*` for all.
     public var apps: [String] = ["*"]
 
     /// Creates the default settings.
@@ -184,7 +186,7 @@ public struct ReaderSettings: Sendable, Hashable {
     public var name = ""
     /// Whether the reader may see payloads.
     public var payloads = false
-    /// Whether it may run `carillon export`.
+    /// Whether the reader may run `carillon export`.
     public var export: Bool = false
 
     /// Creates the default settings.

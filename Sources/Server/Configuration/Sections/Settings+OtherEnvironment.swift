@@ -1,7 +1,8 @@
-/// Decides where an app's tokens of the other APNs environment are sent.
+/// Decides where to send the sandbox tokens of a production app, and the production tokens of a sandbox app.
 extension Settings {
-    /// The app's settings for its other environment; nil if all its tokens go to its own endpoint. A token is sent to
-    /// one of Apple's hosts only if the app's own environment also uses one.
+    /// A copy of `app` with sandbox and production swapped, and with its second APNs key if it has one. Nil for a
+    /// simulator app, and if the swap would lead from a host that is not Apple's to one that is. All the app's tokens
+    /// then go to its own environment.
     package func inOtherEnvironment(_ app: AppSettings) -> AppSettings? {
         guard app.environment != .simulator else { return nil }
         var other: AppSettings = app

@@ -1,6 +1,7 @@
 /// `[simulator]`: `carillon apns-simulator`.
 public struct SimulatorSettings: Sendable, Hashable {
-    /// What a device does with a timestamp equal to the one it shows (Docs/APNs.md 4.3: unknown).
+    /// What a simulated phone does with an update whose timestamp equals that of its current state. Apple does not
+    /// document this (Docs/APNs.md 4.3).
     public enum TimestampReading: String, Sendable, CaseIterable {
         /// The device shows an update only if its timestamp is larger.
         case strict
@@ -8,21 +9,21 @@ public struct SimulatorSettings: Sendable, Hashable {
         case equal
     }
 
-    /// Address that it binds.
+    /// The address on which the simulator listens.
     public var host = "127.0.0.1"
     /// Port of device pushes and broadcasts.
     public var sendPort = 7_443
     /// Port of channel management.
     public var managePort = 7_444
-    /// Unix socket of its control endpoint.
+    /// The path of the Unix socket on which the simulator takes commands.
     public var controlSocket = "data/simulator/control.sock"
-    /// Directory of its certificate authority and provider keys.
+    /// The directory of the simulator's CA certificate and APNs signing keys.
     public var credentialsDirectory = "data/simulator"
     /// Milliseconds between a request and its response.
     public var responseDelayMilliseconds = 50
-    /// What a device does with an equal timestamp.
+    /// Whether a simulated phone shows an update whose timestamp equals that of its current state.
     public var timestampReading = TimestampReading.strict
-    /// Seconds by which a timestamp may lie in the past and still be shown; 0: any.
+    /// The age in seconds above which a simulated phone ignores an update's timestamp; 0 turns the check off.
     public var pastLimitSeconds = 0
     /// The maximum number of simulated devices.
     public var devices = 200_000

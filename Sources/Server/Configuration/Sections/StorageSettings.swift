@@ -6,7 +6,7 @@ public struct StorageSettings: Sendable, Hashable {
     public var activityKeepMilliseconds = 43_200_000
     /// Milliseconds for which the tombstones of deleted rows are kept for offline replicas.
     public var tombstoneKeepMilliseconds = 600_000
-    /// Milliseconds between the rewrites of the database that follow an erasure.
+    /// The minimum interval in milliseconds between the database rewrites that remove the bytes of erased users.
     public var eraseIntervalMilliseconds: Int = 600_000
 
     /// Creates the default settings.

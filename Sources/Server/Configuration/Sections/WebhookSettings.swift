@@ -15,7 +15,7 @@ package struct WebhookSettings: Sendable, Hashable {
     private static let keyBytesMin: Int = 24
 
     package var name: String = ""
-    /// May hold credentials, so no message quotes it.
+    /// The receiver's HTTP or HTTPS URL. It may hold credentials, so errors and logs never quote it.
     package var url: String = ""
     package var caFile: String = ""
     package var timeoutMilliseconds: Int = 15_000
@@ -34,7 +34,8 @@ package struct WebhookSettings: Sendable, Hashable {
         return network.proxy(host: host, port: port)
     }
 
-    /// Reads the signing keys, and checks that `ca_file` is readable. Only nodes need these, so parsing does not check.
+    /// Returns the decoded signing secrets, and checks that `ca_file` is readable. `Settings.load` does neither,
+    /// because only a running node needs these files.
     package func loadKeys() throws(Fault) -> [[UInt8]] {
         guard secret != nil || !secretFile.isEmpty else {
             throw Fault(.settingMissing, "[webhook.\(name)] has no secret_file, and \(secretVariable) is not set")
@@ -55,7 +56,7 @@ package struct WebhookSettings: Sendable, Hashable {
 
     private var secretVariable: String { Variables.name(of: "webhook.\(name).secret") }
 
-    /// Nil if `url` is not an HTTP or HTTPS URL.
+    /// The host and port of `url`; nil if it is not an HTTP or HTTPS URL.
     private var address: (host: String, port: Int)? {
         guard let scheme = ["https://", "http://"].first(where: { url.lowercased().hasPrefix($0) }),
             url.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
@@ -66,7 +67,7 @@ package struct WebhookSettings: Sendable, Hashable {
         return (String(parts.host), Int(parts.port ?? (scheme == "https://" ? 443 : 80)))
     }
 
-    /// Reads and checks the sections, and returns those that have a URL.
+    /// Reads and validates all `[webhook.NAME]` sections, and returns those that have a URL.
     static func readAll(_ entry: TomlEntry?, _ reader: inout SettingsReader) -> [WebhookSettings] {
         var all: [WebhookSettings] = reader.readAll("webhook", entry)
         for index in all.indices { all[index].secret = reader.secret("webhook.\(all[index].name).secret") }
@@ -78,7 +79,7 @@ package struct WebhookSettings: Sendable, Hashable {
         return all
     }
 
-    /// The error for a setting whose value is a signing secret; nil for other values.
+    /// Returns an error if `value` looks like a webhook signing secret (`whsec_…`), which no setting may hold.
     static func misplacedSecret(in value: String) -> Fault? {
         guard value.hasPrefix(secretPrefix), value.count >= secretPrefix.count + keyBytesMin * 4 / 3 else { return nil }
         let advice: String = "give the path of its file in secret_file, or put it in CARILLON_WEBHOOK_NAME_SECRET"

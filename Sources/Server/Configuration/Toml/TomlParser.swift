@@ -7,7 +7,7 @@ enum TomlParser {
     static func parse(_ input: [UInt8], file: String) -> Result<TomlNode, Fault> {
         let saved = SavedText(input)
         let bytes: [UInt8] = saved.bytes
-        // The C++ parser accepts invalid UTF-8 that it cannot print later, so reject it here.
+        // toml++ accepts invalid UTF-8 that it cannot print later, so reject it here.
         if let line = saved.firstInvalidLine {
             return .failure(Fault(.configurationSyntax, "line \(line) is not UTF-8; save the file as UTF-8", at: file))
         }
@@ -19,7 +19,7 @@ enum TomlParser {
         var error = crl_toml_error()
         let outcome = bytes.withUnsafeBytes { raw in
             withUnsafeMutablePointer(to: &builder) { builder in
-                // An empty buffer has no address; the parser still wants one.
+                // An empty file has no buffer address to pass, so it is not parsed and becomes an empty table below.
                 raw.baseAddress.map { text in
                     crl_toml_parse(
                         text.assumingMemoryBound(to: CChar.self), raw.count, tomlVisit,
@@ -39,7 +39,7 @@ enum TomlParser {
         let place = error.line == 0 ? file : "\(file):\(error.line):\(error.column)"
         let lines: [ArraySlice<UInt8>] = text.bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
         let line = String(decoding: lines.prefix(Int(error.line)).last ?? [], as: UTF8.self)
-        // The parser's message quotes the input.
+        // The parser's message quotes the input, so it must not be shown for a line that holds a secret.
         if let kind = line.contains("PRIVATE KEY-") ? .privateKey : SecretKind(in: line) {
             return kind.misplaced(at: place)
         }

@@ -39,7 +39,7 @@ struct TomlPaths {
         while position < bytes.count, bytes[position] != UInt8(ascii: "\n") { position += 1 }
     }
 
-    /// The number of consecutive quotes at the current position, three at most.
+    /// How many `quote` characters in a row begin at the current position, counting no further than three.
     private func quotes(_ quote: UInt8) -> Int { bytes[position...].prefix(3).prefix { $0 == quote }.count }
 
     private mutating func skipString() {

@@ -9,8 +9,8 @@ internal import Messaging
 final class AuditLog: Sendable {
     private let log: Logger
     private let pace = Lock(AuditPace())
-    /// Aborted handshakes, as from health checks and port scans, have their own rate limit, so that they neither cause
-    /// warnings nor suppress any.
+    /// A separate rate limit for the lines about aborted handshakes, as from health checks and port scans, so that they
+    /// cannot crowd out warnings about refused connections.
     private let brokenOffPace = Lock(AuditPace())
 
     init(_ log: Logger) { self.log = log.with("audit") }
@@ -46,8 +46,8 @@ final class AuditLog: Sendable {
     func refused(_ fault: Fault, from address: String) {
         let now: Int64 = Clock.bootMilliseconds()
         let leftOut = pace.withLock { pace in
-            // Each phone has its own address and uses its JWT until it is refused, so these lines are limited by reason
-            // instead of by address.
+            // Many phones, each with its own address, keep using a JWT until it is refused. Lines about invalid JWTs
+            // are therefore rate-limited by reason instead of by address.
             fault.code == .phoneTokenInvalid
                 ? pace.take("phones: \(fault.detail)", .stranger, perMinute: 1, now: now)
                 : pace.takeRefusal(of: fault.code.slug, from: address, now: now)
@@ -118,7 +118,7 @@ final class AuditLog: Sendable {
 }
 
 extension LogValue {
-    /// `ok`, or the reason for the refusal.
+    /// The value of an audit line's `result` field: `refusal`, or `ok` if that is nil.
     static func result(_ refusal: String?) -> LogValue { .string(refusal ?? "ok") }
 }
 

@@ -16,7 +16,8 @@ struct AuditPace {
         case named
         /// An unauthenticated caller, known by address.
         case stranger
-        /// A node that forwards commands. It could invent callers' names, so it must not use up their allowance.
+        /// A node that forwards commands. Its lines count against the node, because it could invent callers' names and
+        /// use up their allowance.
         case node
         /// A command that its client repeats until it succeeds.
         case retry
@@ -30,18 +31,19 @@ struct AuditPace {
 
     /// The most sources tracked per kind; further sources share one allowance.
     static let accountsMax = 4096
-    /// Lines about refused connections from one address, in a minute.
+    /// The most audit lines per minute about refused connections from one address.
     static let refusalsPerMinute = 10
-    /// Lines about the sessions of one caller, in a minute.
+    /// The most audit lines per minute about the sessions of one caller.
     static let sessionsPerMinute = 60
-    /// Lines about the forbidden commands of one caller, or the commands that one node forwards, in a minute.
+    /// The most audit lines per minute about one caller's forbidden commands, or the commands that one node forwards.
     static let commandsPerMinute = 1000
     /// A source is forgotten after this many milliseconds without a line.
     static let quietMilliseconds: Int64 = 60_000
 
     private var accounts: [Kind: [String: Account]] = [:]
 
-    /// Returns nil if the line must be suppressed, otherwise the number of lines suppressed before it.
+    /// Counts one audit line against the limit of `source`. Returns nil if the line must be suppressed, otherwise the
+    /// number of that source's lines that were suppressed since its last logged one.
     mutating func take(_ source: String, _ kind: Kind = .named, perMinute: Int, now: Int64) -> Int? {
         let source = isTracked(source, kind) ? source : ""
         var account =
@@ -57,15 +59,16 @@ struct AuditPace {
         return account.leftOut
     }
 
-    /// Like `take`, for a command. A permitted command from an authenticated caller of this node is never suppressed,
-    /// because the caller could otherwise hide one among many harmless ones. The gateway limits those commands instead.
+    /// Rate-limits the audit line for a command. Returns nil to suppress it, or else the count of earlier suppressed
+    /// lines. A permitted command from an authenticated caller of this node is never suppressed, because the caller
+    /// could otherwise hide one among many harmless ones. The gateway limits those commands instead.
     mutating func takeCommand(of user: String, through node: String, wasAllowed: Bool, now: Int64) -> Int? {
         guard node.isEmpty else { return take("command \(node)", .node, perMinute: Self.commandsPerMinute, now: now) }
         return wasAllowed && !user.isEmpty ? 0 : take("command \(user)", perMinute: Self.commandsPerMinute, now: now)
     }
 
-    /// Like `take`, for a command that failed in a way that clients retry many times a second. `attempt` is everything
-    /// that its line says, so a suppressed line would only have repeated one of the last minute.
+    /// Allows one audit line per minute for a failed command that its client keeps retrying. `attempt` is the line's
+    /// whole content. Returns nil to suppress the line, or else the count of earlier suppressed repeats.
     mutating func takeRetry(_ attempt: String, now: Int64) -> Int? {
         isTracked(attempt, .retry) ? take(attempt, .retry, perMinute: 1, now: now) : 0
     }
@@ -74,11 +77,13 @@ struct AuditPace {
         accounts[kind]?[source] != nil || accounts[kind]?.count ?? 0 < Self.accountsMax
     }
 
-    /// Like `take`, for a refused connection. Each mistake gets one line per address and minute: clients retry many
-    /// times a second, and must not hide a different mistake of another client at the same address.
+    /// Rate-limits the audit line for a refused connection. Returns nil to suppress it, or else the count of earlier
+    /// suppressed lines. Each `mistake` gets one line per address and minute, so that a client that retries many times
+    /// a second cannot hide a different mistake of another client at the same address.
     mutating func takeRefusal(of mistake: String, from address: String, now: Int64) -> Int? {
         let source = address.isEmpty ? "unknown" : address
-        // Check the address's limit first, so that a new key for each connection cannot fill the table.
+        // Check the address's limit first. Otherwise a client that presents a new public key on each connection would
+        // fill `accounts`, which gets an entry for each mistake.
         if let account = accounts[.stranger]?[source] {
             var limit = account.limit
             guard limit.take(now: now) else {

@@ -9,7 +9,7 @@ extension AuditedCommand {
         return who.fields + ["what": .string(what), "about": .string(about), "result": .result(result)]
     }
 
-    /// The same fields as one string, which is equal for all attempts of a retried command.
+    /// The command, its caller and `result` as one string, which is equal for all attempts of a retried command.
     func attempt(result: String) -> String {
         let (what, about) = request.whatAndAbout
         return [what, about, who.user, who.shortKey, who.address, who.through, result].filter { !$0.isEmpty }
@@ -18,7 +18,7 @@ extension AuditedCommand {
 }
 
 extension Who {
-    /// The caller's identity and address. Only the first characters of the key are logged.
+    /// The log fields with the caller's identity and address. They include only 8 characters of its credential.
     var fields: LogFields {
         [
             "who": .string(user), "key": .string(shortKey), "role": .string(role), "from": .string(address),

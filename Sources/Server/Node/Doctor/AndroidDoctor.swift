@@ -5,7 +5,7 @@ internal import Codes
 
 /// Checks an app's Firebase service account with a message that FCM only validates.
 enum AndroidDoctor {
-    /// Empty if the app does not send to Android.
+    /// Returns the results of the `android` check of `carillon doctor`; empty if the app does not send to Android.
     static func examine(_ app: AppSettings, in settings: Settings, timeoutMilliseconds: Int64) -> [Diagnosis] {
         guard let target = FCMApp(app, settings) else { return [] }
         do throws(Fault) {

@@ -48,7 +48,7 @@ package struct AppDoctor {
             if probe.warnings.isEmpty { results.append(Diagnosis(.keys, .ok, "The provider key is a valid P-256 key")) }
             return probe
         } catch {
-            // The CA file is loaded after the key.
+            // The provider key is loaded before the CA file, so a TLS error means that the key is fine.
             if error.code == .tlsSettings { results.append(Diagnosis(.keys, .ok, "The provider key was loaded")) }
             fail(error.code == .tlsSettings ? .tls : .keys, error)
             return nil
@@ -64,7 +64,7 @@ package struct AppDoctor {
         guard let update else { return }
         results += update.warnings.map { Diagnosis(.push, .warning, $0) }
         do throws(Fault) {
-            // APNs may close a connection after a bad device token.
+            // Use a new connection, because APNs may have closed the first one after the push to `unusedToken`.
             let fresh = try probe.connect(target.send, addresses: addresses)
             let response = try fresh.push(update.payload, to: update.token.digits)
             results.append(diagnoser.push(response, hasContent: update.hasContent))
@@ -102,7 +102,7 @@ package struct AppDoctor {
     }
 
     private mutating func fail(_ check: Diagnosis.Check, _ fault: Fault) {
-        // The simulator creates the provider key and the CA file at its first start.
+        // These errors suggest that the simulator is not running. It also creates the provider key and the CA file.
         let needSimulator: [Code] = [.providerKeyMissing, .tlsSettings, .connectFailed]
         var remedy: String?
         if app.environment == .simulator, needSimulator.contains(fault.code) { remedy = Self.startSimulator }

@@ -15,11 +15,11 @@ package struct Diagnosis: Sendable {
 
     /// What was checked.
     package let check: Check
-    /// How it ended.
+    /// Whether the check passed, warned, failed or was skipped.
     package let status: Status
-    /// What was found.
+    /// A sentence that says what the check found.
     package let detail: String
-    /// What to do; empty if nothing.
+    /// Advice on how to fix the problem; empty if there is none.
     package let remedy: String
     /// The app, for checks that concern one.
     package var app: String?
@@ -33,7 +33,7 @@ package struct Diagnosis: Sendable {
         self.remedy = remedy
     }
 
-    /// Describes a fault. The remedy defaults to that of its code.
+    /// Creates a result that reports `fault`. Without a `remedy`, it uses the standard advice for the fault's code.
     package init(_ check: Check, _ status: Status, _ fault: Fault, remedy: String? = nil) {
         let place = fault.place.isEmpty ? "" : fault.place + ": "
         let detail = fault.detail.isEmpty ? String(fault.code.meaning.dropLast()) : fault.detail

@@ -5,21 +5,22 @@ internal import LiveActivity
 
 /// Explains APNs responses in terms of an app's settings. Pure.
 struct ResponseDiagnoser {
-    /// Apple's limit for one app in one environment.
+    /// The most channels that Apple allows for one app in one environment.
     private static let channelsMax: Int = 10_000
     private static let setClock: String = "Synchronize this machine's clock with NTP."
 
     let app: AppSettings
 
-    /// Interprets the response to a push for a token that no phone has. APNs authenticates before it looks at the
-    /// token.
+    /// Decides from the response to a push for a made-up token whether APNs accepts the app's key. APNs authenticates
+    /// before it looks at the token, so an error about the token counts as success.
     func credentials(_ response: ProbeResponse) -> Diagnosis {
         guard isAuthenticated(response) else { return refusal(.credentials, response) }
         let server = app.environment == .simulator ? "The simulator" : "APNs (\(app.environment.rawValue))"
         return result(.credentials, .ok, "\(server) accepts key \(app.keyID) of team \(app.teamID)", response)
     }
 
-    /// Checks this machine's clock against the same response.
+    /// Checks this machine's clock against the `Date` header of an APNs response or, without that header, by whether
+    /// APNs accepted a new provider token.
     func clock(_ response: ProbeResponse) -> Diagnosis {
         if let ahead = response.clockAheadSeconds {
             let detail = "The clock is \(abs(ahead)) s \(ahead < 0 ? "behind" : "ahead of") APNs"
@@ -59,7 +60,7 @@ struct ResponseDiagnoser {
     private func isAuthenticated(_ response: ProbeResponse) -> Bool {
         switch ResponseClassifier.classify(.device, response.response).reaction {
         case .dropToken: response.response.reason != nil
-        // Any web server can respond with 200, so also require the ID that APNs adds.
+        // Any web server can respond with 200, so also require the `apns-id` header.
         case .accepted: response.id != nil
         default: false
         }

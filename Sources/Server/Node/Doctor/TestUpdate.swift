@@ -32,7 +32,7 @@ package struct TestUpdate: Sendable {
         warnings = findings.filter { $0.severity == .warning }.map(\.fault)
     }
 
-    /// A well-formed update without content.
+    /// The payload of an update whose `content-state` is empty.
     static func emptyPayload() -> [UInt8] { timestamped(Array(#"{"aps":{"event":"update","content-state":{}}}"#.utf8)) }
 
     /// Sets `aps.timestamp`. A malformed payload is returned as it is, for the linter to explain.

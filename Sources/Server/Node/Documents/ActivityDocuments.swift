@@ -33,7 +33,7 @@ struct ActivityDocuments {
         self.nodeName = nodeName
     }
 
-    /// The document behind the console's overview: the most delayed, failed and busiest keys, traffic and stage times.
+    /// The JSON behind the console's overview: the most delayed, failed and busiest keys, traffic and stage times.
     func waitingDocument(now: Moment) -> [UInt8] {
         document { json in
             json.array("names", core.owner.inspector.worstKeys(atMost: 20, now: now)) { write($0, &$1) }
@@ -71,7 +71,8 @@ struct ActivityDocuments {
         }
     }
 
-    /// One page of the keys, topics or starts that contain `text`. The field `next` is the cursor for the next page.
+    /// One page of the keys, topics or scheduled starts, as `list` selects, that match `text`. If there are more, the
+    /// JSON field `next` is the `after` of the next page.
     func listDocument(_ list: DocumentQuery.List?, holding text: String, after: Int64, now: Moment) -> [UInt8] {
         let (text, first): ([UInt8], Int) = (Array(text.utf8), Int(clamping: after))
         return document { json in
@@ -122,10 +123,10 @@ struct ActivityDocuments {
         }
     }
 
-    /// What this node knows about a token, user, device or key.
+    /// The JSON with all that this node knows about the token, user, device or key that `text` names.
     func phoneDocument(of text: String, now: Moment) -> [UInt8] {
         let found = core.owner.lookup.phones(text, now: now)
-        // Counting scans a key's starts, and many rows may have the same key.
+        // Caches each key's JSON, because `startCounts` scans all its starts and many rows may share a key.
         var written: [Key: [UInt8]] = [:]
         func judged(_ row: KeyRow) -> [UInt8] {
             if let known = written[row.key] { return known }
@@ -233,7 +234,8 @@ struct ActivityDocuments {
         json.member("undecodable", words)
     }
 
-    /// The reasons why an activity's devices can lack a state although no event has failed.
+    /// Writes the JSON fields that explain why some of an activity's devices lack its state although no event has
+    /// failed, such as refused starts, quarantined tokens or a lost channel.
     private func writeAudience(of row: KeyRow, starts: [String: Int], now: Moment, _ json: inout JSONWriter) {
         json.tally("start_counts", starts)
         let diagnosis: KeyDiagnosis = core.owner.inspector.diagnosis(of: row.key, now: now)
@@ -244,7 +246,7 @@ struct ActivityDocuments {
         }
         if let fault = diagnosis.tokenFaults.keys.max() { json.member("quarantine", fault) }
         if core.owner.inspector.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
-        // The channels of a split activity belong to its partitions.
+        // A split activity has no `channelID` even if it uses automatic channels, because its partitions hold them.
         if starts["channel", default: 0] > 0,
             let funnel = core.owner.inspector.view(of: row.key, now: now)?.activity.funnel,
             funnel.channelID != nil || !funnel.topics.isEmpty && core.owner.split(of: row.key) != nil
@@ -288,7 +290,8 @@ struct ActivityDocuments {
         json.raw(Array(record.payload))
     }
 
-    /// Writes the times of the key's remembered states and, if `time` is given, the state that was current then.
+    /// Writes the times of the key's states that `SentStates` remembers. If `time` is given and the caller may see
+    /// payloads, also writes the state that was current then.
     private func write(states view: KeyView, at time: Int64?, showsPayloads: Bool, _ json: inout JSONWriter) {
         let states = history.sentStates.states(of: view.ticket)
         json.name("states")
@@ -361,14 +364,14 @@ extension JSONWriter {
         member("device", String(decoding: device.device, as: UTF8.self))
     }
 
-    /// An object of counts, sorted by name.
+    /// Writes the field `name` as a JSON object with the entries of `counts`, sorted by key.
     mutating func tally(_ name: String, _ counts: [String: Int]) {
         object(name) { json in
             for (key, count) in counts.sorted(by: { $0.key < $1.key }) { json.count(key, count) }
         }
     }
 
-    /// An array of objects.
+    /// Writes the field `name` as a JSON array with one object per element. `body` writes each object's fields.
     mutating func array<Element>(
         _ name: String, _ elements: [Element], _ body: (Element, inout JSONWriter) -> Void
     ) {

@@ -11,13 +11,13 @@ internal import Wire
 
 /// The cluster as this node sees it: the sections `cluster`, `members` and `shards` of the status document.
 struct ClusterView {
-    /// A node's part of the placement.
+    /// How many shards one node owns, and of how many it has a replica.
     private struct Share {
         var owned = 0
         var replicas = 0
     }
 
-    /// The number of shards in a cluster, including the registry.
+    /// The number of shards in a cluster: 4,096 for keys, and one for the device registry.
     static let total = Int(Shard.registry) + 1
 
     private let settings: Settings
@@ -33,7 +33,7 @@ struct ClusterView {
     let rows: Int
     private var replicas: ReplicaCount
     private var rebalance: RebalanceView
-    /// Shards of this node that are not served because of a planned move.
+    /// How many of the shards that this node owns are not being served because of a planned move.
     private var inTransit: Int = 0
 
     init(_ core: NodeCore, _ settings: Settings, _ nodeName: String, now: Moment) {
@@ -77,8 +77,8 @@ struct ClusterView {
         replicas.add(entry, inStep: inStep, isMoving: isMoving)
     }
 
-    /// The nodes that must connect to bootstrap the cluster. A lone voter first asks all nodes whether a cluster
-    /// exists.
+    /// The names of the nodes that must connect before the cluster is bootstrapped: the voters. With only one voter it
+    /// is all nodes, because that voter first asks them whether a cluster exists.
     private var founders: [String] {
         guard settings.voters.count == 1 else { return settings.voters }
         return settings.nodes.map(\.name) + settings.cluster.seedEndpoints.map(\.name)
@@ -90,7 +90,7 @@ struct ClusterView {
 
     // MARK: Health conditions
 
-    /// The inputs to the health check that come from the core.
+    /// Collects the `NodeFacts` that come from the core, from which the node's health conditions are derived.
     func facts(_ core: NodeCore) -> NodeFacts {
         var facts = NodeFacts(name: nodeName)
         facts.isRemoved = core.isRemoved
@@ -126,7 +126,8 @@ struct ClusterView {
 
     func write(_ core: NodeCore, _ conditions: [HealthCondition], _ peers: MeshPeers, _ json: inout JSONWriter) {
         let channels = core.state.channelCount
-        // 40 bits of the random identity, because readers of the status document clamp larger numbers.
+        // Only 40 bits of the cluster's random ID are used, because readers of the status document clamp larger
+        // numbers.
         let fingerprint: UInt64 = core.cluster.map { $0.low >> 24 } ?? 0
         let metrics = (
             fingerprint: fingerprint, term: core.term, stateIndex: core.stateIndex, channels: channels,
@@ -155,7 +156,7 @@ struct ClusterView {
         }
     }
 
-    /// Writes an array with a shard count for each node.
+    /// Writes the field `name` as an array with each node in `shards` and its number of shards.
     private func write(_ core: NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter) {
         json.name(name)
         json.beginArray()
@@ -186,7 +187,7 @@ struct ClusterView {
         json.beginArray()
         for voter in core.voters { json.string(core.knownName(of: voter) ?? "\(voter)") }
         json.endArray()
-        // A stopped node is still enrolled, even if the membership protocol does not list it.
+        // `enrolled` lists the nodes in the coordinator's state. It includes stopped ones, which `members` may omit.
         json.name("enrolled")
         json.beginArray()
         for enrolled in core.state.present.prefix(Self.enrolledShown) { json.string(enrolled.member.name) }

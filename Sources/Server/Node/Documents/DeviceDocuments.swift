@@ -17,12 +17,12 @@ struct DeviceDocuments {
     let topics: TopicInspector
     let settings: Settings
 
-    /// The devices, and the topics in use that they may have meant to follow.
+    /// Writes `devices`, and up to five topics in use whose names resemble ones that they follow, to reveal typos.
     func write(_ devices: [DeviceRow], _ json: inout JSONWriter) {
         json.array("devices", devices) { write($0, &$1) }
         json.array("topics_in_use", topics.resembling(devices, atMost: 5)) { topic, json in
             write(topic, &json)
-            // Release 0.4 lists unrelated topics too, and its readers sort them by this field.
+            // Release 0.4 also lists unrelated topics here, and its readers sort the list by `likeness`.
             json.count("likeness", topic.name.count)
             json.member("is_misspelled", true)
         }

@@ -30,7 +30,8 @@ final class Documents {
 
     func clearCache() { shelf.clear() }
 
-    /// The document for a query from connection `asker`; nil if queries have used up their share of the core's time.
+    /// Returns the JSON document that `query` asks for, possibly from the cache. `asker` is the caller's connection
+    /// number. Returns nil if queries have used up their share of the core's time.
     func document(
         _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool = false, now: Moment
     ) -> [UInt8]? {
@@ -79,7 +80,7 @@ final class Documents {
         return document.bytes(keyShard: target.flatMap { core.shard(of: $0.name) })
     }
 
-    /// The shards whose loss was accepted, as a JSON object.
+    /// The JSON response to `carillon shard recover`: the stuck shards for which the operator accepted data loss.
     func document(of accepted: [StuckShard]) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()
@@ -92,7 +93,7 @@ final class Documents {
         return json.bytes
     }
 
-    /// The member that is about to be removed, as a JSON object.
+    /// The JSON response to `carillon node remove`, which names the node that is being removed.
     func document(ofRemoved name: String) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()

@@ -10,7 +10,8 @@ import CarillonTransfer
 internal import Loops
 internal import Wire
 
-/// Feeds the in-memory histories behind traces, timelines and charts.
+/// Records what happens to events in this node's in-memory histories, which back event traces and the console's lists
+/// of recent events and its charts.
 final class EventHistory {
     private let core: NodeCore
     private let apns: ProviderService
@@ -37,7 +38,7 @@ final class EventHistory {
         }
     }
 
-    /// Records the latency of a request that arrived at `nanoseconds` on the monotonic clock.
+    /// Records how long a request that was just answered took. `nanoseconds` is its arrival on the monotonic clock.
     func noteServed(since nanoseconds: Int64) { responseNanoseconds.record(Clock.monotonicNanoseconds() - nanoseconds) }
 
     func note(_ id: TraceID, _ stage: TraceStage, now: Moment) {

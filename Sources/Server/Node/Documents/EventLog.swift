@@ -2,15 +2,15 @@ internal import CarillonActivityTypes
 internal import CarillonDelivery
 internal import Wire
 
-/// The events that this node accepted most recently, with their payloads, for a key's recent events and the busiest
-/// keys.
+/// The events that this node accepted most recently, with their payloads. The console lists a key's recent events and
+/// the busiest keys from it.
 ///
 /// Invariants:
 /// - The entries numbered `oldest..<next` are present, each at its number modulo `capacity`. All other slots are nil.
 /// - `bytes` is the total size of those entries. It exceeds `bytesMax` only if the newest entry alone does.
 /// - Every entry counts at least `overhead` bytes, so the size limit evicts an entry before its slot is reused.
 ///
-/// Threads: the core's.
+/// Use it only on the core thread.
 struct EventLog {
     private struct Entry {
         let id: TraceID
@@ -20,7 +20,7 @@ struct EventLog {
         let record: EventRecord
     }
 
-    /// The approximate memory of an entry without its payload.
+    /// The approximate bytes of memory that an entry takes in addition to its payload.
     private static let overhead: Int = 320
 
     private let bytesMax: Int
@@ -30,7 +30,7 @@ struct EventLog {
     private var oldest: Int = 0
     private var next: Int = 0
     private var bytes: Int = 0
-    /// The time of the last evicted event. The log is complete from then on.
+    /// When the most recently evicted event was accepted, in milliseconds since 1970. No later event is missing.
     private var evictedAt: Int64 = 0
 
     init(bytesMax: Int = 4 << 20) { (self.bytesMax, capacity) = (bytesMax, bytesMax / Self.overhead + 1) }
@@ -48,7 +48,7 @@ struct EventLog {
         next += 1
     }
 
-    /// The last `count` records of a key, newest first.
+    /// The most recent events of `key` that are still in this log, newest first and at most `count`.
     func records(of key: Key, atMost count: Int) -> [EventRecord] {
         let hash = TraceID.hash(key.nameBytes)
         var found: [EventRecord] = []
@@ -58,7 +58,8 @@ struct EventLog {
         return found
     }
 
-    /// Event counts by ticket, highest first. The window is one minute, or less if the log does not reach that far.
+    /// How many events each key had, by the key's ticket and highest count first, with the length of the period
+    /// counted. That is the last minute, or less if older events have been evicted.
     func busiest(now: Int64) -> (windowMilliseconds: Int64, counts: [(key: UInt64, value: Int)]) {
         let since = max(evictedAt, now - 60_000)
         var counts: [UInt64: Int] = [:]

@@ -5,15 +5,15 @@ import CarillonPrimitives
 internal import CarillonTelemetry
 internal import Wire
 
-/// A ring buffer of the stages that recent events passed on this node.
+/// A ring buffer of the pipeline stages that recent events passed on this node, from which their traces are built.
 ///
-/// Holds keys, hashes of event IDs and times, never payloads or tokens. Threads: the core's.
+/// It holds keys, hashes of event IDs and times, never payloads or tokens. Use it only on the core thread.
 struct EventTrace {
     /// One step of one event.
     struct Note {
         let id: TraceID
-        /// Set only in the note of the Ingest stage, because releasing a key when its note is overwritten costs a cache
-        /// miss.
+        /// The event's key; nil except in the note of the Ingest stage. Other notes omit it, because deallocating a
+        /// `Key` when its note is overwritten costs a cache miss.
         var key: Key?
         let atMilliseconds: Int64
         let text: Text
@@ -38,7 +38,7 @@ struct EventTrace {
     /// Creates a buffer for `capacity` notes. An event needs about six.
     init(capacity: Int = 65_536) { notes = Ring(capacity: capacity) }
 
-    /// Notes that an event has reached a stage. `text` says what happened there, in a few words.
+    /// Appends a note that the event `id` has reached `stage`. `text` says what happened there, in a few words.
     mutating func note(_ id: TraceID, key: Key? = nil, _ stage: Stage, at milliseconds: Int64, _ text: consuming Text) {
         notes.append(Note(id: id, key: key, atMilliseconds: milliseconds, text: text, stage: stage))
     }
@@ -65,8 +65,8 @@ struct EventTrace {
         return times
     }
 
-    /// Histograms of the nanoseconds from arrival to the end of each stage, over the last `count` notes. A superseded
-    /// event counts for the stages that it reached, and a repeated event counts once.
+    /// For each stage, a histogram of the nanoseconds from an event's arrival to the end of that stage, over the last
+    /// `count` notes. A superseded event counts for the stages that it reached, and a repeated event counts once.
     func stageTimes(ofLast count: Int) -> [(stage: Stage, times: LatencyHistogram)] {
         var arrivals: [TraceID: (at: Int64, seen: Set<Stage>)] = [:]
         var times: [Stage: LatencyHistogram] = [:]
@@ -141,7 +141,7 @@ extension EventTrace {
 }
 
 extension PushProvider {
-    /// The provider as messages name it.
+    /// The provider's name for display: "APNs" or "FCM".
     var service: String { self == .apns ? "APNs" : "FCM" }
 }
 

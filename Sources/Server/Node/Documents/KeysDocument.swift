@@ -18,7 +18,8 @@ struct KeysDocument {
         self.allowLists = allowLists
     }
 
-    /// Writes the document. The connection `asker` is not counted, because it closes after this query.
+    /// Returns the JSON that lists the CURVE keys of the caller `name`, each with its number of connections. The
+    /// connection `asker` is not counted, because it closes after this query.
     func bytes(of name: String, asker: UInt64, nodeName: String) -> [UInt8] {
         var connections: [String: Int] = [:]
         for load in port.loads() {

@@ -4,7 +4,7 @@ internal import CarillonCoreTypes
 internal import Wire
 
 extension NodeCore {
-    /// A node's name, marked if the node was removed.
+    /// A node's name for display, labeled as removed if the node is not, or no longer, in the coordinator's state.
     func describe(_ id: NodeID) -> String {
         state.members[id]?.isRemoved ?? true ? NodeLabel.removed(displayName(of: id)) : displayName(of: id)
     }

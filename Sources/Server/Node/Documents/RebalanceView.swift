@@ -12,7 +12,7 @@ struct RebalanceView {
     private var hasMoved: Bool = false
     private var draining: [String] = []
     private var drained: [String] = []
-    /// Drained members without a vote. The cluster is healthy without them.
+    /// The names of the nodes that are fully drained and are not voters. The cluster is healthy without them.
     private(set) var spare: [String] = []
     /// Whether a shard of this node is switching its owner or replicas right now.
     var isSwitching: Bool = false

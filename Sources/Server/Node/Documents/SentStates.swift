@@ -10,7 +10,7 @@ internal import CarillonDelivery
 ///
 /// Threads: the core's.
 struct SentStates {
-    /// A state that was offered to the lanes. `isTaken` is set once APNs or FCM has accepted it.
+    /// One state of a key that was offered to the lanes. `isTaken` is set once APNs or FCM has accepted it.
     struct State {
         let ticket: UInt64
         let sequence: UInt64
@@ -19,20 +19,20 @@ struct SentStates {
         var isTaken = false
     }
 
-    /// Hashes a key's ticket and a state's sequence number into one number. In a collision, the later state is not
-    /// kept.
+    /// Hashes a key's ticket and a state's sequence number into a key for `places`. If two states collide, the later
+    /// one is not stored.
     private static func identity(_ ticket: UInt64, _ sequence: UInt64) -> UInt64 {
         ticket &+ sequence &* 0x9e37_79b9_7f4a_7c15
     }
 
     /// The maximum number of states returned for one key.
     private static let toldMax = 500
-    /// The bytes counted per state in addition to its payload.
+    /// The approximate bytes of memory that a state takes in addition to its payload.
     private static let overhead = 96
 
-    /// The index in `former` of each state, by its `identity`.
+    /// For each stored state, maps its `identity` hash to its index in the ring buffer `former`.
     private var places = NumberMap<Int32>()
-    /// A ring buffer starting at `oldest`; evicted entries are nil.
+    /// The stored states: a ring buffer from `oldest` to `next`, modulo `formerMax`. Evicted entries are nil.
     private var former: [State?] = []
     private var oldest = 0
     private var next = 0
@@ -73,12 +73,12 @@ struct SentStates {
         next += 1
     }
 
-    /// A key's last accepted state; nil if none is in the history.
+    /// The last state that APNs or FCM accepted for the key with this ticket; nil if none is in the history.
     func last(of ticket: UInt64) -> State? {
         states(of: ticket).last
     }
 
-    /// A key's accepted states that are still in the history, oldest first.
+    /// The states that APNs or FCM accepted for the key with this ticket, oldest first: the latest `toldMax` at most.
     func states(of ticket: UInt64) -> [State] {
         var found: [State] = []
         for number in (oldest..<next).reversed() {

@@ -4,17 +4,17 @@ internal import LiveActivity
 struct ShardsDocument {
     /// A shard's state on the reporting node.
     enum State: String {
-        /// Owned and served here.
+        /// This node owns the shard and serves it.
         case active
-        /// Owned here, with a failover or handoff in progress.
+        /// This node owns the shard, but its failover or handoff is still in progress.
         case opening
-        /// Owned here, but too few of the other replicas have responded yet for the failover to proceed.
+        /// This node owns the shard, but too few of its other replicas have responded for the failover to proceed.
         case waiting
-        /// Owned here in an epoch that may not be served. The coordinator assigns a new epoch.
+        /// This node owns the shard, but may not serve it until the coordinator assigns it a new epoch.
         case closed
-        /// This node has a replica that counts toward a new owner's read quorum.
+        /// Another node owns the shard. This node has a replica that counts toward a new owner's read quorum.
         case replica = "copy"
-        /// This node has a replica that does not count toward a read quorum yet.
+        /// Another node owns the shard. This node has a replica that does not count toward a read quorum yet.
         case behind
         /// This node has no replica.
         case elsewhere
@@ -31,13 +31,13 @@ struct ShardsDocument {
 
     /// The name of the reporting node.
     let node: String
-    /// Whether the cluster has been bootstrapped. Until then there is no seed to map keys to shards.
+    /// Whether the cluster has been bootstrapped, and so has the hash seed that maps keys to shards.
     let seedIsKnown: Bool
     let rows: [Row]
     /// The shards that no node can serve; nil unless this node is the coordinator, which alone knows them.
     let stuck: [StuckGroup]?
 
-    /// Writes the object; `keyShard` is the shard of the key that was asked for, if any.
+    /// Returns the document as JSON. `keyShard` is the shard of the key that the query named, if any.
     func bytes(keyShard: UInt16?) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()

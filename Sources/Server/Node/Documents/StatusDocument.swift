@@ -149,7 +149,7 @@ struct StatusDocument {
         }
     }
 
-    /// The node's part of a Firebase project's quota.
+    /// Writes the JSON fields that show a Firebase project's quota, this node's share of it, and its current use.
     private func write(_ fcm: FCMStatistics, perMinute: Int, _ json: inout JSONWriter) {
         let usage: BudgetUsage = fcm.sending.budget
         json.member("project", fcm.project)
@@ -161,7 +161,8 @@ struct StatusDocument {
         json.count("waiting_requests", usage.waiting)
     }
 
-    /// Why the app's sends fail, what APNs has refused, and which connection was replaced last.
+    /// Writes the JSON fields that say why the app's pushes fail, what APNs has refused, and which connection to APNs
+    /// was replaced last.
     private func writeProblem(of app: ProviderStatistics.App, _ json: inout JSONWriter) {
         if let problem = app.problem { json.member("failing_reason", problem.reason) }
         Metrics.appRefusals.write(each: app.refused, &json) { response, json in
@@ -176,7 +177,8 @@ struct StatusDocument {
         }
     }
 
-    /// Writes each caller's connections and the limits it has exceeded, by the name in its certificate.
+    /// Writes a JSON list of callers by certificate name, each with its connections and the limits that it has
+    /// exceeded.
     private func write(
         _ reports: [ProducerBook.Report], as section: MetricSection<ProducerBook.Report>, _ json: inout JSONWriter
     ) {

@@ -2,13 +2,14 @@ internal import CarillonCoreTypes
 internal import LiveActivity
 internal import Wire
 
-/// Stuck shards that have the same living and the same missing replicas, which are listed by node name.
+/// Shards that no node can serve, grouped by the names of their `living` and `missing` replicas.
 struct StuckGroup: Equatable {
     let living: [String]
     let missing: [String]
     var shards: [UInt16]
 
-    /// Groups shards, in the order of each group's first shard. `name` gives a node's display name.
+    /// Groups stuck shards that have the same living and missing replicas, in the order in which each group first
+    /// appears in `stuck`. `name` gives a node's display name.
     static func groups(_ stuck: [StuckShard], _ name: (NodeID) -> String) -> [StuckGroup] {
         var groups: [StuckGroup] = []
         var places: [[[NodeID]]: Int] = [:]

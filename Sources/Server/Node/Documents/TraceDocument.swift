@@ -8,7 +8,8 @@ internal import Wire
 
 /// Writes one node's part of a trace as JSON: the stages and push responses of an event ID, labeled by key.
 struct TraceDocument {
-    /// Bounds the document when many keys share an ID such as `start`. The most recent keys are kept.
+    /// The most steps in a document, which matters when many keys share an event ID such as `start`. The most recent
+    /// keys are kept.
     private static let stepsMax: Int = 1_500
 
     private struct Group {
@@ -33,7 +34,7 @@ struct TraceDocument {
             }.suffix(Self.stepsMax / 2)
             room -= notes.count + own.count
             guard room >= 0 else { break }
-            // After a failover the new owner has no Ingest note, but knows the ticket.
+            // The key is normally in the Ingest note. After a failover there is none, so look the key up by its ticket.
             let known: Key? = notes.compactMap(\.key).first ?? sent.keys.compactMap(key).first
             groups.append(Group(notes: notes, responses: Array(own), key: known))
         }
@@ -64,7 +65,7 @@ struct TraceDocument {
         typealias Step = (stage: Stage, at: Int64, text: String, fields: [(header: String, value: String)])
         var steps: [Step] = group.notes.map { ($0.stage, $0.atMilliseconds, $0.text.description, []) }
         for response in group.responses {
-            // Within one millisecond, a response comes before the outcome.
+            // Insert the response by its time. Within the same millisecond, it goes before the Settle step.
             let later = steps.firstIndex { $0.at + ($0.stage == .settle ? 1 : 0) > response.atMilliseconds }
             let step: Step = (.dispatch, response.atMilliseconds, Self.text(response), response.identifiers)
             steps.insert(step, at: later ?? steps.count)

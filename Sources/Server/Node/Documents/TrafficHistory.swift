@@ -4,7 +4,7 @@ internal import LiveActivity
 /// The last 15 minutes of this node's traffic, for the console's charts. Intervals are aligned to the wall clock, so
 /// that those of different nodes can be added.
 struct TrafficHistory {
-    /// Counts since the node started.
+    /// The accepted events, accepted pushes and push errors since the node started.
     struct Totals {
         var events: UInt64 = 0
         var pushes: UInt64 = 0
@@ -14,13 +14,14 @@ struct TrafficHistory {
     private static let intervalMilliseconds: Int64 = 5_000
     private static let lagEveryMilliseconds: Int64 = 200
 
-    /// Each is start time, events, pushes, highest lag in milliseconds, errors.
+    /// The completed 5-second intervals, each as [start time, events, pushes, highest lag in milliseconds, errors].
     private(set) var intervals: Ring<[Int64]> = Ring(capacity: 180)
     private var sampledAt: Int64?
     private var before: Totals = Totals()
     private var highestLag: Int64 = 0
 
-    /// Call this in every turn. The closures run only when a sample is due.
+    /// Samples the delivery lag every 200 ms, and appends to `intervals` when one ends. Call it in every turn; the
+    /// closures run only when their values are needed.
     mutating func sample(at now: Int64, lag: () -> Int64, totals: () -> Totals) {
         if let sampledAt, sampledAt / Self.lagEveryMilliseconds == now / Self.lagEveryMilliseconds { return }
         let start = (sampledAt ?? now) / Self.intervalMilliseconds * Self.intervalMilliseconds

@@ -14,9 +14,9 @@ struct CertificateAge {
         lifetimeMilliseconds = validity.upperBound - validity.lowerBound
     }
 
-    /// The health condition of the node `name`, if there is one. Tools usually renew a certificate when a third of its
-    /// lifetime is left. The warning therefore begins in the last sixth, when renewal has evidently failed, and at most
-    /// 30 days before the expiry.
+    /// A health condition for the node `name` if its certificate has expired or expires soon; otherwise nil. Tools
+    /// usually renew when a third of the lifetime is left. "Soon" therefore means the last sixth, when renewal has
+    /// evidently failed, and at most 30 days.
     func condition(of name: String) -> HealthCondition? {
         let subject = "the HTTPS certificate of \(name)"
         if leftMilliseconds < 0 { return HealthCondition(.certificateExpired, about: name, "\(subject) has expired") }

@@ -21,8 +21,8 @@ struct ConditionWatch {
 
     func isDue(now: Int64) -> Bool { now >= lookAt }
 
-    /// Compares the current health conditions with the previous check. A condition has begun if that check saw it too,
-    /// and has ended if it was reported and is now gone.
+    /// Returns the health conditions to log. `begun` are those not logged yet that the previous check saw too, and
+    /// `ended` are those that were logged and are now gone.
     mutating func look(_ conditions: [HealthCondition], now: Int64) -> (
         begun: [HealthCondition], ended: [HealthCondition]
     ) {

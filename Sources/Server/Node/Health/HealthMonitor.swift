@@ -27,13 +27,15 @@ final class HealthMonitor {
     private let apns: ProviderService
     private let allowLists: [AllowList]
     private let log: Logger
-    /// When the node restarted after moving an outdated data directory aside, in milliseconds since boot.
+    /// When the node restarted after moving an outdated data directory aside, in milliseconds since boot; nil if it did
+    /// not.
     private let begunAnewAt: Int64?
     private var conditionWatch = ConditionWatch()
-    /// The last logged fault of the database's housekeeping, kept so that it is logged only once.
+    /// The error code last logged for failing database maintenance, so that it is logged only once; nil while that
+    /// works.
     private var housekeepingTold: Code?
-    /// When this node bootstrapped a cluster although its CURVE key is old, which suggests a lost disk. In milliseconds
-    /// since boot.
+    /// When this node bootstrapped a new cluster with a CURVE key file more than a day old, which suggests a lost disk.
+    /// In milliseconds since boot; nil if that has not happened.
     private var refoundedAt: Int64?
 
     init(
@@ -107,8 +109,8 @@ final class HealthMonitor {
         if isDuplicate { facts.duplicateOf = refusal.detail } else { facts.refusal = refusal.detail }
     }
 
-    /// Records the time of a bootstrap if this node's CURVE key is old. An earlier cluster may then exist whose disks
-    /// are not mounted.
+    /// Called when this node bootstraps a cluster. Sets `refoundedAt` if its CURVE key file is more than a day old,
+    /// because an earlier cluster may then exist whose disks are not mounted.
     func noteFounding() {
         guard let node = settings.node(reloader.nodeName), !settings.cluster.insecure else { return }
         var status = stat()
@@ -117,12 +119,12 @@ final class HealthMonitor {
         if age > Self.oldKeySeconds { refoundedAt = Clock.bootMilliseconds() }
     }
 
-    /// A key older than this was not created for the cluster that is being bootstrapped.
+    /// A node's CURVE key file that is older than this at a bootstrap is presumed to come from an earlier cluster.
     private static let oldKeySeconds: Int64 = 86_400
 
     func isDue(now: Moment) -> Bool { conditionWatch.isDue(now: now.bootMilliseconds) }
 
-    /// Logs the health conditions that persist and those that have ended.
+    /// Logs each health condition once it has lasted for two checks, and again when it ends.
     func check(_ gateway: Gateway, now: Moment) {
         let boot = now.bootMilliseconds
         watchStore()
@@ -156,7 +158,8 @@ final class HealthMonitor {
             ])
     }
 
-    /// A clause that describes the data which this node has discarded within the last hour; nil if there is none.
+    /// The text of the `dataGivenUp` health condition without the node's name, such as "set aside its data directory,
+    /// …". Nil if this node has discarded no data within the last hour.
     private func givenUp(now: Moment) -> String? {
         func isRecent(_ milliseconds: Int64) -> Bool { now.bootMilliseconds - milliseconds < Self.givenUpMilliseconds }
         if let gaveWay = core.gaveWayAt, isRecent(gaveWay) {
@@ -219,6 +222,6 @@ final class HealthMonitor {
         }
     }
 
-    /// How long a replaced connection is worth a warning, in milliseconds.
+    /// For how many milliseconds after a connection to APNs was replaced that is reported as a health condition.
     private static let replacedMilliseconds: Int64 = 300_000
 }

@@ -5,11 +5,11 @@ internal import Loops
 /// Tells the core how much memory the process uses, often enough that a burst of registrations cannot outrun it.
 struct MemoryMeter {
     private static let useMilliseconds: Int64 = 50
-    /// The limit of a running container can be changed.
+    /// The interval at which the process's memory limit is read again, because a running container's limit can change.
     private static let limitMilliseconds: Int64 = 5_000
 
     private var limit: Int = .max
-    /// When each is read next, in milliseconds since boot.
+    /// When the memory use and the memory limit are next read, in milliseconds since boot.
     private var useAt: Int64 = .min
     private var limitAt: Int64 = .min
 

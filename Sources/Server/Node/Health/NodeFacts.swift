@@ -6,7 +6,7 @@ internal import Codes
 /// The facts by which a node judges its health. They are plain values, so every health condition can be tested without
 /// a node.
 struct NodeFacts {
-    /// Another member, or this node itself.
+    /// What this node knows about one member of the cluster, which may be itself.
     struct MemberFact {
         var name: String
         /// Whether the membership protocol considers the member alive.
@@ -27,39 +27,44 @@ struct NodeFacts {
         var flapMilliseconds: Int64?
     }
 
-    /// The state of sending for one app.
+    /// What this node knows about the delivery of one app's pushes.
     struct AppFact {
         var name: String
         /// For how long APNs has served none of the app's requests, in milliseconds, and why.
         var failing: (milliseconds: Int64, reason: String)?
         /// Why the node cannot open a connection to APNs; nil if it has one or no attempt has failed yet.
         var connectFault: Fault?
-        /// Why pushes to the app's other environment fail.
+        /// Why pushes fail for the app's tokens of its other APNs environment (sandbox or production); nil if they do
+        /// not.
         var otherEnvironmentFailure: String?
-        /// Why nothing can be sent to the app's Android devices.
+        /// Why nothing can be sent to the app's Android devices; nil if FCM works or is not used.
         var androidFailure: String?
-        /// The push services that the app uses, as messages name them.
+        /// The app's push services for the text of a health condition: "APNs", or "APNs or FCM".
         var services: String = "APNs"
-        /// Whether its messages wait for the quota of its Firebase project.
+        /// Whether the app's Android messages are waiting for the quota of its Firebase project.
         var awaitsQuota: Bool = false
         /// Whether a connection to APNs is open.
         var isConnected: Bool = false
-        /// A connection that was replaced lately: its number, and why.
+        /// The number of the last connection to APNs that was replaced within five minutes, and the reason; nil if
+        /// none.
         var replaced: (connection: UInt64, reason: String)?
-        /// The same for the connection that manages channels.
+        /// The number of the last channel management connection that was replaced within five minutes, and the reason.
         var managementReplaced: (connection: UInt64, reason: String)?
         /// For how long APNs has refused all of the app's requests, why, and whether several destinations are affected.
         var refused: (milliseconds: Int64, reason: String, isWide: Bool)?
-        /// Channels that APNs has lost and that are not replaced yet: how many, the first, and for how long.
+        /// The app's channels that no longer exist at APNs and have no replacement yet: their number, the name of the
+        /// first, and for how long they have been missing.
         var missing = (channels: 0, first: "", milliseconds: Int64(0))
-        /// Channels that were replaced lately, and the last of them.
+        /// How many of the app's channels recently got a new ID because APNs had lost the old one, and the last one's
+        /// name.
         var renewed = (channels: 0, last: "")
-        /// Tokens that are kept although APNs calls them dead, because most died at once.
+        /// How many tokens are kept although APNs reports them dead, because it rejected most of the app's tokens at
+        /// once.
         var massRefused = 0
         /// The attributes types for which many starts led to no update token, with the counts of overdue and sent
         /// starts.
         var silentStarts: [(type: String, overdue: UInt64, sent: UInt64)] = []
-        /// Push-to-start tokens that were part of a recent mass refusal by APNs and have not been accepted since.
+        /// How many push-to-start tokens APNs recently rejected in one mass refusal, and has not accepted since.
         var startsMassRefused = 0
         /// For how long channels could be neither created nor deleted, in milliseconds, and why.
         var unmanaged: (milliseconds: Int64, reason: String)?
@@ -67,17 +72,18 @@ struct NodeFacts {
         var keys = 1000
         /// The number of late keys: those whose subscribers have lacked the newest state for too long.
         var late = 0
-        /// What the key that has been late longest waits for.
+        /// What holds up the key that has been late longest, which `first` names.
         var delay = Delay.response
-        /// How many of the late keys are channels, which have many subscribers.
+        /// How many of the keys counted in `late` are channels.
         var lateChannels = 0
-        /// How many destinations wait for the late keys.
+        /// How many tokens and channels lack the newest state of the keys counted in `late`.
         var lateDestinations = 0
         /// How many update tokens the node serves, of all apps.
         var tokens = Int.max
-        /// How many of the late keys wait for a budget.
+        /// How many of the keys counted in `late` are held up by a rate limit.
         var waiting = 0
-        /// The key that has been late longest, its delay in milliseconds, and its last obstacle (empty if unknown).
+        /// Of the keys counted in `late`, the one that has waited longest: its name, its delay in milliseconds, and the
+        /// latest reason why it was deferred or refused (empty if there is none).
         var first = (name: "", milliseconds: Int64(0), reason: "")
     }
 
@@ -85,27 +91,29 @@ struct NodeFacts {
     var name: String
     /// Whether the cluster has removed this node for good.
     var isRemoved = false
-    /// Members whose name two processes use, with the addresses of the active process and the waiting one.
+    /// The node names under which two processes run, each with the address of the active process (`goesOn`) and of the
+    /// one that is kept out (`waits`).
     var duplicates: [(name: String, goesOn: String, waits: String)] = []
-    /// The refusal that this process got because another one runs under its name; nil if there was none.
+    /// The message with which the cluster refused this process because another one runs under its name; otherwise nil.
     var duplicateOf: String?
     /// Why the other nodes do not let this node join; nil if none has refused it.
     var refusal: String?
     /// Nodes whose host names this node cannot resolve.
     var unknownNames: [String] = []
-    /// Milliseconds since this node bootstrapped the cluster, if its CURVE key was already old then.
+    /// Milliseconds since this node bootstrapped a new cluster with a CURVE key file more than a day old, which
+    /// suggests that an earlier cluster's disks are missing. Nil if that has not happened.
     var refoundedMilliseconds: Int64?
     /// The nodes that must connect before the cluster is bootstrapped; empty once there is a cluster.
     var awaitedVoters: [String] = []
     /// Nodes that have seen a newer data directory of this node than the one it is using.
     var witnesses: [String] = []
-    /// Whether the coordinator lacks entries that this node holds as committed.
+    /// Whether the coordinator's Raft log lacks entries that this node holds as committed.
     var isContradicted = false
-    /// Whether the coordinator's log has something that this program cannot read.
+    /// Whether a coordinator with a newer release sent a Raft entry or snapshot that this node cannot decode.
     var isLeftBehind = false
     /// Whether this node is a voter whose stored vote or log is corrupt.
     var isVoteDamaged = false
-    /// The longest round trip that the settings tolerate, in milliseconds.
+    /// The longest round trip between nodes that the configured timeouts tolerate, in milliseconds.
     var roundTripMax: Int64 = 390
     var hasCoordinator = true
     var hasLease = true
@@ -120,33 +128,36 @@ struct NodeFacts {
     var unsettledVoters: [String] = []
     /// The only voter of a cluster of three or more nodes; nil otherwise. Only the coordinator sets this.
     var loneVoter: String?
-    /// The warnings of `ZoneSpread`. Only the coordinator sets this.
+    /// The subject and text of a warning for each zone that holds half or more of the voters or of a shard's replicas.
+    /// Only the coordinator sets this.
     var sharedZones: [(String, String)] = []
-    /// A clause that describes the data which this node has recently discarded; nil if there is none.
+    /// The text of the `dataGivenUp` health condition without the node's name; nil if it has not recently discarded
+    /// data.
     var givenUp: String?
     /// Whether this node was started with `--restored`.
     var isRestored = false
-    /// The data directory is not where the node opened it.
+    /// Whether the data directory, or a file in it, was moved, deleted or truncated after the node opened it.
     var directoryIsGone = false
     /// Whether the last attempt to write to the disk failed.
     var diskIsFailing = false
-    /// How long the fastest of the last commits took, in milliseconds.
+    /// How long the fastest of the recent database commits took, in milliseconds.
     var commitMilliseconds: Int64 = 0
     /// How many stored rows were corrupt and left out when the node started.
     var spoiltRows: UInt64 = 0
-    /// How many shards have rows of a kind that this program cannot keep.
+    /// How many shards this node cannot replicate because they have a kind of row from a newer release.
     var shardsTooNew = 0
     /// How many rows of the served shards were skipped because a newer release wrote them.
     var rowsTooNew = 0
-    /// Which housekeeping of the database fails, why and for how long, and the size of the database's log.
+    /// The database maintenance task that keeps failing, with its error, for how long, and the size of the write-ahead
+    /// log. Nil if none fails.
     var housekeeping: (chore: Chore, code: Code, milliseconds: Int64, logBytes: Int)?
     /// The free space and the size of the disk in bytes; 0 if unknown.
     var room = (free: Int64(0), size: Int64(0))
     /// HTTP tokens that expire soon, each with its owner's name and the milliseconds left.
     var endingTokens: [(name: String, milliseconds: Int64)] = []
-    /// Why the TLS files cannot be used, if they cannot.
+    /// Why the certificate or key file of an HTTPS listener cannot be loaded; nil if there is no such problem.
     var identityFault: String?
-    /// The age of the certificate with which HTTPS is served; nil without one.
+    /// How close the first of the node's HTTPS certificates is to its expiry; nil without TLS.
     var certificate: CertificateAge?
     /// How many errors the configuration file had when it was last read.
     var mistakes = 0
@@ -158,27 +169,30 @@ struct NodeFacts {
     /// Producers whose events have been held back for too long, because this node's configuration does not authorize
     /// them.
     var withheld: [WithheldEvents] = []
-    /// For each app, the tokens that APNs has refused for good, and all that are known.
+    /// For each app, how many of its update tokens on this node APNs or FCM refuses, and how many it has in all. Tokens
+    /// reported as dead are in neither count.
     var tokens: [(app: String, refused: Int, all: Int)] = []
     /// How many keys recently had their last state rejected or expire, and the names of some of them.
     var missed: (count: Int, names: [String]) = (0, [])
-    /// The settings of `[limits]`, each with its current use and its limit.
+    /// Settings of `[limits]` by name, each with the amount in use (`count`) and the configured limit (`most`).
     var fillings: [(setting: String, count: Int, most: Int)] = []
     var memory: MemoryLoad?
     /// Why the phone listener last turned a phone away, and how many milliseconds ago.
     var phoneRefusal: (reason: String, milliseconds: Int64)?
     /// Seconds that the clock is behind that of APNs; 0 when they agree.
     var clockSkewSeconds: Int64 = 0
-    /// Keys whose timestamps lie far ahead: how many, one of them, and by how much.
+    /// The keys whose `aps.timestamp` lies far in the future: their number, one's name, and its lead in seconds.
     var timestampsAhead: (keyCount: Int, first: String, seconds: Int64)?
-    /// How many connections were cut for sending unreadable data, and the callers suspected of the last one.
+    /// How many ZeroMQ connections were recently closed for using too much memory, and the callers suspected of the
+    /// last one. Nil if there were none.
     var floods: (count: Int, names: [String])?
-    /// The callers with a CURVE key that is blocked for having too many hidden connections (see `HiddenConnections`).
+    /// The callers whose CURVE key is blocked because too many of its connections set their own ZeroMQ routing ID (see
+    /// `HiddenConnections`).
     var shutOut: [String] = []
     /// Why the key directories of callers or of nodes cannot be read.
     var keysFaults: [String] = []
-    /// Descriptors that the process may have, and those that the settings can need.
+    /// The process's limit on open file descriptors, and the most that the node's settings may need.
     var descriptors = (limit: Int.max, needed: 0)
-    /// Descriptors that the process has open.
+    /// The number of file descriptors that the process has open.
     var openDescriptors = 0
 }

@@ -28,11 +28,12 @@ extension NodeHealth {
         }
     }
 
-    /// For how long and why all requests of an app have failed; nil if that is not yet worth reporting.
+    /// For how long and why all APNs requests of an app have failed; nil unless that exceeds `lateMilliseconds`.
     static func outage(of app: NodeFacts.AppFact) -> (milliseconds: Int64, reason: String)? {
         guard var failing = app.failing else { return nil }
         if blamesCredentials(failing.reason) {
-            // The duration ends at the last attempt, and rejected credentials are rarely retried.
+            // `failing.milliseconds` counts only up to the last attempt, and rejected credentials are rarely retried.
+            // Use the wait of the longest-delayed key if that is longer.
             if app.late > 0, app.delay == .apns || app.delay == .response {
                 failing.milliseconds = max(failing.milliseconds, app.first.milliseconds)
             }

@@ -1,7 +1,8 @@
 internal import CarillonCluster
 internal import Codes
 
-/// Rules for exceeded bounds, which can occur even while every device has its newest state.
+/// Health rules for limits, memory, file descriptors, certificates and clocks. These conditions can occur even while
+/// every device has its newest state.
 extension NodeHealth {
     static func filling(_ code: Code, isFull: Bool) -> Rule {
         Rule(code) { facts in

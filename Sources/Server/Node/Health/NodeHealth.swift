@@ -11,20 +11,22 @@ internal import Wire
 struct NodeHealth {
     /// How long devices may lack their newest state before that is reported, in milliseconds.
     static let lateMilliseconds: Int64 = 15_000
-    /// The maximum number of late destinations that count as "a few", however many others are served.
+    /// The most delayed keys or destinations that are reported as a problem of "a few devices". More than this count as
+    /// a problem of the whole app, however large it is.
     private static let fewDestinationsMax = 100
     /// How long housekeeping of the database may keep failing before that is reported, in milliseconds.
     private static let housekeepingMilliseconds: Int64 = 60_000
-    /// A disk is slow when each commit takes longer, in milliseconds.
+    /// A disk is reported as slow when all its recent commits took longer than this many milliseconds.
     private static let commitMilliseconds: Int64 = 250
     /// A volume with at least this many free bytes is not reported as filling up, however large it is.
     private static let roomMin: Int64 = 10 << 30
     /// How long `cluster-refounded` is reported after the bootstrap, in milliseconds.
     private static let refoundedMilliseconds: Int64 = 86_400_000
-    /// A clock this far off gets no lease, in milliseconds.
+    /// A node's clock is reported as wrong when it is off by more milliseconds than this. Such a node gets no lease.
     private static let clockMilliseconds: Int64 = 2_000
 
-    /// Detects one kind of health condition. Each finding has a subject and a sentence that describes it.
+    /// Detects one kind of health condition. `find` returns each instance's subject, such as a node, and its
+    /// description.
     struct Rule: Sendable {
         let code: Code
         let find: @Sendable (NodeFacts) -> [(about: String, text: String)]
@@ -45,13 +47,14 @@ struct NodeHealth {
 
     /// Applies the rules in their order, and returns all health conditions that they find.
     static func conditions(_ facts: NodeFacts) -> [HealthCondition] {
-        // A node outside any cluster knows nothing about one, so most rules do not apply.
+        // A node that was removed or has not joined yet knows nothing about the cluster, so most rules do not apply.
         let isOutside = facts.isRemoved || !facts.awaitedVoters.isEmpty
         let rules = facts.duplicateOf != nil ? [duplicate] : isOutside ? outside : rules
         return rules.flatMap { rule in rule.find(facts).map { HealthCondition(rule.code, about: $0.about, $0.text) } }
     }
 
-    /// The only rule for a process that must wait because another one has its name, and so learns nothing else.
+    /// Reports that another process runs under this node's name. No other rule is applied then, because a process that
+    /// is kept out learns nothing about the cluster.
     private static let duplicate = Rule(.nodeDoubled) { facts in
         facts.duplicateOf.map { [(facts.name, $0)] } ?? []
     }
@@ -77,7 +80,7 @@ struct NodeHealth {
         fewDescriptors,
     ]
 
-    /// Rules for a member.
+    /// The health rules for a node that belongs to a cluster.
     static let rules: [Rule] = [
         Rule(.nodeDoubled) { facts in
             facts.duplicates.map { duplicate in
@@ -87,8 +90,8 @@ struct NodeHealth {
         },
         unknownNames,
         Rule(.nodeSilent) { facts in
-            // A node that has restarted with an empty disk shares its name with a dead member until it replaces that
-            // member.
+            // Compare by name: a node that restarted with an empty disk has a new ID, and must not be reported as
+            // silent while its dead former identity is still a member.
             let heard = Set(facts.members.filter(\.isHeard).map(\.name))
             let silent = facts.members.map(\.name).filter { !heard.contains($0) }
             return silent.map { ($0, "\(facts.name) cannot reach \($0)") }
@@ -160,8 +163,8 @@ struct NodeHealth {
         },
         Rule(.shardsStuck) { facts in
             guard awaitsNodes(facts) else { return [] }
-            // Groups with the same missing nodes can differ in their living ones. Add them up, because only one health
-            // condition is kept for each subject.
+            // Add up the groups of stuck shards that miss the same nodes, because only one health condition is kept for
+            // each subject.
             let sums = Dictionary(facts.stuck.filter { !$0.missing.isEmpty }.map { ($1, $0) }, uniquingKeysWith: +)
             return sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { missing, shards in
                 let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
@@ -171,8 +174,8 @@ struct NodeHealth {
         },
         Rule(.shardsLost) { facts in
             let shards = facts.stuck.reduce(0) { $0 + ($1.missing.isEmpty ? 0 : $1.shards) }
-            // The advice for this condition, `--all`, would also abandon the replicas of nodes that may return. It is
-            // therefore not reported while there are any.
+            // Not reported while a missing node may still return. The advice for `shardsLost`, `carillon shard recover
+            // --all`, would abandon that node's replicas too.
             guard shards > 0, !awaitsNodes(facts) else { return [] }
             let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
             return [("", "\(count) stuck: replicas were on removed or replaced nodes")]
@@ -344,7 +347,7 @@ struct NodeHealth {
         },
     ]
 
-    /// Whether a stuck shard lacks a node that can still come back.
+    /// Whether any stuck shard misses a replica on a node that was not removed, and so may come back.
     private static func awaitsNodes(_ facts: NodeFacts) -> Bool {
         facts.stuck.contains { NodeLabel.anyMayReturn($0.missing) }
     }
@@ -353,7 +356,8 @@ struct NodeHealth {
 
     // MARK: Sending
 
-    /// The apps to check; none if this node cannot send at all, which is reported as another health condition.
+    /// The apps whose delivery the health rules should check. Empty if this node cannot send at all, which is reported
+    /// as another health condition.
     private static func sending(_ facts: NodeFacts) -> [NodeFacts.AppFact] {
         let isCutOff = facts.members.contains { $0.name == facts.name && $0.isCutOff }
         return facts.hasLease && !facts.diskIsFailing && !facts.directoryIsGone && !isCutOff && !isStranded(facts)
@@ -402,9 +406,9 @@ struct NodeHealth {
         }
     }
 
-    /// Why keys of an app are late; nil when none is, or when another health condition explains it. A few failing
-    /// activities among many healthy ones are blamed on their devices. A late channel never is, because it has many
-    /// subscribers.
+    /// The health code for an app's delayed keys: `budgetShort`, `destinationsLate` or `statesLate`. Nil if no key is
+    /// late, or if another health condition explains the delay. A few late activities among many healthy ones are
+    /// blamed on their devices (`destinationsLate`). A late channel never is, because it has many subscribers.
     static func cause(of app: NodeFacts.AppFact) -> Code? {
         guard app.late > 0, outage(of: app) == nil else { return nil }
         if let refused = app.refused, refused.isWide, refused.milliseconds > lateMilliseconds { return nil }
@@ -421,7 +425,7 @@ struct NodeHealth {
         return "updates for \(app.first.name)\(others) have been pending for \(seconds(app.first.milliseconds))"
     }
 
-    /// Why the first late key waits. If APNs has given no reason for that key, this names the stage that holds it up.
+    /// Why the app's longest-delayed key waits: the reason from APNs if there is one, or else what holds it up here.
     private static func reason(_ app: NodeFacts.AppFact) -> String {
         guard app.first.reason.isEmpty else { return app.first.reason }
         switch app.delay {
@@ -449,9 +453,10 @@ struct NodeHealth {
 
     // MARK: Clocks
 
-    /// Members whose clock is too far off the median of all, and by how much.
+    /// The live members whose clock is more than `clockMilliseconds` off the median of all, each with that offset in
+    /// milliseconds. `hasLease` says whether this node holds a lease.
     static func clocksOff(_ members: [NodeFacts.MemberFact], hasLease: Bool) -> [(name: String, offset: Int64)] {
-        // The offset of a silent member is out of date.
+        // Leave out members that are not alive, because their measured clock offsets are out of date.
         let heard = members.filter(\.isHeard)
         let offsets = heard.compactMap(\.clockOffset).sorted()
         guard offsets.count > 1 else { return [] }

@@ -16,7 +16,7 @@ final class NoticeLog {
     private let nodeName: String
     private let log: Logger
     private var settings: Settings
-    /// A summary of the data restored from disk; nil until this node serves some of it.
+    /// A summary of the data that the node restored from disk at startup; nil until it serves some of that data.
     private(set) var recovery: RecoveryReport?
 
     init(core: NodeCore, nodeName: String, log: Logger, settings: Settings) {
@@ -265,7 +265,7 @@ final class NoticeLog {
         log.notice("recovered", stage: .replicate, report.fields)
     }
 
-    /// Logs which admin accepted a possible loss of data, whether or not the command succeeds.
+    /// Logs which admin has asked for `shard recover` or `node remove`, which can lose data, even if the command fails.
     func note(_ word: ProducerMessage, by user: [UInt8]) {
         let admin = LogValue.string(String(decoding: user, as: UTF8.self))
         switch word {
@@ -296,7 +296,8 @@ final class NoticeLog {
 }
 
 extension PushEnvironment {
-    /// A hint for the log: which builds yield tokens of this environment and which do not (Docs/APNs.md 1.1).
+    /// A hint for the log when APNs refuses a token in this environment: which app builds have which tokens
+    /// (Docs/APNs.md 1.1).
     fileprivate var tokenOrigin: String {
         switch self {
         case .production:

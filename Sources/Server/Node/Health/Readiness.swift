@@ -16,7 +16,8 @@ internal import Wire
 /// - `hasCaughtUp` never changes from true to false.
 /// - `pending` only shrinks, and `confirmedBy` only grows. Peers are asked only once `pending` is empty.
 struct Readiness {
-    /// The request number of the status requests. The gateway never assigns it, so their responses can be told apart.
+    /// The `Forward.request` number of the status queries that this node sends to its peers. The gateway never uses
+    /// this number, so their responses can be told from those to forwarded requests.
     static let request: UInt64 = .max
     private static let checkMilliseconds: Int64 = 250
 
@@ -28,13 +29,14 @@ struct Readiness {
     private var pending: [UInt16] = Array(0...Shard.registry)
     private var confirmedBy: Set<NodeID> = []
 
-    /// Without `waits`, the node counts as caught up from the start.
+    /// Creates the readiness check of the node `name`. If `waits` is false, the node counts as caught up immediately.
     init(name: String, waits: Bool) {
         self.name = name
         hasCaughtUp = !waits
     }
 
-    /// Checks the node's progress if that is due, and returns the status requests to send.
+    /// Updates `hasCaughtUp`, at most every 250 ms. Returns status queries for the peers that have yet to confirm that
+    /// this node is in sync.
     mutating func check(_ core: NodeCore, now: Moment) -> [(request: Forward, to: Member)] {
         guard !hasCaughtUp, now.bootMilliseconds >= checkAt else { return [] }
         checkAt = now.bootMilliseconds + Self.checkMilliseconds
@@ -42,7 +44,8 @@ struct Readiness {
         let live: [Member] = core.members.filter { $0.state == .alive || $0.state == .suspect }.map(\.member)
         let liveIDs: Set<NodeID> = Set(live.map(\.id))
         pending.removeAll { !Self.awaits($0, core, live: liveIDs) }
-        // After the loss of its disk, the node's former identity holds its vote for a while.
+        // Also wait while a voter has this node's name but another ID. That is this node's former identity, which keeps
+        // its vote for a while after a disk loss.
         guard pending.isEmpty, !core.voters.contains(where: { $0 != core.id && core.knownName(of: $0) == name }) else {
             return []
         }
@@ -54,7 +57,7 @@ struct Readiness {
         }
     }
 
-    /// Handles a peer's response to a status request.
+    /// Adds `peer` to `confirmedBy` if its status shows this run of the node (`generation`) as alive and in sync.
     mutating func take(_ response: Forwarded, from peer: NodeID, generation: UInt64) {
         guard !hasCaughtUp, case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
             let status = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 4 << 20)),
@@ -80,7 +83,8 @@ struct Readiness {
     private static func awaits(_ shard: UInt16, _ core: NodeCore, live: Set<NodeID>) -> Bool {
         let entry: ShardEntry = core.entry(of: shard)
         guard let owner = entry.owner else { return true }
-        // A shard without a quorum needs an operator, and must not keep the node from serving the others.
+        // Do not wait for a shard that has no quorum. It needs an operator, and must not keep the node from serving the
+        // other shards.
         guard entry.replicas.count(where: live.contains) >= entry.replicasNeeded,
             entry.formerNodes.count(where: live.contains) >= entry.formerReadsNeeded
         else { return false }

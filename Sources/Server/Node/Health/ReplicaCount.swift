@@ -9,17 +9,17 @@ struct ReplicaCount {
     private(set) var short = 0
     /// For each node, the number of shards whose replica on it is out of sync.
     private(set) var lacking: [NodeID: Int] = [:]
-    /// For each node, the number of shards that could not go on without it.
+    /// For each node, the number of shards that would become unavailable if it stopped.
     private(set) var needed: [NodeID: Int] = [:]
-    /// The same for each zone, if all its nodes stopped together.
+    /// For each zone, the number of shards that would become unavailable if all its nodes stopped together.
     private(set) var neededZones: [String: Int] = [:]
     /// The zones of the nodes that have one.
     var zones: [NodeID: String] = [:]
 
     init(wanted: Int) { self.wanted = wanted }
 
-    /// Counts a shard. `inStep` lists the in-sync replicas, including the owner. `isMoving` means that the other
-    /// replicas only have to confirm the epoch of a planned move, so they do not count as missing.
+    /// Adds one shard to the counts. `inStep` lists its in-sync replicas, including the owner. `isMoving` means that
+    /// the other replicas only have to confirm the epoch of a planned move, so they do not count as missing.
     mutating func add(_ entry: ShardEntry, inStep: [NodeID], isMoving: Bool = false) {
         if (isMoving ? entry.replicas : inStep).count < wanted { short += 1 }
         for node in entry.replicas where !isMoving && !inStep.contains(node) { lacking[node, default: 0] += 1 }

@@ -5,14 +5,14 @@ struct ZoneSpread {
     private let zones: [NodeID: String]
     private var shardsByZone: [String: Int] = [:]
 
-    /// `zones` has the nodes whose zone is set.
+    /// `zones` maps each node that has a zone to that zone's name.
     init(zones: [NodeID: String]) { self.zones = zones }
 
     mutating func add(replicas: [NodeID]) {
         if let shared = sharedZone(of: replicas) { shardsByZone[shared.zone, default: 0] += 1 }
     }
 
-    /// The subject and text of each warning.
+    /// A subject and a text for each zone that holds half or more of `voters`, or of the replicas of an added shard.
     func warnings(voters: [NodeID]) -> [(String, String)] {
         let shards: [(String, String)] = shardsByZone.sorted { $0.key < $1.key }.map { zone, count in
             (zone, "at least half the replicas of \(count) shard\(count == 1 ? "" : "s") share zone \(zone)")

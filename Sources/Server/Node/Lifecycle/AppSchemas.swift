@@ -7,7 +7,7 @@ internal import LiveActivity
 package struct AppSchemas: Sendable {
     /// For each app, the linters and the key prefixes that they apply to.
     let linters: AppLinters
-    /// For each app a hash of the bytes that its linters were made from, which nodes compare.
+    /// A hash of each app's schema file, under the key `app.NAME.schema_file`. Nodes compare these to find differences.
     let marks: [(key: String, mark: String)]
 
     /// Reads the schema files. Throws `configuration-unreadable`, `schema-unreadable` or `schema-type-unknown`.
@@ -17,7 +17,8 @@ package struct AppSchemas: Sendable {
         for app in settings.apps {
             let bytes = try app.readSchemaFile()
             apps.append(try Self.rules(app, bytes))
-            // An app without a file gets a value too, because nodes compare only the values that they report.
+            // An app without a schema file gets the value "none". A missing entry would not count as a difference
+            // between nodes.
             marks.append(("app.\(app.name).schema_file", bytes.map { Settings.mark(of: $0) } ?? "none"))
         }
         self.marks = marks

@@ -9,8 +9,8 @@ extension CarillonNode {
         crl_hide_memory()
     }
 
-    /// Returns to the system the memory that only startup needed, and from now on the memory freed after bursts. Call
-    /// this once the node is running.
+    /// Returns to the system the memory that only startup needed, and makes jemalloc return freed memory from now on
+    /// even while the node is idle. Call this once the node is running.
     ///
     /// jemalloc otherwise returns freed memory only while it allocates, so an idle node would keep its peak.
     package static func trimMemory() {

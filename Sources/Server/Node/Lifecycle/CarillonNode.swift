@@ -23,7 +23,8 @@ package final class CarillonNode: Sendable {
     /// Version of the software.
     package static let version = ProgramVersion.current.description
 
-    /// A callback for when the node must be restarted within this process.
+    /// A callback that asks for the node to be restarted within this process. `keepsDirectory` is false if its data
+    /// directory is outdated and must be moved aside first.
     package typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void
 
     /// The longest wait for a handoff before a stop, in milliseconds.
@@ -32,7 +33,7 @@ package final class CarillonNode: Sendable {
     private static let leaveMilliseconds: Int32 = 55_000
     /// The longest wait for HTTP requests in progress after the handoff, in milliseconds.
     private static let requestsMilliseconds: Int64 = 3_000
-    /// The longest time that a healthy thread takes to respond or to exit, in milliseconds.
+    /// How long to wait for one of the node's threads to respond or exit before it counts as stuck, in milliseconds.
     static let responseMilliseconds: Int64 = 20_000
 
     let loop: CoreLoop
@@ -42,7 +43,7 @@ package final class CarillonNode: Sendable {
     private let context: MessagingContext
     let authenticator: Authenticator?
     private let log: Logger
-    /// Where producers connect, with the port that was chosen.
+    /// The bound ZeroMQ endpoint for producers, with the actual port if the system chose one.
     package let endpoint: String
     /// The settings of the latest successful reload; nil if there was none.
     package var reloadedSettings: Settings? { loop.handle.reloadedSettings }
@@ -141,7 +142,7 @@ package final class CarillonNode: Sendable {
         log.warning("insecure = true: anyone who can connect has admin rights", ["endpoint": .string(node.producers)])
     }
 
-    /// Reads every stored row into a new core. The core learns only later which of the shards it serves.
+    /// Creates a `NodeCore` and restores every stored row into it. It learns only later which of the shards it serves.
     private static func recover(
         _ store: Store, _ settings: NodeCoreSettings, _ description: NodeDescription, log: Logger
     ) throws(Fault) -> NodeCore {
@@ -158,8 +159,8 @@ package final class CarillonNode: Sendable {
         return core
     }
 
-    /// Stops at once without a handoff, because an outdated data directory must not be used. Returns false when a
-    /// thread is stuck; no other node may then start in this process.
+    /// Stops the node at once, without handing off its shards, before a restart within this process. Returns false when
+    /// a thread is stuck; no other node may then start in this process.
     package func abandon() -> Bool {
         let hasEnded = endLoop(within: 0, timeout: Self.responseMilliseconds)
         apns.stop(deadlineMilliseconds: 0)
@@ -169,13 +170,13 @@ package final class CarillonNode: Sendable {
         return true
     }
 
-    /// Moves a stopped node's database aside, so that the node starts without one. One such copy is kept.
+    /// Moves a stopped node's database aside, so that the node starts empty. Only the latest such database is kept.
     package static func putAside(_ settings: Settings, name: String) throws(Fault) {
         guard let node = settings.node(name) else { return }
         try Store.putAside(directory: node.dataDirectory)
     }
 
-    /// A summary of the stored data of the shards that the node has served since its start; nil until it serves any.
+    /// A summary of the data that the node restored from disk at startup; nil until it serves some of that data.
     package func recovery() -> RecoveryReport? {
         let found = Lock<RecoveryReport?>(nil)
         tasks.wait(milliseconds: Self.responseMilliseconds) { [loop] in
@@ -185,8 +186,7 @@ package final class CarillonNode: Sendable {
         return found.withLock { $0 }
     }
 
-    /// Whether the cluster has removed this node, as it does when a `stop` with `isFinal` completes its handoff in
-    /// time.
+    /// Whether the node has left the cluster for good, through a `stop` with `isFinal` whose handoff finished in time.
     package var hasLeft: Bool { loop.handle.hasLeft }
 
     /// Reads certificates and configuration again, as on SIGHUP, and logs the result.
@@ -206,7 +206,7 @@ package final class CarillonNode: Sendable {
         guard tasks.wait(milliseconds: timeout, { [loop] in await loop.handOff(isFinal: isFinal) }) else {
             return false
         }
-        // The core has a shorter timeout of its own. This one only matters if the core thread is stuck.
+        // The core gives up on a handoff sooner by itself. This timeout matters only if the core thread is stuck.
         loop.handle.waitForHandoff(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handoffMilliseconds))
         return true
     }
@@ -240,8 +240,8 @@ package final class CarillonNode: Sendable {
         return true
     }
 
-    /// Stops the remaining threads, each with a timeout. A hanging disk can block the store's thread and the threads
-    /// that watch for new tokens and certificates.
+    /// Stops the web, store, authenticator and webhook threads. Returns false if one of the first three takes longer
+    /// than `timeout` milliseconds, as it can on a hanging disk.
     private func endOtherThreads(timeout: Int64) -> Bool {
         defer { loop.webhooks.stop() }
         guard tasks.wait(milliseconds: timeout, { [web] in web?.stop() }) else { return giveUp("web") }
@@ -255,7 +255,8 @@ package final class CarillonNode: Sendable {
             && loop.handle.join(milliseconds: milliseconds + timeout)
     }
 
-    /// Logs a stuck thread, and leaks the node so that nothing which the thread may still use is freed.
+    /// Logs that `thread` is stuck, and leaks the node so that nothing which the thread may still use is freed. Always
+    /// returns false, for the caller to pass on.
     private func giveUp(_ thread: String) -> Bool {
         log.error(
             "thread stuck",

@@ -12,10 +12,9 @@ package enum ClusterRescue {
     package struct Report: Sendable, Hashable {
         /// The cluster's name.
         package let cluster: String
-        /// Term of the log's last entry. Of several directories, the one with the highest term, then index, is the
-        /// newest.
+        /// The term of the Raft log's last entry. The directory with the highest term, then index, is the newest.
         package let term: UInt64
-        /// Index of the log's last entry.
+        /// The index of the Raft log's last entry.
         package let index: UInt64
         /// Names of the voters.
         package let voters: [String]
@@ -25,8 +24,9 @@ package enum ClusterRescue {
         package let replicaCount: Int
     }
 
-    /// Reads a node's directory and, if `isMeant`, makes that node the only voter. Fails with `nothing-to-recover`,
-    /// with `storage-locked` while the node runs, or with a disk error.
+    /// Reads a stopped node's data directory and returns a summary. If `isMeant`, it also makes that node the only
+    /// voter; otherwise this is a dry run. Fails with `nothing-to-recover`, with `storage-locked` while the node runs,
+    /// or with a disk error.
     package static func recover(_ settings: Settings, name: String, isMeant: Bool) throws(Fault) -> Report {
         guard let node = settings.node(name) else {
             throw Fault(.unknownNode, "no section [node.\(name)]", at: settings.file)

@@ -5,9 +5,10 @@ internal import Codes
 
 /// Reads and validates the configuration for one reload, without changing the node. Threads: any.
 struct ConfigurationReader: Sendable {
-    /// A configuration that was read and found consistent.
+    /// A validated configuration with the schemas and keys that it names, ready to be applied.
     struct Reading: Sendable {
-        /// How many apps the node had when the reading began.
+        /// How many apps the node had when this reload began. If another reload has added one since, this one is
+        /// repeated.
         let appsBefore: Int
         let change: SettingsChange
         let schemas: AppSchemas
@@ -35,7 +36,8 @@ struct ConfigurationReader: Sendable {
         self.readSettings = readSettings
     }
 
-    /// Fills in the report; returns nil if the configuration has errors.
+    /// Reads the configuration and the files that it names, and notes changes and errors in `report`. Returns what to
+    /// apply, or nil if there are errors.
     func read(_ report: inout ReloadReport) -> Reading? {
         switch readSettings() {
         case .failure(let problems):
@@ -68,9 +70,10 @@ struct ConfigurationReader: Sendable {
         }
     }
 
-    /// An app that moves to another environment keeps its loaded key, because its file may hold the next one.
+    /// Loads the APNs and FCM keys of all apps. An app whose change of environment waits for a restart keeps the APNs
+    /// key in use, because its file may already hold the key for the new environment.
     private func readKeys(_ change: SettingsChange) throws(Fault) -> ProviderService.Keys {
-        // Keys that wait for a restart are checked too, because the node could not restart with a bad one.
+        // Also validate the APNs keys that apply only after a restart, because the node could not start with a bad one.
         for app in change.moving + change.moving.compactMap(change.settings.inOtherEnvironment) {
             _ = try ProviderKey.load(for: APNsApp(app, change.settings))
         }

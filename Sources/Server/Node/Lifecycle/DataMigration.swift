@@ -9,12 +9,12 @@ internal import Loops
 /// Migrates the data directories of Carillon 0.1. The first voter gets all data, and the other nodes join it empty.
 package struct DataMigration {
     package struct Report: Sendable {
-        /// The node that has the data.
+        /// The name of the node that receives all migrated data: the first voter.
         package var node: String
         /// The number of records by type; nil if an earlier run has migrated them.
         package var counts: [String: Int]?
         package var warnings: [String] = []
-        /// The old databases.
+        /// The paths at which the 0.1 databases are kept for a rollback.
         package var kept: [String] = []
     }
 
@@ -45,7 +45,8 @@ package struct DataMigration {
     package static let keptAdvice: String =
         "Delete node.0.1.sqlite when you no longer need to roll back: user erasure does not cover it."
 
-    /// Migrates the configured directories that are on this host, and `others`. An interrupted run can be repeated.
+    /// Migrates the 0.1 data directories of the configured nodes that exist on this host, and those at the paths in
+    /// `others`. An interrupted run can be repeated.
     package func run(others: [String]) throws(Fault) -> Report {
         guard let node = settings.voters.first.flatMap(settings.node) else {
             throw Fault(.unknownNode, "the first voter has no [node.NAME] section", at: settings.file)

@@ -15,7 +15,7 @@ enum DescriptorLimit {
         log.warning("cannot raise the open file limit", ["limit": .count(before)])
     }
 
-    /// An allowance for files, sockets inside the process, and short-lived connections.
+    /// The file descriptors to allow for files, sockets inside the process, and short-lived connections.
     private static let others = 256
 
     /// The most descriptors that the settings can need: one for each session, HTTP connection and APNs connection, and

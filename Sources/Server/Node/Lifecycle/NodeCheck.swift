@@ -17,11 +17,12 @@ package enum NodeCheck {
         package var faults: [Fault] = []
         /// Problems that allow a start, but that an operator should look at.
         package var warnings: [Fault] = []
-        /// The fault that names the holder of the data directory, if the node is already running.
+        /// The `storage-locked` fault, which names the process that has the data directory; nil if the node is not
+        /// running.
         package var running: Fault?
     }
 
-    /// Looks at files, keys, ports and disk of a node, which may be running.
+    /// Checks the files, keys, ports and disk of the node `name`, which may be running.
     package static func findings(_ settings: Settings, name: String, isRestored: Bool = false) -> Findings {
         var findings = Findings()
         guard let node = settings.node(name) else {
@@ -65,7 +66,7 @@ package enum NodeCheck {
             faults.append(fault)
         }
         if let fault = protocolObstacle(settings, node), obstacle?.code != .storageNewer { faults.append(fault) }
-        // If the node is running, a port in use is assumed to be its own.
+        // Runs a port check. If the node is running, "address in use" is ignored: the port is presumably its own.
         func attemptPort(_ body: () throws(Fault) -> Void) {
             attempt { () throws(Fault) in
                 do throws(Fault) { try body() } catch {
@@ -93,7 +94,8 @@ package enum NodeCheck {
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: node.name)
     }
 
-    /// A node that speaks an earlier protocol than its cluster would start, but neither vote nor serve.
+    /// Returns a fault if `mesh_protocol = "previous"` is set although the node's data shows that the cluster has
+    /// enabled newer features. The node would start, but neither vote nor serve.
     private static func protocolObstacle(_ settings: Settings, _ node: NodeSettings) -> Fault? {
         guard settings.cluster.meshProtocol != .current else { return nil }
         var earlier: StoreSettings = StoreSettings(settings)
@@ -105,7 +107,8 @@ package enum NodeCheck {
         return Fault(.nodeLeftBehind, detail, at: settings.file)
     }
 
-    /// The certificates and token files that a node would skip. Throws if the directory cannot be read.
+    /// A fault for each certificate or token file in `directory` that a node would skip as invalid. Throws if the
+    /// directory cannot be read.
     private static func ignoredFiles(_ role: Certificate.Role, _ directory: String) throws(Fault) -> [Fault] {
         try AllowList([role: directory]).snapshot.faults
             + AccessToken.faults(directory: directory).filter { $0.code == .tokenMalformed }
@@ -132,7 +135,8 @@ package enum NodeCheck {
         }
     }
 
-    /// Throws if the node's directory has no database. The store would make an empty one, which passes for the backup.
+    /// For `--restored`: throws if the node's data directory has no database. The store would otherwise create an empty
+    /// one, which would be mistaken for the backup.
     package static func requireBackup(of node: NodeSettings) throws(Fault) {
         let path = node.dataDirectory + "/node.sqlite"
         guard access(path, F_OK) != 0, crl_errno() == ENOENT else { return }

@@ -9,7 +9,7 @@ internal import Wire
 /// The parts between the network and the core: the ZeroMQ context, the allow-list with its ZAP handler, and the
 /// producers' port.
 struct ProducerTransport {
-    /// ZAP domain of producers and admins; nodes of a cluster have another.
+    /// The ZeroMQ authentication (ZAP) domain of producers, readers and admins. Connections between nodes use another.
     static let domain = "producers"
 
     let context: MessagingContext
@@ -18,9 +18,9 @@ struct ProducerTransport {
     let port: ProducerPort
     /// The audit log, to which both the ZAP handler and the core write.
     let audit: AuditLog
-    /// The record of each producer's connections, which the ZAP handler and the core share.
+    /// Tracks each caller's connections against its limits. The ZAP handler and the core thread share it.
     let book: Lock<ProducerBook>
-    /// The same record for the other nodes, by the names in their certificates.
+    /// Tracks the connections of the other nodes against their limits, by the names in their certificates.
     let members = Lock(ProducerBook([]))
     private let security: MeshSettings.Security?
     /// The node's own public key and, in a cluster, the allow-list of the other nodes; nil without certificates.
@@ -29,7 +29,8 @@ struct ProducerTransport {
     var endpoint: String { port.endpoint }
 
     init(_ settings: Settings, _ node: NodeSettings, log: Logger) throws(Fault) {
-        // The control plane has its own I/O thread, so that its messages never wait behind other traffic.
+        // In a cluster, the mesh's control plane gets a ZeroMQ I/O thread of its own, so that its messages never wait
+        // behind other traffic.
         context = node.hasMesh ? MessagingContext(ioThreads: 2, socketsMax: 4096) : MessagingContext()
         let audit = AuditLog(log)
         self.audit = audit
@@ -93,14 +94,14 @@ struct ProducerTransport {
         var security = MeshSettings.Security(certificate: certificate, allowList: nodes)
         guard !keys.sharedNodeKey.isEmpty else { return security }
         security.sharedName = keys.sharedNodeKey
-        // With a shared key, the connections of all peers count against that key's limits.
+        // All peers connect under the shared key's name, so its connection limits must be high enough for all of them.
         var limits = ProducerLimits.operators
         (limits.connections, limits.connectionsPerMinute) = (2 * MeshPort.peersMax, 4 * MeshPort.peersMax)
         members.withLock { [limits] in $0.use([keys.sharedNodeKey: ListenerLimits(limits)]) }
         return security
     }
 
-    /// Opens both planes of the mesh; nil in a cluster of one.
+    /// Binds the control and data sockets for traffic between nodes. Returns nil if the node has no such endpoints.
     func openMesh(_ node: NodeSettings) throws(Fault) -> MeshPort? {
         guard node.hasMesh else { return nil }
         var mesh = MeshSettings(control: node.control, data: node.data, security: security)
@@ -116,7 +117,7 @@ struct ProducerTransport {
         return try MeshPort(context: context, settings: mesh)
     }
 
-    /// Runs the rest of the start, and closes the port if that fails.
+    /// Runs `body`, a later step of the node's startup. If it throws, closes the producers' port and the authenticator.
     func closingOnFault<Result: ~Copyable>(_ body: () throws(Fault) -> Result) throws(Fault) -> Result {
         do throws(Fault) {
             return try body()
@@ -129,6 +130,6 @@ struct ProducerTransport {
 }
 
 extension NodeSettings {
-    /// Whether the node listens to other nodes.
+    /// Whether the node has both the control and the data endpoint for traffic between nodes.
     fileprivate var hasMesh: Bool { !control.isEmpty && !data.isEmpty }
 }

@@ -3,11 +3,11 @@ internal import CarillonTelemetry
 
 /// A summary of what a node found on its disk, for the log.
 package struct RecoveryReport: Sendable, Hashable {
-    /// The number of keys that have a record.
+    /// The number of keys that have a stored event.
     package let records: Int
-    /// Records whose newest event was not settled and is sent again.
+    /// The number of keys whose newest event had no outcome yet, and is sent again.
     package let unsettled: Int
-    /// Unsettled records that are sent again without their alert, because it may have been shown already.
+    /// How many of the `unsettled` events are sent again without their alert, because it may have been shown already.
     package let quieted: Int
     /// Channels in use.
     package let channels: Int
@@ -15,7 +15,7 @@ package struct RecoveryReport: Sendable, Hashable {
     package let tokens: Int
     /// Rows that could not be read and were left out.
     package let unreadable: Int
-    /// How long reading took.
+    /// How long the node took to acquire and load its first shards.
     package let milliseconds: Int64
 
     init(_ summary: RecoverySummary, channels: Int, milliseconds: Int64) {

@@ -4,7 +4,7 @@ package import Codes
 internal import LiveActivity
 internal import Loops
 
-/// Reads the configuration of a running node again, as its start did.
+/// A function that reads the configuration again for a reload, from the same file and variables as at startup.
 package typealias ReadSettings = @Sendable () -> Result<LoadedSettings, SettingsProblems>
 
 /// The result of a reload, which applies either completely or not at all.
@@ -42,7 +42,7 @@ package struct ReloadReport: Sendable, Hashable {
 
 /// When a node's settings took effect, and what later reloads have found.
 struct ConfigurationState {
-    /// When the node started or a reload last found something new, in milliseconds since 1970.
+    /// When the node started, or a reload last found a changed setting or file, in milliseconds since 1970.
     var sinceMilliseconds = Clock.wallMilliseconds()
     /// The hashes of the schema files in effect.
     var schemaMarks: [(key: String, mark: String)] = []
@@ -50,11 +50,12 @@ struct ConfigurationState {
     var waiting: [String] = []
     /// The time and the faults of the last reload, if it was refused.
     var refusal: (atMilliseconds: Int64, faults: [Fault])?
-    /// Reloads are numbered so that, of two that overlap, the one that began later wins.
+    /// The number of the last reload that began, and of the last one whose result was recorded. Of two reloads that
+    /// overlap, the one that began later wins.
     var readingsBegun: UInt64 = 0
     var readingTaken: UInt64 = 0
 
-    /// Writes the `configuration` object. `settings` are the ones in effect.
+    /// Writes the `configuration` object of the status document. `settings` are the ones in effect.
     func write(_ settings: Settings, level: FeatureLevel, _ json: inout JSONWriter) {
         let marks: [(String, String)] = settings.marks
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
@@ -64,10 +65,11 @@ struct ConfigurationState {
             json.object("sections") { json in
                 for (section, mark) in marks.prefix(JSONWriter.listMax) { json.member(section, mark) }
             }
-            // These are kept apart from `sections`, because a missing section counts as a difference and a missing
-            // value does not.
+            // `values` is separate from `sections` because nodes compare them differently. A section that one node
+            // lacks is a difference, but a value that it does not report is not.
             json.object("values") { json in
-                // Release 0.2 has lower default limits, so they are not compared until the upgrade is complete.
+                // Release 0.2 has lower default limits, so `limits.*` is reported only once the whole cluster is
+                // upgraded.
                 let hasLimits: Bool = level.supports(.raisedLimits)
                 for (key, value) in values.prefix(JSONWriter.listMax) where hasLimits || !key.hasPrefix("limits.") {
                     json.member(key, value)
@@ -81,7 +83,7 @@ struct ConfigurationState {
 }
 
 extension JSONWriter {
-    /// The most entries in a list; more would not fit into a document.
+    /// The most entries written for one list, which keeps a JSON document within the protocol's size limit.
     fileprivate static let listMax = 1000
 
     fileprivate mutating func strings(_ name: String, _ texts: [String]) {

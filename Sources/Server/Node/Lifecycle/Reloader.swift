@@ -44,7 +44,8 @@ final class Reloader {
 
     var gatewaySettings: GatewaySettings { rules.withLock { $0 } }
 
-    /// Starts a reload. Run the reader off the core thread, then pass its result and the number to `finishReading`.
+    /// Starts a reload, and returns its number and a reader for the files. Run the reader off the core thread, then
+    /// pass its result and the number to `finishReading`.
     func beginReading() -> (number: UInt64, reader: ConfigurationReader) {
         configuration.readingsBegun += 1
         let reader = ConfigurationReader(
@@ -75,8 +76,8 @@ final class Reloader {
         let new = GatewaySettings(settings, node: nodeName, reading.schemas)
         rules.withLock { $0 = new }
         apply(reading.keys)
-        // Differences between nodes are only a warning for a while after this time, so a reload that finds nothing new
-        // must not reset it.
+        // A difference between nodes' settings is only a warning for ten minutes after `sinceMilliseconds`, so a reload
+        // that changes nothing must not reset that time.
         if !report.changed.isEmpty || report.waiting != configuration.waiting { configuration.sinceMilliseconds = now }
         configuration.refusal = nil
         appFiles = reading.appFiles

@@ -4,7 +4,7 @@ internal import CarillonCoordination
 import CarillonPrimitives
 
 extension Settings {
-    /// The apps that have a cluster ceiling.
+    /// The limit on pushes per second from all nodes together (`cluster_per_second`), for each app that has one.
     var ceilings: [Ceiling] {
         apps.enumerated().compactMap { index, app in
             let rate = clusterPerSecond(of: app)
@@ -14,7 +14,8 @@ extension Settings {
 }
 
 extension FCMService {
-    /// The ceiling of each Firebase project. Its name cannot clash with an app's, which never has a colon.
+    /// Each Firebase project's quota as a cluster-wide rate limit named `fcm:PROJECT`. No app's name has a colon, so
+    /// the names cannot clash.
     var ceilings: [Ceiling] {
         quotas.map { Ceiling(app: $0.app, name: "fcm:" + $0.project, perSecond: $0.perSecond, provider: .fcm) }
     }

@@ -14,7 +14,7 @@ internal import Codes
 internal import Messaging
 internal import Wire
 
-/// Translates the configuration for the modules that do the work, which do not know cluster.toml.
+/// Derives an owner's settings from the configuration. The pure modules do not know cluster.toml.
 extension OwnerSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map(\.name))
@@ -45,8 +45,8 @@ extension OwnerSettings {
             endedChannelMilliseconds[UInt16(index)] = Int64(app.deleteChannelsAfterMilliseconds)
         }
         for (index, app) in settings.apps.enumerated() {
-            // The provider key is left out, because APNs reports a wrong key as such and does not blame the device
-            // token.
+            // The checksum covers the settings that decide whether APNs knows a device token. The signing key is left
+            // out, because APNs reports a wrong key as such and does not blame the token.
             let host = settings.environments[app.environment].sendHost
             appChecksums[UInt16(index)] = Self.appChecksum([app.environment.rawValue, host, app.bundleID, app.teamID])
             channelScopes[UInt16(index)] = ChannelScope(
@@ -79,7 +79,7 @@ extension NodeCoreSettings {
             rebalanceAfterMilliseconds: Int64(coordination.rebalanceAfterMilliseconds))
         coordinator.movesMax = coordination.movesMax
         coordinator.replicas = settings.cluster.replicas
-        // A lagging replica is replaced only once all rows have arrived, so the largest shard must fit.
+        // A lagging replica buffers a whole shard before it replaces its own rows, so the largest shard must fit.
         let rowsMax = max(settings.limits.deviceTokens, settings.limits.tokensPerActivity)
         shards.stagedBytesMax = max(shards.stagedBytesMax, rowsMax * 1_024)
         shards.tombstoneMilliseconds = Int64(settings.storage.tombstoneKeepMilliseconds)
@@ -187,7 +187,7 @@ extension ListenerLimits {
 }
 
 extension ProducerBook {
-    /// Creates a book with these producers' limits. All other callers get `ProducerLimits.operators`.
+    /// Creates a `ProducerBook` with the limits of these producers. All other callers get `ProducerLimits.operators`.
     init(_ producers: [ProducerSettings]) {
         self.init(limits: ListenerLimits.byName(producers), otherLimits: ListenerLimits(.operators))
     }
@@ -249,7 +249,8 @@ extension APNsApp {
 }
 
 extension FCMApp {
-    /// Nil if the app does not send to Android. One in the simulator's environment never contacts Google.
+    /// Derives the app's FCM settings; nil if it does not send to Android. An app in the `simulator` environment gets
+    /// the simulator's endpoints instead of Google's.
     init?(_ app: AppSettings, _ settings: Settings) {
         guard app.sendsToAndroid else { return nil }
         self.init(
@@ -287,7 +288,8 @@ extension StoreSettings {
 }
 
 extension Logger {
-    /// Logs a notice from the APNs or FCM client. An app whose key is only being checked is not in `apps` yet.
+    /// Logs a notice from the APNs or FCM client. `apps` has the app names by index. The name is left empty for a new
+    /// app that a reload is still checking.
     func note(_ notice: ProviderNotice, apps: [String]) {
         let app: String = notice.app.flatMap { apps.dropFirst(Int($0)).first } ?? ""
         let level: LogLevel =
@@ -304,7 +306,7 @@ extension Logger {
 }
 
 extension AdmissionSettings {
-    /// The budgets of the configuration.
+    /// Derives the pacing interval and the rate limits from the configuration.
     init(_ settings: Settings) {
         self.init()
         keyIntervalMilliseconds = Int64(settings.delivery.keyIntervalMilliseconds)
@@ -318,7 +320,7 @@ extension AdmissionSettings {
 }
 
 extension Budget {
-    /// A token bucket as configured.
+    /// Converts a `[budget.…]` section into a token bucket's capacity and refill rate.
     init(_ settings: BudgetSettings) {
         self.init(
             capacity: Int(settings.burst.rounded()),

@@ -9,7 +9,8 @@ internal import Loops
 enum SimulatorFiles {
     private static let waitMilliseconds: Int64 = 15_000
 
-    /// Waits until the files exist. After a time-out it returns anyway, and the node's start reports what is missing.
+    /// Waits up to 15 s for the simulator's key and CA files to exist. After that it returns anyway, and the node's
+    /// startup reports what is missing.
     static func wait(_ settings: Settings, log: Logger) {
         let missing = missing(settings)
         guard let first = missing.first else { return }

@@ -1,19 +1,19 @@
 internal import CarillonConfiguration
 internal import Loops
 
-/// The core loop's threads, and the results that other threads wait for. They stay readable when the loop is stuck or
-/// has ended. Threads: any.
+/// The part of `CoreLoop` that any thread may use: its threads, and the results that others wait for, such as the end
+/// of a handoff. It stays usable when the loop is stuck or has ended.
 final class LoopHandle: Sendable {
     let thread: LoopThread
     /// Runs channel management requests and the steps of a stop.
     let tasks = TaskThread(name: "tasks")
-    /// Runs reloads, which a slow file system may hold up for long.
+    /// Runs configuration reloads, which can block for a long time on a slow file system.
     let reloads = TaskThread(name: "reload")
     /// Called when the node must restart; the argument says whether it keeps its data directory.
     private let whenOver: CarillonNode.WhenOver
     /// Signalled when the handoff of shards is complete or impossible.
     private let handedOff = Wakeup()
-    /// Whether the cluster had removed this node by then.
+    /// Whether the cluster had removed this node when its handoff of shards ended.
     private let wasRemoved = Lock(false)
     /// The settings of the latest successful reload.
     private let reloaded = Lock<Settings?>(nil)

@@ -23,7 +23,8 @@ final class LoopPoll {
         if poll.isReadable(woken) { wakeup.clear() }
     }
 
-    /// Which sockets the last `wait` found readable. The others are skipped, because each read is a system call.
+    /// Whether the last `wait` found the producers' socket readable. The two properties below say the same of the mesh
+    /// sockets. A turn skips a socket that was not, because each read is a system call.
     var producersWait: Bool { poll.isReadable(produced) }
     var controlWaits: Bool { meshed.map { poll.isReadable($0.control) } ?? false }
     var dataWaits: Bool { meshed.map { poll.isReadable($0.data) } ?? false }

@@ -2,9 +2,9 @@ internal import Loops
 
 /// Limits the data frames that a turn reads from other nodes.
 struct MeshBudget {
-    /// The maximum size of the data frames in one turn, in bytes.
+    /// The most bytes of data frames that one turn reads from other nodes.
     private static let dataBytesPerTurn = 2 << 20
-    /// The time limit for data frames in one turn, because a request's size does not show its cost.
+    /// The most time that one turn spends on data frames from other nodes, because size alone does not show their cost.
     private static let dataNanoseconds: Int64 = 20_000_000
     /// After this many forwarded requests a turn reads no more frames, so that commits and responses are not delayed.
     private static let forwardsPerTurn = 1024
@@ -13,7 +13,7 @@ struct MeshBudget {
     private let forwardsMax: UInt64
     private var bytes: Int = 0
 
-    /// `forwardsTaken` is the gateway's running count of forwarded requests.
+    /// Starts one turn's budget. `forwardsTaken` is the gateway's running count of requests forwarded to this node.
     init(forwardsTaken: UInt64) { forwardsMax = forwardsTaken &+ UInt64(Self.forwardsPerTurn) }
 
     func hasRoom(forwardsTaken: UInt64) -> Bool {

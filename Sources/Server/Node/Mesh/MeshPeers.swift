@@ -11,18 +11,19 @@ struct MeshPeers {
     private var members: [String: Member] = [:]
     private var complainedAt: [String: Int64] = [:]
     static let duplicatesMax = 16
-    /// How long a connection to a duplicate may be unused before it is closed, in milliseconds.
+    /// How long a connection to a second process using a member's name may be unused before it is closed.
     private static let duplicateMilliseconds: Int64 = 10_000
-    /// The time of the last message to each duplicate, a second process using a member's name.
+    /// For each connection to a second process using a member's name, when it was last used, in milliseconds since
+    /// boot.
     var duplicates: [String: Int64] = [:]
-    /// The highest generation connected to, by node name.
+    /// For each node name, the highest generation that this node has connected to. It rises when that node restarts.
     private var generations: [String: UInt64] = [:]
-    /// The header of the last control message of each member that is connected to.
+    /// The header of the last control message from each connected member, by name.
     private var headers: [String: MeshHeader] = [:]
 
     var names: [String] { members.keys.sorted() }
 
-    /// Whether a member's address is new, or it has started again.
+    /// Whether `member` must be connected anew: it has no connection yet, has another ID or address, or has restarted.
     func isNew(_ member: Member) -> Bool {
         guard let known = members[member.name] else { return true }
         return known.id != member.id || known.control != member.control || known.data != member.data
@@ -49,7 +50,7 @@ struct MeshPeers {
         if let name, members[name] != nil { headers[name] = header }
     }
 
-    /// The release that this run of a member has reported; nil if it has sent no header yet.
+    /// The Carillon version that a member has reported since its last start; nil if it has sent no header since then.
     func release(of member: Member) -> ProgramVersion? {
         guard let header = headers[member.name], header.sender == member.id,
             header.generation == member.incarnation.generation
@@ -57,7 +58,7 @@ struct MeshPeers {
         return header.release
     }
 
-    /// Removes and returns the duplicates to which nothing was sent for `duplicateMilliseconds`.
+    /// Removes from `duplicates`, and returns, the connections that have been unused for `duplicateMilliseconds`.
     mutating func takeSilentDuplicates(now: Int64) -> [String] {
         let silent = duplicates.filter { now - $0.value >= Self.duplicateMilliseconds }.keys.sorted()
         for name in silent { duplicates[name] = nil }
@@ -68,8 +69,7 @@ struct MeshPeers {
         members[name] = nil
     }
 
-    /// Whether a warning about this node may be logged now, which is allowed once a minute. The table is emptied when
-    /// it is full.
+    /// Returns whether a warning about the peer `name` may be logged now, and if so starts its one-minute pause.
     mutating func claimComplaint(about name: String, now: Int64) -> Bool {
         if let at = complainedAt[name], now - at < 60_000 { return false }
         if complainedAt.count >= 1024 { complainedAt.removeAll() }

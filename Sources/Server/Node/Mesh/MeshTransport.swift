@@ -13,11 +13,11 @@ internal import Wire
 /// Exchanges messages with other nodes: maintains the connections, encodes and decodes frames, and checks each sender
 /// against its connection's certificate. In a cluster of one it has no port and does nothing.
 final class MeshTransport {
-    /// The number of control messages between two checks of the clock.
+    /// How many control messages `takeControl` reads before it checks its time limit again.
     private static let controlStep = 64
-    /// The time limit for one run of control messages, during which callers wait. Only a misbehaving peer reaches it.
+    /// The time limit for one call of `takeControl`, during which producers wait. Only a misbehaving peer reaches it.
     private static let controlNanoseconds: Int64 = 5_000_000
-    /// The number of data frames between two checks of the control plane. A frame has about 128 KiB.
+    /// How many data frames, of about 128 KiB each, are read before waiting control messages are handled again.
     private static let dataFrames = 2
     /// How often connections to former members are closed, in milliseconds.
     private static let sweepMilliseconds: Int64 = 5000
@@ -35,9 +35,9 @@ final class MeshTransport {
     private(set) var peers = MeshPeers()
     private var pingTimes = PingTimes()
     private var meshSweepAt: Int64 = 0
-    /// Mesh messages that could not be read.
+    /// The number of messages from other nodes that could not be decoded.
     private(set) var undecodable: UInt64 = 0
-    /// Mesh messages whose claimed sender did not match their certificate.
+    /// The number of messages from other nodes whose claimed sender did not match their certificate.
     private(set) var impostors: UInt64 = 0
 
     init(mesh: MeshPort?, members: Lock<ProducerBook>, core: NodeCore, log: Logger, settings: Settings) {
@@ -112,7 +112,8 @@ final class MeshTransport {
         core.isSender(isInsecure || name.isEmpty ? nil : name, of: message, header)
     }
 
-    /// The sender's name for the log. A shared key names no node, so the header's sender is used then.
+    /// The sender's name for the log: that in its certificate or, with a shared key or none, that of the node in
+    /// `header`.
     private func name(of header: MeshHeader, _ message: MeshPort.Message) -> String {
         message.name.isEmpty ? core.knownName(of: header.sender) ?? "\(header.sender)" : message.name
     }
@@ -139,7 +140,7 @@ final class MeshTransport {
     private func complain(_ fault: WireFault, about name: String, now: Moment) {
         undecodable += 1
         guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
-        // The advice of the other codes is meant for producers.
+        // Log the code's advice only for `peerTooOld`. The advice of the other decoding errors is meant for producers.
         let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
         log.warning(
             "dropped peer message: cannot decode",
@@ -161,7 +162,8 @@ final class MeshTransport {
             connect(control, control: control, data: nil, now: now)
             let frame = MeshFrame.encode(message, core.header(to: nil, minor: meshMinor))
             guard mesh.sendControl(frame, to: control) == .sent else { return }
-            // The load balancer may have chosen this node, or one that has not joined. A new connection may do better.
+            // An unnamed seed may be a load balancer, which may have chosen this node or one that has not joined.
+            // Reconnect, so that the next message may reach another.
             return mesh.dialAgain(control, isBalanced: true, now: now.bootMilliseconds)
         case .seed(let seed, let control):
             connect(seed: seed, control: control, now: now)
@@ -172,7 +174,8 @@ final class MeshTransport {
         _ = mesh.sendControl(MeshFrame.encode(message, header), to: name)
     }
 
-    /// Times pings to alive or suspect members only. Dead ones are pinged indefinitely and would skew the metrics.
+    /// If `message` is a ping to an alive or suspect member, starts timing it. Dead members are pinged indefinitely and
+    /// would skew the metrics.
     private func notePing(_ message: ControlMessage, to node: NodeID) {
         guard case .membership(.ping(let sequence, _)) = message, let state = core.member(node)?.state,
             state == .alive || state == .suspect
@@ -180,7 +183,8 @@ final class MeshTransport {
         pingTimes.sent(sequence, to: node, now: Clock.monotonicNanoseconds() / 1000)
     }
 
-    /// Adds a message to the turn's frame for a member.
+    /// Queues a data message for `member`. A turn's messages are packed into frames, and leave by `flush` at the
+    /// latest.
     func send(_ message: DataMessage, to member: Member, now: Moment) {
         guard let mesh, core.identity != nil, core.bootstrapConfig != nil, connect(member, now: now) else { return }
         outbox.add(message, to: member, header: core.header(to: member, minor: meshMinor)) { member, bytes in
@@ -188,7 +192,8 @@ final class MeshTransport {
         }
     }
 
-    /// Sends the turn's frames. Requests that could not be sent are refused at once, so that their callers can retry.
+    /// Sends the data messages queued in this turn. Forwarded requests that could not be sent are refused at once, so
+    /// that their callers can retry.
     func flush(_ gateway: inout Gateway) {
         guard let mesh else { return }
         outbox.flush { member, bytes in mesh.sendData(bytes, to: member.name) == .sent }
@@ -211,7 +216,8 @@ final class MeshTransport {
         return true
     }
 
-    /// Connects to a seed's configured address, if the core wants it dialled there.
+    /// Connects to the seed `name` at its configured address. Does nothing if that node is already an alive or suspect
+    /// member, whose own address is kept.
     private func connect(seed name: String, control: String, now: Moment) {
         guard let address = core.dial(seed: name, control: control) else { return }
         peers.forget(name)
@@ -275,7 +281,7 @@ final class MeshTransport {
 
     // MARK: Status
 
-    /// The nodes that have exceeded a limit.
+    /// The connection reports of the peers that have exceeded one of their limits on this node.
     var refusals: [ProducerBook.Report] { members.withLock { $0.reports.filter { !$0.refused.isEmpty } } }
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {

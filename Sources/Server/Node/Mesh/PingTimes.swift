@@ -8,7 +8,7 @@ internal import Wire
 struct PingTimes {
     /// The maximum number of outstanding pings. Beyond it, the oldest is dropped and counts as unanswered.
     static let capacity = 1024
-    /// A ping counts as unanswered after this time.
+    /// A ping counts as unanswered after this many microseconds without a response.
     static let timeoutMicroseconds: Int64 = 10_000_000
 
     private struct Ping {
@@ -17,7 +17,7 @@ struct PingTimes {
         let sentAt: Int64
     }
 
-    /// In the order of sending.
+    /// The pings that await a response, oldest first.
     private var underWay: [Ping] = []
     /// Round trips in microseconds.
     private(set) var roundTrips = LatencyHistogram()

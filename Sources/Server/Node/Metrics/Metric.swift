@@ -8,15 +8,15 @@ struct Metric: Sendable {
         case counter
         /// A number that goes up and down.
         case gauge
-        /// A duration in milliseconds. The metric is in seconds, rounded up, and merged series keep the highest value.
+        /// A duration in milliseconds. Prometheus gets seconds, rounded up, and merged series keep the highest value.
         case age
-        /// True or false; 1 or 0 in the metric.
+        /// True or false, which Prometheus gets as 1 or 0.
         case flag
-        /// Pairs of a bucket's upper bound in microseconds and the count in that bucket alone.
+        /// A histogram, as pairs of a bucket's upper bound in microseconds and its count, which is not cumulative.
         case histogram
-        /// An object of counters. The metric has their names in this label.
+        /// A JSON object of counters. Each becomes a Prometheus series with the field's name as the value of `label`.
         case counters(label: String)
-        /// A list of health conditions, each of which counts 1 in the metric.
+        /// A list of health conditions. Each becomes a Prometheus series with the value 1.
         case conditions
     }
 
@@ -24,7 +24,7 @@ struct Metric: Sendable {
     let member: String
     let kind: Kind
     let help: String
-    /// Nil for a metric that only the status document has.
+    /// The metric's Prometheus name and labels; nil if it appears only in the status document.
     let series: Series?
 }
 
@@ -45,7 +45,8 @@ struct Series: Sendable, ExpressibleByStringLiteral {
 /// One component of the path from the root of the status document to a group of metrics.
 struct MetricStep: Sendable, ExpressibleByStringLiteral {
     let member: String
-    /// For a list, the labels that tell its elements apart and the fields that hold their values. Nil for an object.
+    /// If the field is a list: the Prometheus labels that tell its elements apart, each with the element's field that
+    /// holds the label's value. Nil if the field is an object.
     let keys: [(label: String, member: String)]?
 
     init(each member: String, by keys: [(label: String, member: String)]) { (self.member, self.keys) = (member, keys) }

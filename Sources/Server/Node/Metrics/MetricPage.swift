@@ -1,7 +1,8 @@
 internal import CarillonTelemetry
 internal import LiveActivity
 
-/// Builds a page of metrics in one pass from values that were counted elsewhere.
+/// Collects metric values and renders them as Prometheus text. Without `hasNames`, it drops the labels that name apps,
+/// producers and nodes, and merges the series that then look alike.
 struct MetricPage {
     private static let nameLabels: Set<String> = ["app", "producer", "member", "about", "type"]
 
@@ -42,12 +43,12 @@ struct MetricPage {
         }
     }
 
-    /// In the text format of Prometheus.
+    /// All collected metrics in the Prometheus text format.
     var text: String { PrometheusText.render(metrics) }
 }
 
 extension MetricLabel {
-    /// A label whose value is a text or a number of the status document.
+    /// Creates a label from a string or integer of the status document. Any other value gives an empty label.
     static func name(_ label: String, _ value: JSONValue?) -> MetricLabel {
         MetricLabel(label, value?.string ?? value?.integer?.description ?? "")
     }

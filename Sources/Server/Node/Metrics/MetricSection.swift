@@ -1,7 +1,8 @@
 internal import Codes
 internal import LiveActivity
 
-/// A group of metrics with the way to read each from a `Source`. It writes them into the status document.
+/// A group of metrics, each with a closure that reads its value from a `Source`. It writes them into the status
+/// document.
 struct MetricSection<Source>: Sendable {
     let group: MetricGroup
     private let rows: [MetricRow<Source>]
@@ -40,7 +41,7 @@ struct MetricSection<Source>: Sendable {
     }
 }
 
-/// A metric and the way to read it: one row of the table in `Metrics`.
+/// A metric, with a closure that reads its value from a `Source` and writes it as JSON.
 struct MetricRow<Source>: Sendable {
     let metric: Metric
     let write: @Sendable (Source, inout JSONWriter) -> Void

@@ -1,11 +1,11 @@
 internal import CarillonActivityTypes
 internal import CarillonDelivery
 
-/// One app's budget on this node.
+/// One app's rate limits on this node and their current use, as the source of `Metrics.budgets`.
 struct BudgetReading {
     let app: String
     let perSecond: Double
-    /// 0 without a ceiling.
+    /// The most pushes per second for the app from all nodes together; 0 if there is no such limit.
     let clusterPerSecond: Double
     let usage: BudgetUsage
     let waitingKeys: Int
@@ -61,6 +61,6 @@ extension Metrics {
             ) { $0.priority.demoted },
         ])
 
-    /// Rounds a rate, but not down to 0, which stands for none.
+    /// Rounds a rate to an integer. A positive rate gives at least 1, because 0 means that there is no limit.
     private static func whole(_ rate: Double) -> Int { rate > 0 ? max(1, Int(rate.rounded())) : 0 }
 }

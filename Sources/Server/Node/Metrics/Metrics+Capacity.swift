@@ -1,7 +1,7 @@
 internal import CarillonCluster
 internal import CarillonWeb
 
-/// The counts of one HTTP listener.
+/// The connection and response counts of one HTTP listener, `api` or `phones`.
 struct ListenerReading {
     let name: String
     let counts: ListenerCounts

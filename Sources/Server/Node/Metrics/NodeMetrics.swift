@@ -8,7 +8,7 @@ package import LiveActivity
 /// Unauthenticated callers must not learn the names of apps, producers and nodes. For them those labels are dropped,
 /// and series that differ only in them are merged.
 package enum NodeMetrics {
-    /// An object of the document, which may be missing, and the labels that tell it from others like it.
+    /// An object of the status document, nil if it is missing, with the Prometheus labels that its metrics get.
     private typealias Place = (object: JSONValue?, labels: [MetricLabel])
 
     /// Renders all metrics in the Prometheus text format.

@@ -49,16 +49,16 @@ struct Readings {
     let lostLogLines: UInt64
 }
 
-/// What the loop itself counts; the core counts the rest.
+/// The counters that `CoreLoop` and its I/O parts keep, as opposed to those of `NodeCore`.
 struct LoopCounters {
     var receipts: UInt64 = 0
-    /// Receipts that found their producer's queue full.
+    /// The number of receipts that could not be sent to their producer, as when its queue was full.
     var receiptsDropped: UInt64 = 0
     var storeFull: UInt64 = 0
     var dispatchFull: UInt64 = 0
-    /// Mesh messages that could not be read.
+    /// The number of messages from other nodes that could not be decoded.
     var meshUndecodable: UInt64 = 0
-    /// Mesh messages whose claimed sender did not match their certificate.
+    /// The number of messages from other nodes whose claimed sender did not match their certificate.
     var impostors: UInt64 = 0
     /// Turns of the core thread.
     var turns: UInt64 = 0

@@ -2,8 +2,8 @@ internal import CarillonGateway
 internal import Messaging
 
 extension ProducerBook {
-    /// Tracks connections between nodes, whose buffers `MeshPort` bounds itself. `silentSince` holds the accept times
-    /// of the open connections that have sent no message.
+    /// Updates the counts of other nodes' connections from `changes`. `silentSince` holds the accept times of the open
+    /// connections that have sent no message. Buffers are not tracked here, because `MeshPort` bounds them.
     mutating func follow(_ changes: [ProducerPort.Change], silentSince: [Int64], now: Int64) {
         for change in changes {
             switch change {

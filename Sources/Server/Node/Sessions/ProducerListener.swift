@@ -19,7 +19,7 @@ internal import Wire
 /// - A closed connection's session ends only after its last messages were read, unless the socket does not run empty
 ///   before the next check of connections is due.
 final class ProducerListener {
-    /// The progress of one turn's reading.
+    /// The state of reading requests from the producers' socket during one turn.
     struct Batch {
         fileprivate let allowed: AllowList.Snapshot?
         fileprivate let isLookDue: Bool
@@ -27,8 +27,8 @@ final class ProducerListener {
         fileprivate var waitsMore: Bool = true
     }
 
-    /// The interval between checks of libzmq's buffers. The shorter one applies while a connection has sent no message,
-    /// because only this check can notice what such a connection does.
+    /// The longest and the shortest interval between checks of libzmq's buffers. Checks are more frequent while some
+    /// connection has sent no message, because nothing else can notice what such a connection does.
     private static let connectionLookMilliseconds: Int64 = 100
     private static let strangerLookMilliseconds: Int64 = 10
 
@@ -39,7 +39,7 @@ final class ProducerListener {
     private let book: Lock<ProducerBook>
     private let core: NodeCore
     private let log: Logger
-    /// The generation of the allow-list that the gateway's sessions were last checked against.
+    /// The version of the certificate allow-list against which the sessions' roles were last checked.
     private var judgedGeneration: UInt64 = 0
     private var connectionsLookedAt: Int64 = 0
     /// Decides when the loop begins to read callers' requests.
@@ -72,17 +72,18 @@ final class ProducerListener {
     /// Whether the node has begun to read requests, over either transport.
     func acceptsRequests(now: Moment) -> Bool { startGate.opens(core, now: now) }
 
-    /// Decides whether the next wait lets requests accumulate, and returns for how many milliseconds.
+    /// Returns for how many milliseconds the next wait should leave the producers' requests unread, so that they form a
+    /// batch. Nil if `until` has passed or the node is not serving.
     func gather(until: Int64, isServing: Bool, now: Moment) -> Int? {
         isGathering = until > now.bootMilliseconds && isServing
         return isGathering ? Int(until - now.bootMilliseconds) : nil
     }
 
-    /// Starts the turn's reading; nil if there is nothing to read yet.
+    /// Prepares to read requests from the producers' socket in this turn; returns nil if none should be read now.
     func beginBatch(isReadable: Bool, _ gateway: inout Gateway, now: Moment) -> Batch? {
         let isLookDue = now.bootMilliseconds >= connectionsLookedAt + connectionLook
-        // Keep batching only while no connection needs attention, because a connection's messages must be read before
-        // it is checked or its session is ended.
+        // Let requests keep accumulating only while no connection needs attention, because a connection's messages must
+        // be read before it is checked or its session is ended.
         if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue, port.isCalm { return nil }
         guard startGate.opens(core, now: now), isReadable || isGathering else {
             followConnections(&gateway, now: now)
@@ -96,7 +97,7 @@ final class ProducerListener {
     /// Passes the next few requests to the gateway; returns false once the socket is empty or the budget is spent.
     func receive(_ batch: inout Batch, _ gateway: inout Gateway, now: Moment) -> Bool {
         guard batch.waitsMore, batch.budget.hasRoom else { return false }
-        // The process may have been paused in the middle of this turn.
+        // Read the clock again, because the process may have been paused since this turn began.
         gateway.noteTime(Moment.now())
         var lines = 0
         let count = port.receive(budget: IngestBudget.step, bytesMax: IngestBudget.stepBytes) { message in
@@ -108,13 +109,15 @@ final class ProducerListener {
                 visitor(message, batch.allowed)
             }
         }
-        // Charge batch lines in whole steps, because the budget reads the clock only between steps.
+        // The items of batch requests count against the budget too. They are rounded down to a multiple of
+        // `IngestBudget.step`, because the budget checks its deadline only at such multiples.
         batch.budget.spend(count + lines - lines % IngestBudget.step)
         batch.waitsMore = count == IngestBudget.step
         return true
     }
 
-    /// Ends the turn's reading; returns true if there were enough requests to check the control plane again.
+    /// Finishes this turn's reading of requests. Returns true if there were so many that control messages from other
+    /// nodes should be handled again now.
     func endBatch(_ batch: Batch, _ gateway: inout Gateway, now: Moment) -> Bool {
         // Read a closed connection's last messages before ending its session, unless the socket never runs empty.
         if !batch.waitsMore || batch.isLookDue { followConnections(&gateway, now: now) }
@@ -155,15 +158,16 @@ final class ProducerListener {
 
     // MARK: Connections
 
-    /// The current check interval, in milliseconds. It grows with the number of connections, which makes a check more
-    /// expensive, but is capped because a flood fills memory quickly.
+    /// The current interval between runs of `watchConnections`, in milliseconds. It is normally 100. While a connection
+    /// has sent no message it is 10 to 100, rising with the number of connections, which make a check more expensive.
     var connectionLook: Int64 {
         let counts = port.connectionCounts
         guard counts.unheard > 0 else { return Self.connectionLookMilliseconds }
         return min(max(Self.strangerLookMilliseconds, Int64(counts.open / 10)), Self.connectionLookMilliseconds)
     }
 
-    /// Ends the sessions of connections that are gone.
+    /// Updates `book` with the connections that have opened or closed, and ends the sessions of the closed ones.
+    /// Suspends a producer that has set a forbidden routing ID.
     private func followConnections(_ gateway: inout Gateway, now: Moment) {
         port.takeChanges { change in
             switch change {
@@ -207,7 +211,7 @@ final class ProducerListener {
         for descriptor in book.withLock({ $0.excess(connections, now: now.bootMilliseconds) }) { port.cut(descriptor) }
     }
 
-    /// The callers with a CURVE key that is blocked and has not been revoked yet.
+    /// The names of the callers whose CURVE key `ProducerBook` has blocked, unless that key has since been revoked.
     private var shutOutNames: [String] {
         book.withLock { $0.shutOut }.filter { allowList?.snapshot.role(of: $0) != nil }.map(name)
     }

@@ -18,10 +18,11 @@ internal import Loops
 /// - A withdrawn ticket's offers leave both queues at once. The ticket stays in `withdrawn` until the sending threads
 ///   have been told.
 final class Dispatcher {
-    /// The maximum number of offers per batch and of batches per turn, which together take a few milliseconds.
+    /// The most offers that `dispatch` hands to the sending threads at once, and the most such batches in one turn.
     private static let pieceMax = 4_096
     private static let piecesPerTurn = 16
-    /// Large audiences fill a mailbox only this far, so that a sending thread's turns stay short.
+    /// Offers for large audiences are held back while a sending thread's mailbox has this many, so that its turns stay
+    /// short.
     private static let largeOffersMax: Int = 16_384
 
     private let apns: ProviderService
@@ -31,9 +32,10 @@ final class Dispatcher {
     private let channelResponses: Mailbox<ChannelResult>
     private var queueLimit: Int
     private var released = OfferBacklog()
-    /// The next piece of `released` to hand to the APNs loops.
+    /// The offers that were taken from `released` but have not fit into a sending thread's mailbox yet.
     private var offers: [LaneOffer] = []
-    /// Withdrawn tickets that could not be passed to the APNs loops yet.
+    /// The tickets of keys that this node no longer owns, until the sending threads have been told to drop their
+    /// pushes.
     private var withdrawn: [UInt64] = []
     private var reportBatch: [[LaneReport]] = []
     private var reported: ReportBacklog = ReportBacklog()
@@ -41,7 +43,7 @@ final class Dispatcher {
     private var channelBatch: [ChannelResult] = []
     /// The reachability of APNs as last reported to the core.
     private var reach = Reach.idle
-    /// How often offers began to back up because a sending thread's mailbox was full.
+    /// How many times offers have begun to back up because a sending thread's mailbox was full.
     private(set) var queueFullCount: UInt64 = 0
 
     init(apns: ProviderService, reports: Mailbox<[LaneReport]>, tasks: TaskThread, wakeup: Wakeup, settings: Settings) {
@@ -75,7 +77,7 @@ final class Dispatcher {
 
     func use(_ lease: SendingLease) { apns.lease(lease) }
 
-    /// Queues an item for the next `dispatch`.
+    /// Queues an offer of `item` to each of `destinations`, for the next call of `dispatch`.
     func add(_ item: PushItem, _ destinations: [Destination]) { released.add(item, destinations) }
 
     /// Hands released offers to the sending threads in batches that fit their mailboxes. Offers that do not fit go
@@ -99,7 +101,8 @@ final class Dispatcher {
         }
     }
 
-    /// Drops the offers of keys that this node no longer owns. Retried next turn if a loop's mailbox is full.
+    /// Drops the offers of the keys with these tickets, which this node no longer owns, here and in the sending
+    /// threads. If a thread's mailbox is full, the next call tries again.
     func withdraw(_ tickets: [UInt64]) {
         if !tickets.isEmpty {
             let gone = Set(tickets)
@@ -125,7 +128,8 @@ final class Dispatcher {
         }
     }
 
-    /// Passes on what the lanes report, one batch at a time. If some are left, the next turn starts at once.
+    /// Passes the lanes' push results to `handle` in batches, up to one turn's share. If some are left, the next turn
+    /// starts at once.
     func takeReports(_ handle: ([LaneReport]) -> Void) {
         reports.take(into: &reportBatch)
         for batch in reportBatch { reported.add(batch) }

@@ -2,14 +2,14 @@ internal import Loops
 
 /// Limits the requests that one listener reads in a turn, by count and by time.
 struct IngestBudget {
-    /// The maximum number of messages in one turn, so that commits and responses are not delayed.
+    /// The most requests that a listener reads in one turn, so that commits and responses are not delayed.
     private static let messagesMax: Int = 512
     /// The time limit for taking messages in one turn, because some are slow to lint.
     private static let nanosecondsMax: Int64 = 5_000_000
-    /// The number of messages between two checks of the clock.
+    /// How many requests are read before the time limit is checked again.
     static let step: Int = 16
     static let stepBytes: Int = 128 << 10
-    /// The number of messages after which the control plane is checked again.
+    /// After a turn has read this many requests, control messages from other nodes are handled again at once.
     private static let largeBatch: Int = 64
 
     private let deadline: Int64 = Clock.monotonicNanoseconds() + Self.nanosecondsMax

@@ -25,7 +25,7 @@ final class StoreLink {
     private var commitBatch: [Commit] = []
     private var lastBatch: UInt64 = 0
     private var durableBatch: UInt64 = 0
-    /// The newest batch that the store has reported on, durable or not.
+    /// The number of the newest write batch that the store has reported on, as durable or as failed.
     private var reportedBatch: UInt64 = 0
     /// Batches that were rejected because the store's queue was full.
     private(set) var queueFullCount: UInt64 = 0
@@ -39,7 +39,7 @@ final class StoreLink {
         self.log = log
     }
 
-    /// Whether every batch is durable and the last turn took no commit.
+    /// Whether every submitted batch is durable, and the last turn received no result from the store.
     var isIdle: Bool { commitBatch.isEmpty && durableBatch >= lastBatch }
 
     func statistics() -> StoreStatistics { store.statistics() }

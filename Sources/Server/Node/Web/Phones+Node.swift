@@ -4,20 +4,21 @@ import CarillonWeb
 import Codes
 
 extension WebSettings.Phones {
-    /// Nil if the node has no phone listener.
+    /// Derives the settings of the node's phone listener; nil if it has none.
     init?(_ settings: Settings, _ node: NodeSettings) {
         guard let place = WebSettings.Place(endpoint: node.phones) else { return nil }
         self.init(
             place, requestsPerMinute: settings.limits.phoneRequestsPerMinute,
             tokensPerDay: settings.limits.phoneTokensPerDay)
-        // The batching window is shorter than a phone's round trips, and delays no event.
+        // Phones' requests are batched for three times `gather_ms`, up to 30 ms. That is less than a phone's round
+        // trip, and delays no event.
         gatherMilliseconds = Int64(min(30, 3 * settings.delivery.gatherMilliseconds))
         if !node.phonesCertificateFile.isEmpty { identityFiles = (node.phonesCertificateFile, node.phonesKeyFile) }
     }
 }
 
 extension PhoneKeys {
-    /// Reads the key files, unless the node has no phone listener.
+    /// Reads the keys that verify phones' JWTs for all apps. Reads none if the node has no phone listener.
     init(_ settings: Settings, node: String) throws(Fault) {
         var keys: [String: [PhoneKey]] = [:]
         for app in settings.apps where settings.node(node)?.phones.isEmpty == false {
@@ -31,7 +32,8 @@ extension PhoneKeys {
 }
 
 extension AccessControl.Grant {
-    /// What all phones together may do. The listener confines each to the claims of its JWT.
+    /// The rights of the one caller that stands for all phones at the gateway. The phone listener further confines each
+    /// phone to the claims of its JWT.
     init(phonesOf settings: Settings) {
         let apps: [String] = settings.apps.filter { !$0.phoneKeys.isEmpty }.map(\.name)
         self.init(apps: apps, prefixes: [""], devices: [""], starts: [])
@@ -39,7 +41,8 @@ extension AccessControl.Grant {
 }
 
 extension CallerLimits {
-    /// The limits of all phones together. Half of a node's keys are left for producers.
+    /// The gateway's limits for all phones together. Their only limit there is to create at most half of `limits.keys`,
+    /// which leaves the other half for producers.
     init(phonesOf settings: Settings) {
         self = .unlimited
         names = max(1, settings.limits.keys / 2)

@@ -7,7 +7,8 @@ import Loops
 import Wire
 
 extension SimulatorAccess {
-    /// Nil if no app sends to the simulator. `rules` are the gateway's current settings.
+    /// Gives the console access to the simulated phones; nil if `control` is nil or no app sends to the simulator.
+    /// `rules` are the gateway's current settings.
     init?(_ settings: Settings, _ rules: Lock<GatewaySettings>, control: Control?) {
         let apps: [AppSettings] = settings.apps.filter { $0.environment == .simulator }
         guard let control, !apps.isEmpty else { return nil }

@@ -21,17 +21,18 @@ final class WebEnd {
     private let service: WebService
     private let asked: Mailbox<ListenerRequest>
     private let responses: Mailbox<ListenerResponse>
-    /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
+    /// A random prefix that marks the route of a gateway connection as HTTP. A ZeroMQ client chooses its own routing
+    /// ID, but cannot guess this prefix.
     private let mark: [UInt8]
     private var batch: [ListenerRequest] = []
-    /// Requests that wait for their turn, by caller name. The limits on each caller's requests in progress bound the
-    /// queue.
+    /// The HTTP requests not yet passed to the gateway, queued fairly by caller name. The limit on each caller's
+    /// requests in progress bounds the queue.
     private var waiting = FairQueue<String, (message: ProducerMessage, caller: HTTPCaller)>()
     /// Access tokens that expire soon, as last reported by the web loop.
     private var endingTokens: [AccessTokens.End] = []
-    /// Why the TLS files cannot be used, if they cannot.
+    /// Why the HTTP API's certificate or key file cannot be loaded; nil if there is no such problem.
     private var identityFault: String?
-    /// When the certificate in use is valid, in milliseconds since 1970.
+    /// The validity period of the HTTP API's certificate, in milliseconds since 1970; nil without TLS.
     private var certificateValidity: ClosedRange<Int64>?
     /// One gateway connection per access token, however many HTTP connections use it; keyed by credential.
     private var callers: [String: (connection: Connection, role: Role?)] = [:]
@@ -67,7 +68,7 @@ final class WebEnd {
     /// false once the queue is empty or the budget is spent.
     func receive(_ budget: inout IngestBudget, _ gateway: inout Gateway, _ core: NodeCore, now: Moment) -> Bool {
         guard budget.taken == 0 || budget.hasRoom, let (message, caller) = waiting.removeFirst() else { return false }
-        // The process may have been paused in the middle of this turn.
+        // Read the clock again, because the process may have been paused since this turn began.
         if budget.isBetweenSteps { gateway.noteTime(Moment.now()) }
         budget.spend(max(1, message.lineCost))
         let credential: String = caller.credential
@@ -84,8 +85,8 @@ final class WebEnd {
         return true
     }
 
-    /// Sends a response to the caller with this identity, and returns whether its thread's mailbox had room. Nil for a
-    /// ZeroMQ identity.
+    /// Sends a response to the HTTP caller whose route is `identity`, and returns whether its thread's mailbox had
+    /// room. Returns nil, and sends nothing, if `identity` is a ZeroMQ caller's.
     func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Bool? {
         guard identity.count > mark.count, identity.starts(with: mark) else { return nil }
         let thread: UInt8 = identity[mark.count]
@@ -95,7 +96,7 @@ final class WebEnd {
 
     func use(_ keys: PhoneKeys) { service.use(keys) }
 
-    /// The counts of the listeners that the node has.
+    /// The connection and response counts of the HTTP API and the phone listener, as far as the node has them.
     var readings: [ListenerReading] {
         [("api", service.apiCounts), ("phones", service.phoneCounts)].compactMap { name, counts in
             counts.map { ListenerReading(name: name, counts: $0) }

@@ -10,7 +10,7 @@ internal import Wire
 
 /// One message in the format of Standard Webhooks. It is rendered on the sender's thread, for each attempt.
 struct WebhookMessage: Sendable {
-    /// Unique within one run of the node.
+    /// The message's serial number, unique within one run of the node. It is part of the `webhook-id`.
     let number: UInt64
     let app: String
     let feedback: Feedback
@@ -25,7 +25,8 @@ struct WebhookMessage: Sendable {
         }
     }
 
-    /// The signed request. `run` makes the message ID unique across nodes and restarts.
+    /// Builds the HTTP headers and body, with a signature for each of `keys`. `run` is a random string that makes the
+    /// message ID unique across nodes and restarts.
     func request(run: String, keys: [[UInt8]], nowSeconds: Int64) -> (headers: [String], body: [UInt8]) {
         let (id, body): (String, [UInt8]) = ("msg_\(run)_\(number)", self.body)
         let content: [UInt8] = Array("\(id).\(nowSeconds).".utf8) + body
@@ -86,7 +87,7 @@ struct WebhookMessage: Sendable {
         if !name.device.isEmpty { json.member("device", String(decoding: name.device, as: UTF8.self)) }
     }
 
-    /// Empty if OpenSSL fails. The receiver then refuses the request, and it is retried.
+    /// The HMAC-SHA256 of `content`. Empty if OpenSSL fails; the receiver then refuses the request, and it is retried.
     private static func hmac(_ content: [UInt8], key: [UInt8]) -> [UInt8] {
         var mac: [UInt8] = Array(repeating: 0, count: 32)
         var count: Int = 0

@@ -7,7 +7,7 @@ struct WebhookCounters: Sendable {
     fileprivate(set) var failed: Int = 0
     fileprivate(set) var overflowed: Int = 0
     fileprivate(set) var expired: Int = 0
-    /// Messages that the receiver refused for good with 410.
+    /// The number of messages that were dropped because the receiver responded with HTTP 410.
     fileprivate(set) var gone: Int = 0
     /// Messages that wait or are in flight.
     fileprivate(set) var queued: Int = 0
@@ -30,7 +30,8 @@ struct WebhookQueue<Message> {
         fileprivate var failures: Int = 0
     }
 
-    /// The pause before an attempt, by the number of failures. The last one repeats.
+    /// The backoff in milliseconds before a message's next attempt, indexed by its failures so far. The last one
+    /// repeats.
     private let pauses: [Int64] = [0, 1_000, 5_000, 30_000, 120_000, 600_000]
     /// Each pause is lengthened by one of these percentages, so that messages that failed together spread out.
     private let jitters: [Int64] = [0, 3, 6, 9, 12, 15, 18, 21]
@@ -40,7 +41,8 @@ struct WebhookQueue<Message> {
 
     private let capacity: Int
     private let lifetime: Int64
-    /// One queue for each pause and jitter, so each is ordered by due time.
+    /// The waiting messages, in one FIFO for each combination of `pauses` and `jitters`, so each is ordered by due
+    /// time.
     private var levels: [FIFO<Entry>]
     private var errorsInARow: Int = 0
     private var lastAttemptAt: Int64 = 0
@@ -53,7 +55,7 @@ struct WebhookQueue<Message> {
         levels = Array(repeating: FIFO(), count: pauses.count * jitters.count)
     }
 
-    /// When `take` will return an entry; nil if none waits.
+    /// The earliest time at which a message is due to be sent, in milliseconds since boot; nil if none waits.
     var nextAttempt: Int64? { levels.compactMap { $0.first?.dueAt }.min().map { max($0, opensAt) } }
 
     private var opensAt: Int64 { max(pausedUntil, errorsInARow >= errorsMax ? lastAttemptAt + 1_000 : 0) }
@@ -69,7 +71,8 @@ struct WebhookQueue<Message> {
         return levels[0].count == 1
     }
 
-    /// The next entry to send, to be passed to `finish` afterwards. New messages go before retries.
+    /// Removes and returns a message that is due, new ones before retries; nil if none may be sent now. Pass it to
+    /// `finish` after the attempt.
     mutating func take(now: Int64) -> Entry? {
         dropExpired(now: now)
         guard now >= opensAt else { return nil }
@@ -81,7 +84,8 @@ struct WebhookQueue<Message> {
         return nil
     }
 
-    /// Records a response, or status 0 for none. Returns whether the message is delivered.
+    /// Records the HTTP status of an attempt, 0 for no response, and queues a retry unless it is 2xx or 410. Returns
+    /// whether the message was delivered.
     mutating func finish(
         _ entry: Entry, status: Int, retryAfterSeconds: Int, now: Int64, random: UInt8 = 0
     ) -> Bool {
@@ -106,7 +110,8 @@ struct WebhookQueue<Message> {
         return false
     }
 
-    /// The work is bounded, because the core thread may be waiting to add a message.
+    /// Drops messages that are past their lifetime, at most 1,000 per level, because the core thread may be waiting for
+    /// the queue's lock.
     private mutating func dropExpired(now: Int64) {
         for level in levels.indices {
             for _ in 0..<1_000 {

@@ -11,7 +11,7 @@ final class WebhookSender: Sendable {
     private typealias Queue = WebhookQueue<WebhookMessage>
 
     private static let requestsMax: Int = 16
-    /// How long a stopping node keeps sending to a receiver that responds.
+    /// The longest time for which a stopping node keeps sending its queued webhooks.
     static let flushMilliseconds: Int64 = 500
     private static let logMilliseconds: Int64 = 10_000
 
@@ -56,7 +56,8 @@ final class WebhookSender: Sendable {
         thread.wakeup.signal()
     }
 
-    /// A thread that is still blocked at `deadline` is left to end by itself.
+    /// Waits for the sender's thread to end, and logs how many messages stay unsent. A thread that is still blocked at
+    /// `deadline` is left to end by itself.
     func finishStop(by deadline: Int64) {
         if ended.wait(milliseconds: max(0, deadline - Clock.bootMilliseconds())) { thread.join() }
         let unsent: Int = counters.queued
@@ -74,7 +75,8 @@ final class WebhookSender: Sendable {
             var wakeAt: Int64 = now + 1_000
             if posts.count < Self.requestsMax { wakeAt = min(wakeAt, queue.withLock { $0.nextAttempt } ?? .max) }
             if let stop {
-                // A request that was already hanging ends the flush at once.
+                // While stopping, exit once nothing is in flight, or `flushMilliseconds` after the stop or the start of
+                // the oldest open request, whichever was earlier.
                 guard let oldest = posts.oldestStart, now < min(oldest, stop) + Self.flushMilliseconds else { return }
                 wakeAt = min(wakeAt, min(oldest, stop) + Self.flushMilliseconds)
             }
@@ -98,7 +100,8 @@ final class WebhookSender: Sendable {
         }
     }
 
-    /// Returns whether there was anything to log.
+    /// Logs the failures and dropped messages since the counters in `logged`, and updates those. Returns whether there
+    /// were any.
     private func logProblems(since logged: inout WebhookCounters, _ lastError: String) -> Bool {
         let current: WebhookCounters = counters
         let failed: Int = current.failed - logged.failed

@@ -7,9 +7,8 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// Passes the core's feedback to the configured receivers. Without any, it starts no thread.
-///
-/// Threads: any.
+/// Turns the core's `Feedback`, such as a failed event or a dead token, into messages for the configured webhook
+/// receivers. Without any, it starts no thread. Any thread may use it.
 final class Webhooks: Sendable {
     private let senders: [WebhookSender]
     private let lastNumber: Lock<UInt64> = Lock(0)

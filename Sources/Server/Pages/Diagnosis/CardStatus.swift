@@ -1,6 +1,7 @@
 internal import LiveActivity
 
-/// Puts the owner's decision about one card into words, and adds what is known of its token and its updates.
+/// Explains the state of one card on one device for `carillon why`. It words the reason that the activity's owner
+/// reports for the card, and adds what is known of its token and its updates.
 struct CardStatus {
     private static let restart: String = "`carillon card restart` brings it back."
 
@@ -8,7 +9,7 @@ struct CardStatus {
     private let device: Device
     private let card: JSONValue
     private let start: JSONValue?
-    /// A working token if there is one.
+    /// The device's token for this activity, preferring one that is not quarantined; nil if the search found none.
     private let token: JSONValue?
     private let now: Int64
 
@@ -30,7 +31,7 @@ struct CardStatus {
 
     /// The finding about this card. `isWhole` says that the search has missed no token.
     func finding(isWhole: Bool) -> Finding {
-        // The app may start a card itself, whatever has become of the pushed start.
+        // With a working update token, these reasons mean that the app started the card itself, so they are no problem.
         let isOwn: Bool = hasWorkingToken && ["not-in-audience", "too-late", "no-start-token"].contains(reason)
         let own: Finding = reason.isEmpty || isOwn ? undecided(isWhole: isWhole) : decided
         var found: Finding = cancelledAt == nil ? own.explainingIdleEnd(of: key, now: now) : own
@@ -38,8 +39,8 @@ struct CardStatus {
         return found
     }
 
-    /// The finding for a card without a decision from its owner: the app started it, or the owner runs an older
-    /// release.
+    /// The finding for a card that the owner's `reason` does not explain, judged from its token or its start. That is
+    /// the case if the app started the card, or if the owner runs an older release.
     private func undecided(isWhole: Bool) -> Finding {
         if device.isOff, key.event != "end" { return Self.off(key, on: device.platform) }
         // A node of release 0.2, which sends no start counts, does not link a start to its update token.
@@ -76,7 +77,8 @@ struct CardStatus {
             let own: String = device.platform == .android ? "FCM" : "update"
             let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
             let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
-            // A card on a channel has no update token, so only the phone's list of cards confirms that it exists.
+            // A card on a channel has no update token, so nothing confirms that it exists until the app reports its
+            // cards.
             let fact: String =
                 isOnChannel && card["reported_at_ms"] == nil
                 ? "The device was started \(way)\(muted). It has not listed its cards, so the card is unconfirmed."
@@ -106,8 +108,8 @@ struct CardStatus {
 
     private var updateProblem: Finding? {
         if isOnChannel, let found = Finding.lostChannel(of: key) ?? Finding.channelProblem(of: key) { return found }
-        // If the producer chose the channel, its updates belong to another key, so this activity cannot tell whether
-        // the card is stale.
+        // If the producer chose the card's channel, updates go to that channel and not to this activity, so the
+        // activity's stale date says nothing about the card.
         if isOnChannel, key.details["has_automatic_channel"] == nil { return Finding.problem(of: key, isReached: true) }
         return Finding.problem(of: key, isReached: true)
             ?? Finding.staleness(of: key, at: card["stale_at_ms"]?.integer, now: now)
@@ -197,7 +199,8 @@ struct CardStatus {
         }
     }
 
-    /// `key` is nil for a device without an activity.
+    /// The finding for a device that has Live Activities or, on Android, notifications turned off. `key` is the
+    /// activity that it cannot show, or nil if there is none.
     static func off(_ key: KeyRow?, on platform: Platform) -> Finding {
         let card: HTML = key?.link ?? "a card"
         let what: String = platform == .android ? "The app's notifications" : "Live Activities"

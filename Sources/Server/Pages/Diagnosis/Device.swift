@@ -13,8 +13,8 @@ struct Device {
         platform = document.isFCMToken ? .android : Platform(of: document)
     }
 
-    /// Infers an unknown platform from the device's search results. A device that has lost its token reveals it nowhere
-    /// else.
+    /// Returns a copy whose platform, if unknown, is inferred from the device's search results. They are the only clue
+    /// once a device has lost its token.
     func identified(by rows: [JSONValue]) -> Device {
         guard platform == .either else { return self }
         let signs: [Platform] = rows.compactMap { row in
@@ -35,19 +35,20 @@ struct Device {
     var signedOutAt: Int64? { details["signed_out_at_ms"]?.integer }
     var osVersion: String { details.text("os_version") }
 
-    /// Whether it has reported a version before iOS 17.2, the first that a push can start a card on.
+    /// Whether the device has reported an iOS version below 17.2, on which a push cannot start a card.
     var predatesPushToStart: Bool {
         let parts: [Int] = osVersion.split(separator: ".").compactMap { Int($0) }
         return !parts.isEmpty && parts != [17] && parts.lexicographicallyPrecedes([17, 2])
     }
 
-    /// `user ann, device phone`.
+    /// The device's name for display, such as `user ann, device phone`.
     var label: String {
         let parts: [String] = (user.isEmpty ? [] : ["user \(user)"]) + (name.isEmpty ? [] : ["device \(name)"])
         return parts.isEmpty ? "Unnamed device" : parts.joined(separator: ", ")
     }
 
-    /// A link to all devices of this device's user, because only users are indexed.
+    /// A link to the Devices page of this device's user, because only users are indexed. Without a user it searches for
+    /// the device's name.
     var link: HTML {
         guard !user.isEmpty || !name.isEmpty else { return "\(label)" }
         let address: Link = Link(Frame.Place.devices.address, ("phone", user.isEmpty ? name : user))

@@ -4,7 +4,8 @@ internal import LiveActivity
 struct DeviceReport {
     let device: Device
     private(set) var rows: [JSONValue] = []
-    /// Whether it has lost its tokens, changed its ID or signed out, and its user has registered another device since.
+    /// Whether this is probably an earlier installation of the app: the device has lost its tokens, changed its ID or
+    /// signed out, and its user has a more recently seen device.
     private(set) var isFormer: Bool = false
 
     /// Groups the results by device, with the most recently seen device first.
@@ -17,7 +18,8 @@ struct DeviceReport {
         let devices: [Device] = (described + rows.map(owner)).filter { ids.insert($0.id).inserted }
         var byDevice: [[String]: [JSONValue]] = [:]
         for row in rows { byDevice[holder(of: row, among: devices).id, default: []].append(row) }
-        // A sign-out of all of a user's devices has no device name. It is listed only if there is no other device.
+        // A sign-out of all of a user's devices appears as a device without a name. Keep that only if there is no
+        // other.
         let reports: [DeviceReport] = devices.map { device in
             let own: [JSONValue] = byDevice[device.id] ?? []
             return DeviceReport(device: device.identified(by: own), rows: own)
@@ -38,7 +40,8 @@ struct DeviceReport {
         Device(row["card"] ?? row["start"] ?? row["token"] ?? [:], app: row.text("app"))
     }
 
-    /// An update token may lack its user or device. It then belongs to the only device that fits.
+    /// The device under which a search result is listed. An update token that was registered without a user or device
+    /// is assigned to one of `devices` if exactly one fits.
     private static func holder(of row: JSONValue, among devices: [Device]) -> Device {
         let own: Device = owner(of: row)
         guard row["token"]?.text("kind") == "update", own.user.isEmpty || own.name.isEmpty else { return own }
@@ -53,7 +56,8 @@ struct DeviceReport {
         rows.reduce(device.details.metric("seen_at_ms")) { max($0, $1.metric("token", "registered_at_ms")) }
     }
 
-    /// When a phone takes a new device ID, the old one leaves the registry and its cards count as ended by the app.
+    /// Whether the phone seems to have taken a new device ID: this ID has left the device registry, and its cards count
+    /// as ended by the app.
     private var wasRenamed: Bool {
         guard device.lacksStartToken, device.details.metric("seen_at_ms") == 0,
             rows.contains(where: { $0["card"]?.text("reason") == "ended-by-app" })
@@ -78,7 +82,8 @@ struct DeviceReport {
 
     var title: HTML { isFormer ? "Probably an earlier installation: \(device.title)" : device.title }
 
-    /// The findings for each activity and each refused token: the problems first, and then the latest activity.
+    /// The findings for each of the device's activities and refused tokens. Problems come first, and within each group
+    /// the latest activity.
     func findings(isWhole: Bool, topicsInUse: [JSONValue], now: Int64) -> [Finding] {
         let byKey: [String: [JSONValue]] = Dictionary(grouping: rows.filter { $0["name"] != nil }) {
             $0["name"]?.text("name") ?? ""
@@ -106,7 +111,7 @@ struct DeviceReport {
         return found.filter(\.isCause) + found.filter { !$0.isCause }
     }
 
-    /// The tokens that need no action.
+    /// A finding for each of the device's tokens that has no problem.
     func tokens(now: Int64) -> [Finding] { rows.compactMap { token($0, now: now) }.filter { !$0.isCause } }
 
     private func token(_ row: JSONValue, now: Int64) -> Finding? {
@@ -135,7 +140,7 @@ struct DeviceReport {
         return Finding(isCause: false, fact: fact, advice: "A start must name its user or one of its topics." + tokens)
     }
 
-    /// A label for a finding: user and device, app and last event.
+    /// The label that says what a finding is about: the user and device, `what`, the app, and the key's last event ID.
     private func about(_ what: String, _ key: KeyRow?) -> HTML {
         let event: String = key.flatMap { $0.eventID.isEmpty ? nil : ", last event ID \($0.eventID)" } ?? ""
         return "<bdi>\(device.label)</bdi><small>\(what), app \(device.app)\(event)</small>"

@@ -11,7 +11,7 @@ struct Diagnosis {
     struct Group {
         let title: HTML
         let findings: [Finding]
-        /// What is shown only on request.
+        /// The findings about healthy tokens, which `carillon why` prints only with `-o wide`.
         var details: [Finding] = []
         var report: DeviceReport?
 
@@ -30,21 +30,23 @@ struct Diagnosis {
     /// How many shards were not searched, because none of the responding nodes serves them.
     private let unserved: Int64
 
-    /// `events` fetches the recent events of an activity that has no update token.
+    /// Analyzes the nodes' responses to the search for `text`. `events` is called to fetch the recent events of an
+    /// activity that has no update token.
     init(_ known: Knowledge, text: String, events: (KeyRow) -> [JSONValue] = { _ in [] }) {
         self.text = text
         let responses = known.responses { $0.subject == .phone(text) }
         let documents: [JSONValue] = responses.map(\.document)
         let rows: [JSONValue] = documents.flatMap { $0["found"]?.array ?? [] }
         silence = known.absence(of: known.silent { $0.subject == .phone(text) })
-        // A node of an older version does not say what it serves.
+        // A node of an older release does not report how many shards it serves, and then none counts as unsearched.
         let shards: [JSONValue] = documents.compactMap { $0["shards"] }
         let total: Int64 = shards.count == responses.count ? shards.map { $0.metric("total") }.max() ?? 0 : 0
         unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.metric("active"))) }
         let keyRows: [KeyRow] = responses.flatMap { node, document in
             (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
         }
-        // Keys and update tokens are found by index, however large the tables are.
+        // Keys and update tokens are found by index, so a search that matched one is complete even if a scan was cut
+        // short.
         let isUpdateToken: Bool =
             rows.count == 1 && rows[0]["name"] != nil
             && rows[0]["token"]?.text("token") == (PushToken(text)?.description ?? "-")
@@ -65,7 +67,7 @@ struct Diagnosis {
             + Self.unregistered(in: documents, besides: devices, now: now)
     }
 
-    /// The starts for recipients of which nothing else is known, by recipient.
+    /// One group of findings for each user or device that a start names, but that is not registered or in `devices`.
     private static func unregistered(in documents: [JSONValue], besides devices: [Group], now: Int64) -> [Group] {
         func recipient(_ start: JSONValue) -> Device { Device(start, app: start["name"]?.text("app") ?? "") }
         func rank(_ start: JSONValue) -> (Int, Int64) {
@@ -100,7 +102,7 @@ struct Diagnosis {
 
     var findings: [Finding] { groups.flatMap(\.findings) + groups.flatMap(\.details) }
 
-    /// The search text, unless it is a push token: people share pages and screenshots.
+    /// The search text for display; empty if it is a push token, because people share pages and screenshots.
     var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 || isFCMToken ? "" : text }
 
     /// Whether the search text is an FCM token. Many ordinary names are also valid tokens, so the text must have
@@ -110,7 +112,8 @@ struct Diagnosis {
         let rows: [JSONValue] = groups.flatMap { $0.report?.rows ?? [] }
         if rows.contains(where: { $0["token"]?.text("token") == token.description }) { return true }
         guard groups.isEmpty else { return false }
-        // An installation ID is 22 characters of base64url whose first four bits are 0111.
+        // FCM also accepts a Firebase installation ID, which is 22 characters of base64url whose first four bits are
+        // 0111.
         let isInstallation: Bool =
             text.count == 22 && "cdef".contains(text.prefix(1)) && text.contains(where: \.isUppercase)
         return isInstallation || text.count >= 64 && PushToken(text) == nil
@@ -133,7 +136,7 @@ struct Diagnosis {
         return (first.isCause ? "bad" : group.hasActivity ? "good" : "late", fact, first.advice)
     }
 
-    /// Why finding no problem proves nothing, and what to do.
+    /// The advice for an incomplete search: which nodes or shards were not searched, and what to do.
     private var unsearched: String {
         if unserved > 0 {
             return "\(silence)\(Format.count(unserved, "shard")) could not be searched. Run `carillon shards`."

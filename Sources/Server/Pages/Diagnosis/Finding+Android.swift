@@ -1,6 +1,7 @@
 /// The findings that need a different wording for devices that are, or may be, Android.
 extension Finding {
-    /// Why a token is in quarantine; nil if the wording for iOS applies.
+    /// The finding for a token with this quarantine reason on a device that is or may be Android. Nil if the wording
+    /// for iOS applies.
     static func fcmRejection(_ quarantine: String, app: String, on platform: Platform) -> Finding? {
         switch (quarantine, platform) {
         case ("dead", .android):
@@ -22,7 +23,8 @@ extension Finding {
         }
     }
 
-    /// The finding for the owner's decision about a card; nil if the wording for iOS applies.
+    /// The finding for a card whose owner reports `reason`, on a device that is or may be Android. Nil if the wording
+    /// for iOS applies.
     static func androidCard(_ reason: String, of key: KeyRow) -> Finding? {
         let isAndroid: Bool = key.platform == .android
         switch reason {

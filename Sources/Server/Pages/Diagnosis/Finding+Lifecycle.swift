@@ -4,7 +4,7 @@ internal import LiveActivity
 extension Finding {
     /// The event ID of the end that a node publishes after `end_after_idle_s`.
     private static let idleEndID: String = "carillon-idle-end"
-    /// The reason of a start that waits for room on its phone.
+    /// The reason given for a start that is held back because the phone already shows five cards.
     static let phoneFull: String = "phone-full"
 
     static func cancellation(of key: KeyRow, at time: Int64?, now: Int64) -> Finding {
@@ -14,7 +14,8 @@ extension Finding {
             advice: "To start it after all, publish a start with a new event ID.")
     }
 
-    /// `mismatch` is the field `type_mismatch` of a card or an activity.
+    /// The finding for a start whose attributes type differs from that of the device's push-to-start token. `mismatch`
+    /// is the `type_mismatch` field of a card or an activity; without one, this returns nil.
     static func typeMismatch(_ mismatch: JSONValue?, of key: KeyRow) -> Finding? {
         guard let mismatch else { return nil }
         let registered: [HTML] = (mismatch["registered"]?.array ?? []).map { "<bdi>\($0.string ?? "")</bdi>" }
@@ -27,7 +28,8 @@ extension Finding {
                 + "`attributes-type` or the token's `attributes_type`.")
     }
 
-    /// A start for a user or device that is not registered. `start` is an element of `unregistered`.
+    /// The finding for a start that names an unregistered user or device. `start` is an element of the `unregistered`
+    /// array in a node's search result.
     static func unregistered(_ start: JSONValue, now: Int64) -> Finding {
         let key: KeyRow = KeyRow(start["name"] ?? [:], node: "")
         if let time = start["cancelled_at_ms"]?.integer { return cancellation(of: key, at: time, now: now) }
@@ -46,8 +48,8 @@ extension Finding {
             advice: "It is sent when one of them ends or is dismissed. Until then, alerts need `fallback`.")
     }
 
-    /// Says that Carillon has ended the activity for being idle, if it has. If this finding is a problem, it is
-    /// appended; otherwise it is obsolete and is replaced.
+    /// If `end_after_idle_s` has ended the activity, returns a finding that says so; otherwise returns `self`. If
+    /// `self` is a problem, its text is appended to that finding.
     func explainingIdleEnd(of key: KeyRow, now: Int64) -> Finding {
         guard key.event == "end", key.eventID == Self.idleEndID, let time = key.acceptedAt else { return self }
         let end: HTML = """

@@ -1,12 +1,13 @@
 internal import LiveActivity
 internal import Wire
 
-/// The findings about what comes next, and about entries of a timeline that were not published as planned.
+/// The findings about a key's scheduled end and timeline, including entries that were not published as planned.
 extension Finding {
-    /// An entry is published within this time, even across a failover.
+    /// A timeline entry that is overdue by more milliseconds than this is a problem. Even a failover takes less.
     private static let entryDelayMax: Int64 = 5_000
 
-    /// What comes next, and then one finding for each way in which entries or their alerts were left out.
+    /// The findings about the key's scheduled end and its next timeline entry, and then one for each `EntryOmission`
+    /// that occurred in its timeline.
     static func plans(of key: KeyRow, now: Int64) -> [Finding] {
         let entries: [TimelineView.Entry] = key.timeline?.entries ?? []
         let omissions: [Finding] = EntryOmission.allCases.compactMap { kind in
@@ -15,7 +16,7 @@ extension Finding {
         return [scheduledEnd(of: key, now: now), nextEntry(of: key, now: now)].compactMap(\.self) + omissions
     }
 
-    /// Says that the activity has ended, and when if its timeline ended it.
+    /// A sentence that says that the activity has ended. If its timeline ended it, the sentence also gives the time.
     static func end(of key: KeyRow) -> HTML {
         guard let entry = key.timeline?.entries.last, entry.id == key.eventID, let time = key.acceptedAt else {
             return "\(key.link) has ended."

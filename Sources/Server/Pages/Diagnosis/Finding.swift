@@ -7,7 +7,7 @@ struct Finding {
     var fact: HTML
     var advice: String = ""
     var about: HTML = ""
-    /// The reason of the decision about a card, as in the API; empty for other findings.
+    /// The owner's `reason` for the state of a card, as in the API, such as `shown`. Empty if this is not about a card.
     var reason: String = ""
 
     var html: HTML {
@@ -17,11 +17,12 @@ struct Finding {
 }
 
 extension Finding {
-    /// The reason of a `refused` start that was never sent to APNs.
+    /// The reason of a start that is marked `refused` but was never sent, because the device has Live Activities off.
     private static let activitiesOff: String = "activities-off"
-    /// Apple does not publish a phone's budget. This is the allowance that `carillon init` sets.
+    /// From this many priority-10 events in an hour, a finding warns that iOS may throttle the card. Apple does not
+    /// publish its limit; this is the `priority_10_per_hour` that `carillon init` sets.
     private static let busyHourCount: Int64 = 60
-    /// The node samples tokens and devices, so a count above this may not be exact.
+    /// Nodes inspect only a sample of an activity's tokens and devices, so a count above this may be too low.
     private static let sampleMin: Int64 = 1_000
 
     /// All findings about a channel or activity as a whole, with the overall result first. `events` are its recent
@@ -40,14 +41,16 @@ extension Finding {
         return [result] + causes.dropFirst() + found.filter { !$0.isCause }
     }
 
-    /// Puts a wrong attributes type first. It replaces the findings about missing tokens if it explains them all.
+    /// If the activity's start has the wrong attributes type, prepends that finding to `found`. Removes the findings
+    /// about missing push-to-start tokens if the wrong type explains them all.
     private static func explainingTypes(_ found: [Finding], of key: KeyRow) -> [Finding] {
         guard key.event != "end", let mismatch = typeMismatch(key.details["type_mismatch"], of: key) else {
             return found
         }
         let count: Int64 = key.details.metric("type_mismatch", "device_count")
         let tokenless: Int64 = key.details.metric("start_counts", "no-start-token")
-        // The node compares a sample of the devices.
+        // `count` comes from a sample of the devices, so from `sampleMin` on it is taken to cover all that lack a
+        // token.
         guard count >= min(tokenless, sampleMin) else { return [mismatch.affecting(count, of: key)] + found }
         let advice: String = Words.start("no-start-token", on: key.platform).advice
         return [mismatch.affecting(tokenless, of: key)] + found.filter { $0.advice != advice }
@@ -68,7 +71,8 @@ extension Finding {
         return progress(of: key, now: now)
     }
 
-    /// The status of a token. `key` is nil for a token that belongs to the device.
+    /// Creates the finding about one token. `key` is the activity whose updates it gets, or nil for a token of the
+    /// device itself, such as a push-to-start token.
     init(token: JSONValue, key: KeyRow?, app: String, now: Int64) {
         let platform: Platform = token.isFCMToken ? .android : .ios
         if let rejection = Self.rejection(of: token, app: app, on: platform) {
@@ -87,8 +91,8 @@ extension Finding {
         }
     }
 
-    /// The status of a push-to-start on a node of release 0.3 or older, which gives no decision. `lacksToken` means
-    /// that a complete search found no update token for it.
+    /// Creates the finding about one device's start from its state alone, as for a node of release 0.3 or older, which
+    /// reports no reason for a card. `lacksToken` means that a complete search found no update token for the start.
     init(start: JSONValue, key: KeyRow, lacksToken: Bool) {
         let state: String = start.text("reason") == Self.activitiesOff ? Self.activitiesOff : start.text("state")
         if state == "channel", let problem = Self.channelProblem(of: key) {
@@ -114,7 +118,7 @@ extension Finding {
         }
     }
 
-    /// A start that failed for this reason.
+    /// The finding for a start of `key` that was refused or withdrawn for `reason`.
     static func refusal(_ reason: String, of key: KeyRow) -> Finding {
         if reason == phoneFull { return fullPhone(key) }
         if ["expired", "ended", "unregistered"].contains(reason) {
@@ -164,7 +168,8 @@ extension Finding {
         }
     }
 
-    /// An earlier start that reached no device, which explains why a later event has no update token.
+    /// The finding that an activity has no update token because its earlier start found no push-to-start token on any
+    /// device. Nil if that is not so, or if the start is still the latest event.
     private static func failedStart(of key: KeyRow, events: [JSONValue]) -> Finding? {
         guard key.isTokenless, key.event != "start" else { return nil }
         let state: String = "no-start-token"
@@ -176,7 +181,8 @@ extension Finding {
             advice: Words.start(state, on: key.platform).advice)
     }
 
-    /// A pending event that is late, or that APNs refuses because of the app's settings.
+    /// The finding for a pending event that is late, or that APNs or FCM refuses because of the app's settings. Nil if
+    /// the key has no such event.
     static func stall(of key: KeyRow) -> Finding? {
         guard let unsent = key.unsent, !key.waitsForOthers else { return nil }
         if let advice = Words.settingsAdvice(key.deferral) {
@@ -193,7 +199,8 @@ extension Finding {
             advice: key.waitAdvice)
     }
 
-    /// A problem with the key's latest event. `isReached` leaves out what cannot concern a device with a working card.
+    /// The finding for a problem with the key's latest event; nil if there is none. Pass `isReached` for a device with
+    /// a working card, to ignore failures that concern only other devices.
     static func problem(of key: KeyRow, isReached: Bool = false) -> Finding? {
         if let found = lostPlan(of: key) ?? stall(of: key) { return found }
         if key.details["is_start_superseded"]?.bool == true {
@@ -201,7 +208,7 @@ extension Finding {
                 fact: "The start of \(key.link) was superseded by a later event before it was sent.",
                 advice: "Publish the start again with a new event ID. On release 0.2, end the activity first.")
         }
-        // A start keeps the outcome of its first pass, although devices can be started later.
+        // A start keeps its failed outcome even if devices are started later, so it is no problem once any has been.
         if key.event == "start", key.reason == "no-follower" || key.reason == "no-start-token" {
             let reached: [String] = ["pending", "overdue", "joined", "channel", "dismissed", "ended"]
             if reached.contains(where: { key.details.metric("start_counts", $0) > 0 }) { return nil }
@@ -293,7 +300,8 @@ extension Finding {
             advice: "It was deleted, or is missing after a restore. End the activity and start it again.")
     }
 
-    /// Says that iOS or Carillon may be holding back updates of priority 10; empty if there were few.
+    /// Advice that iOS or Carillon may be holding back updates because the key had many events of priority 10 within an
+    /// hour. Empty if it had few.
     static func budgetAdvice(_ key: KeyRow) -> String {
         let count: Int64 = key.details.metric("priority_10_count")
         let limit: Int64? = key.details["priority_10_per_hour"]?.integer

@@ -14,7 +14,8 @@ public struct History: Sendable {
     /// Makes an empty history.
     public init() {}
 
-    /// Records a fresh document and returns the earlier one to compare it with.
+    /// Records a node's fresh status document, and returns an earlier one from which to compute rates. Nil if none is
+    /// at least 900 ms old.
     public mutating func note(_ document: JSONValue, at now: Int64) -> JSONValue? {
         if let latest, now - latest.at > Self.keepMilliseconds { (self.former, self.latest) = (nil, nil) }
         let earlier = [former, latest].compactMap(\.self).first { now - $0.at >= Self.shortest }

@@ -12,14 +12,14 @@ public struct Knowledge: Sendable {
     let own: String
     /// The status of the cluster's nodes, the serving one first.
     let nodes: [NodeResponse]
-    /// The responses to the page's own questions.
+    /// The responses to the queries that `Page.questions` listed for this page.
     let responses: [Question: Response]
     /// Earlier status documents by node name, for computing rates.
     let earlier: [String: JSONValue]
-    /// In milliseconds since 1970.
+    /// The time at which the page is rendered, in milliseconds since 1970.
     let now: Int64
     private(set) var traffic: Traffic = Traffic()
-    /// Nil without the simulator, or if the visitor may not use its phones.
+    /// The simulator's phones, for the Phones page. Nil without the simulator, or if the visitor may not use them.
     package var phones: SimulatedPhones?
 
     /// Collects the nodes' responses.
@@ -45,7 +45,7 @@ public struct Knowledge: Sendable {
     /// The status documents of the nodes that have responded.
     var documents: [JSONValue] { nodes.compactMap(\.document) }
 
-    /// The platforms that an app sends to, or with nil, that any app sends to.
+    /// `.either` if the app sends to Android as well, otherwise `.ios`. With a nil `app`, `.either` if any app does.
     func platform(ofApp app: String? = nil) -> Platform {
         let android: [JSONValue] = documents.flatMap { $0["android"]?.array ?? [] }
         return android.contains { app == nil || $0.text("app") == app } ? .either : .ios
@@ -72,7 +72,7 @@ public struct Knowledge: Sendable {
         }
     }
 
-    /// Says why the data of these nodes is missing, with a space after each sentence.
+    /// One sentence for each of `nodes`, saying that it is too busy or is not responding. Each ends with a space.
     func absence(of nodes: [String]) -> String {
         nodes.sorted().map { isBusy($0) ? "\($0) is too busy for this query. " : "\($0) is not responding. " }.joined()
     }
@@ -95,7 +95,7 @@ public struct Knowledge: Sendable {
 }
 
 extension JSONValue {
-    /// The integer at the end of a path; 0 when there is none.
+    /// The integer that is reached by following these field names through nested objects; 0 if there is none.
     @inline(never)
     func metric(_ path: [String]) -> Int64 { path.reduce(Optional(self)) { $0?[$1] }?.integer ?? 0 }
 

@@ -2,9 +2,9 @@ internal import CarillonOverview
 internal import LiveActivity
 internal import Wire
 
-/// The nodes' responses to the query for a list, and what is missing from them.
+/// The nodes' responses to a query for a list of keys, topics or starts, with a warning if some are missing.
 struct Listing {
-    /// Sorted by node.
+    /// The documents of the nodes that returned the requested list, sorted by node name.
     let responses: [(node: String, document: JSONValue)]
     let warning: HTML
 
@@ -15,21 +15,23 @@ struct Listing {
         let older: [String] = all.filter { $0.document["list"]?.string != list?.rawValue }.map {
             "\($0.node) runs an older release, which lacks this list. "
         }
-        // A later page skips the nodes that have no more keys, so only failures count as missing.
+        // Later pages do not query nodes that have no more keys, so a node counts as missing only if it failed or is
+        // down.
         let failed: [String] = known.responses.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
         let down: [String] = known.nodes.filter { $0.document == nil }.map(\.name)
         let absence: String = known.absence(of: Array(Set(failed + down))) + older.joined()
         warning = absence.isEmpty ? "" : "<p><mark>\(absence)The list may be incomplete.</mark></p>"
     }
 
-    /// False if a node had too much to scan.
+    /// Whether every node searched all its data. False if one stopped early because it had too much to scan.
     var isWhole: Bool { responses.allSatisfy { $0.document["is_whole"]?.bool != false } }
 
     func rows(_ name: String) -> [JSONValue] { responses.flatMap { $0.document[name]?.array ?? [] } }
 
     func sum(_ name: String) -> Int64 { responses.reduce(0) { $0 + $1.document.metric(name) } }
 
-    /// The title, the result in one line, and the search. `filter` is a further field of the form.
+    /// The top of a list page: its title, `result` as a one-line summary, and the search form. `filter` is an extra
+    /// field for that form.
     func head(_ place: Frame.Place, _ result: HTML, label: String, text: String, filter: HTML = "") -> HTML {
         """
         <section class="head"><h1>\(place.title)</h1><p class="lead">\(result)</p>

@@ -18,10 +18,10 @@ public struct Question: Hashable, Sendable {
         self.list = list
     }
 
-    /// Whether every authorized caller gets the same response.
+    /// Whether the response may be cached and reused for other callers with the same role.
     public var isShared: Bool { subject == .status || subject == .waiting }
 
-    /// The request to the node.
+    /// The `nodeStatus` message that asks this question, including payloads if the caller may see them.
     public func message(sequence: Int64) -> ProducerMessage {
         var query = DocumentQuery(sequence: sequence, subject, of: node)
         (query.wantsPayloads, query.list) = (true, list)

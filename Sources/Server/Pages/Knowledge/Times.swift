@@ -4,7 +4,7 @@ internal import LiveActivity
 struct Times: Sendable {
     private var counts: [Int64: Int64] = [:]
 
-    /// Adds what one node has counted.
+    /// Adds one node's histogram, a JSON array of [upper bound in microseconds, count] pairs.
     mutating func add(_ pairs: JSONValue?) {
         for pair in pairs?.array ?? [] {
             guard let upTo = pair[0]?.integer, let times = pair[1]?.integer, times > 0 else { continue }

@@ -13,7 +13,7 @@ public struct Traffic: Sendable {
     /// The time that nodes get to close and report an interval. Without it the last point would lack some nodes.
     private static let graceMilliseconds: Int64 = 1_500
 
-    /// Intervals by start time and node.
+    /// The values that the nodes reported, by the interval's start time and then by node name. `Series` indexes them.
     private var intervals: [Int64: [String: [Int64]]] = [:]
 
     /// Creates an empty history.

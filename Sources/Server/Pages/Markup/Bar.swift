@@ -1,6 +1,6 @@
 /// Small SVG bars shown beside numbers. They avoid `style` attributes, which the content security policy forbids.
 enum Bar {
-    /// A bar from one value to another on a logarithmic scale.
+    /// A bar from `from` to `to` microseconds, on a logarithmic scale that ends at `most`.
     static func spread(_ from: Int64, _ to: Int64, of most: Int64) -> HTML {
         guard most > 0, to > 0 else { return "" }
         let (start, end) = (place(from, most), max(place(from, most) + 2, place(to, most)))
@@ -21,7 +21,7 @@ enum Bar {
             """
     }
 
-    /// An interval on a timeline; an empty interval is drawn as a thin line.
+    /// A bar from `start` to `end` on a linear scale from 0 to `whole`. An empty interval is drawn as a thin line.
     static func piece(_ start: Int64, _ end: Int64, of whole: Int64) -> HTML {
         let from = min(99, start * 100 / max(1, whole))
         let width = max(1, (end - start) * 100 / max(1, whole))

@@ -3,7 +3,7 @@ struct Chart {
     private static let height: Int = 100
 
     let title: String
-    /// Oldest first; nil leaves a gap.
+    /// The values to plot, oldest first; nil leaves a gap.
     let points: [Double?]
     var isAlarming: Bool = false
     let format: (Double) -> String
@@ -26,7 +26,7 @@ struct Chart {
             """
     }
 
-    /// The least round number that is not below the peak, and whose half is round too.
+    /// The top of the chart's scale: the least of 2, 4, 6 or 10 times a power of ten that is not below `peak`.
     private static func top(above peak: Double) -> Double {
         var unit: Double = 1
         while unit * 10 < peak { unit *= 10 }

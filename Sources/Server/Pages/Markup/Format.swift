@@ -1,6 +1,6 @@
 /// Numbers and times as people read them.
 enum Format {
-    /// `1,234,567`.
+    /// Formats an integer with thousands separators, as in `1,234,567`.
     static func count(_ value: Int64) -> String {
         let digits = Array(String(value.magnitude))
         var text = value < 0 ? "-" : ""
@@ -11,10 +11,10 @@ enum Format {
         return text
     }
 
-    /// `1 token`, `3 tokens`.
+    /// Formats a count with its noun, which gets an "s" in the plural: `1 token`, `3 tokens`.
     static func count(_ value: Int64, _ noun: String) -> String { "\(count(value)) \(noun)\(value == 1 ? "" : "s")" }
 
-    /// `40 ms`, `1.2 s`, `48 s`, `3 min`, `2 h 5 min`, `47 h`, `2 days 7 h`, `12 days`.
+    /// Formats a duration in units that suit its size: `40 ms`, `1.2 s`, `3 min`, `2 h 5 min`, `2 days 7 h`.
     static func duration(_ milliseconds: Int64) -> String {
         let seconds = milliseconds / 1000
         switch milliseconds {
@@ -30,14 +30,14 @@ enum Format {
         }
     }
 
-    /// The same for microseconds, which may be less than a millisecond.
+    /// Formats a duration given in microseconds. Below 10 ms it shows tenths, as in `0.4 ms`.
     static func duration(microseconds: Int64) -> String {
         guard microseconds < 10_000 else { return duration(microseconds / 1000) }
         guard microseconds > 0 else { return "0 ms" }
         return microseconds < 100 ? "< 0.1 ms" : "\(microseconds / 1000).\(microseconds % 1000 / 100) ms"
     }
 
-    /// `0`, `0.4`, `12`, `1,234`.
+    /// Formats a rate, with one decimal below 10: `0`, `0.4`, `12`, `1,234`.
     static func rate(_ perSecond: Double) -> String {
         guard perSecond.isFinite, perSecond > 0 else { return "0" }
         guard perSecond < 10 else { return count(Int64(min(perSecond, 1e15).rounded())) }
@@ -45,14 +45,14 @@ enum Format {
         return tenths == 0 ? "< 0.1" : tenths % 10 == 0 ? "\(tenths / 10)" : "\(tenths / 10).\(tenths % 10)"
     }
 
-    /// `21:47:05`, in UTC: nodes and people may be in several zones. A script writes it in the reader's own.
+    /// Formats milliseconds since 1970 as the time of day in UTC, such as `21:47:05`.
     static func clock(_ milliseconds: Int64) -> String {
         let seconds = milliseconds / 1000 % 86_400
         return [seconds / 3600, seconds / 60 % 60, seconds % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
             .joined(separator: ":")
     }
 
-    /// `2026-12-29 21:47:05 UTC`, which a script may write in the reader's own zone.
+    /// A `<time>` element such as `2026-12-29 21:47:05 UTC`, which console.js rewrites in the browser's time zone.
     static func date(_ milliseconds: Int64) -> HTML {
         let time: Int64 = min(max(0, milliseconds), lastMilliseconds)
         var (year, month, day): (Int64, Int64, Int64) = (1970, 1, time / 86_400_000)
@@ -64,7 +64,7 @@ enum Format {
         return "<time class=\"date\" data-ms=\"\(time)\">\(parts.joined(separator: "-")) \(clock(time)) UTC</time>"
     }
 
-    /// `2026-12-29 21:47:05 UTC, in 10 min`.
+    /// Formats a future time with the wait until then: `2026-12-29 21:47:05 UTC, in 10 min`.
     static func due(_ milliseconds: Int64, now: Int64) -> HTML {
         "\(date(milliseconds)), in \(duration(milliseconds - now))"
     }
@@ -80,14 +80,15 @@ enum Format {
         }
     }
 
-    /// `a, b and 7 more`. `total` counts the items that the node has left out too.
+    /// Joins up to `most` items, as in `a, b and 7 more`. `total` is the full count if `items` is only a part.
     static func list(_ items: [HTML], atMost most: Int = 8, of total: Int64 = 0) -> HTML {
         let shown: [HTML] = items.prefix(most).enumerated().map { $0 == 0 ? $1 : ", \($1)" }
         let rest: Int64 = max(total, Int64(items.count)) - Int64(shown.count)
         return rest > 0 ? "\(shown) and \(count(rest)) more" : "\(shown)"
     }
 
-    /// A time of day that a script may write in the reader's own zone.
+    /// A `<time>` element with the time of day in UTC, which console.js rewrites in the browser's time zone. A dash if
+    /// the time is nil or not positive.
     static func time(_ milliseconds: Int64?) -> HTML {
         guard let milliseconds, milliseconds > 0 else { return "–" }
         return "<time data-ms=\"\(milliseconds)\">\(clock(milliseconds))</time>"

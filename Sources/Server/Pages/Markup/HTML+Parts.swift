@@ -4,7 +4,7 @@ internal import Codes
 enum Column {
     case text(HTML)
     case number(HTML)
-    /// Hidden on narrow screens.
+    /// A text column that is hidden on narrow screens, as `wideNumber` is.
     case wide(HTML)
     case wideNumber(HTML)
     /// A column of bars that illustrate the numbers beside them.
@@ -29,7 +29,7 @@ extension HTML {
         """
     }
 
-    /// What is wrong, the worst first, and what to do.
+    /// A page section that lists up to `count` health conditions with their advice, the unhealthy ones before warnings.
     static func conditions(_ title: HTML, _ conditions: [HealthCondition], atMost count: Int) -> HTML {
         guard !conditions.isEmpty else { return "" }
         let sorted = conditions.filter(\.code.isUnhealthy) + conditions.filter { !$0.code.isUnhealthy }

@@ -62,7 +62,7 @@ struct Link: Sendable, Hashable {
     static func == (left: Link, right: Link) -> Bool { left.text == right.text }
     func hash(into hasher: inout Hasher) { hasher.combine(text) }
 
-    /// The path with its percent-encoded query.
+    /// The URL: the path with its percent-encoded query.
     var text: String {
         guard !query.isEmpty else { return path }
         let pairs = query.map { "\($0.name)=\(Self.escaped($0.value))" }

@@ -83,8 +83,8 @@ struct APNsPage {
         return .section("APNs connections", .table(columns, rows))
     }
 
-    /// Counts of starts. After an iOS upgrade push-to-start tokens can die silently: APNs accepts the starts, but no
-    /// phone shows them.
+    /// The Starts section: how many starts were sent, and how many led to no update token. It reveals push-to-start
+    /// tokens that died silently in an iOS upgrade, where APNs accepts the starts but no phone shows them.
     private var starts: HTML {
         let sent = known.sum("stages", "settle", "starts_sent")
         guard sent > 0 else { return "" }
@@ -99,7 +99,7 @@ struct APNsPage {
         return .section("Starts", "<p>\(count) \(words)</p>\(startsByType)")
     }
 
-    /// Starts that expect an update token, by app and attributes type, summed over all nodes.
+    /// A table of the starts that expect an update token, by app and attributes type, summed over all nodes.
     private var startsByType: HTML {
         var counts: [[String]: (sent: Int64, overdue: Int64)] = [:]
         for document in known.documents {

@@ -68,7 +68,7 @@ struct ClusterPage {
         return .section("Nodes", .table(columns, rows))
     }
 
-    /// A phrase about the shards that the node is taking over; empty when there are none.
+    /// Text such as ", opening 3 shards" for the shards that the node is acquiring; empty when there are none.
     private static func moving(_ document: JSONValue) -> String {
         let count = document.metric("shards", "opening")
         return count > 0 ? ", opening \(Format.count(count, "shard"))" : ""

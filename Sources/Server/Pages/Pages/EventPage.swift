@@ -35,7 +35,8 @@ struct EventPage {
             """
     }
 
-    /// The services whose responses the trace has, or else those that its activity's app sends to.
+    /// The platform whose push service responded in this trace. Without any response, the platforms that the activity's
+    /// app sends to.
     private func platform(_ steps: [TraceStep]) -> Platform {
         let heard: [Platform] = [.ios, .android].filter { (platform: Platform) in
             steps.contains { $0.text.hasPrefix(platform.service + " returned") }

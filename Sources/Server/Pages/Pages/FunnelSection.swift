@@ -1,6 +1,7 @@
 internal import Wire
 
-/// The funnel of an activity's starts, with its topics and its automatic channel.
+/// The Starts section of an activity's page: how many devices reached each step from being targeted to having a card,
+/// and the activity's topics and automatic channel.
 struct FunnelSection {
     let funnel: FunnelView
 

@@ -3,16 +3,18 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// The delivery status of the whole cluster. It claims no more than that APNs has accepted a state.
+/// The delivery status of the whole cluster, at the top of the overview page. Even at best it says only that APNs or
+/// FCM accepted the latest states, not that phones show them.
 struct Headline {
     enum Mood: String {
         case good, late, bad
     }
 
-    /// A longer wait is unhealthy; `carillon status` uses the same limit.
+    /// An update that has been pending for longer is shown as stuck. `carillon status` uses the same threshold.
     private static let lateMilliseconds: Int64 = 15_000
 
-    /// Warnings that mean that phones lack states. Rejected events are reported per key by `Undelivered` instead.
+    /// The health warnings which mean that some phones may lack their latest state. Rejected events are not among them,
+    /// because `Undelivered` reports those per key.
     private static let lacking: [Code] = [.channelsReplaced, .tokensDied, .startsSilent, .destinationsLate]
 
     let mood: Mood

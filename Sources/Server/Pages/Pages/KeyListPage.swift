@@ -9,7 +9,8 @@ struct KeyListPage {
     private let status: DocumentQuery.List?
     private let listing: Listing
     private let rows: [KeyRow]
-    /// The nodes' cursors for the next page; empty on the last one.
+    /// The `after` parameter for the next page, with a cursor for each node, as in `n1:400,n2:20`. Empty on the last
+    /// page.
     private let next: String
 
     init(_ known: Knowledge, text: String, status: DocumentQuery.List? = nil) {

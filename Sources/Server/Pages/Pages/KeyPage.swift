@@ -9,7 +9,7 @@ struct KeyPage {
     private let target: Target
     /// The time for which to show the phones' state; nil means now.
     private let time: Int64?
-    /// The search text for the subscribers, and the cursor of their page.
+    /// The search text that filters the key's subscribers, and the cursor at which their page begins.
     private let text: String
     private let after: Int64
     private let result: Knowledge.Response
@@ -70,7 +70,7 @@ struct KeyPage {
 
     // MARK: Subscribers
 
-    /// The funnel from requested starts to ended activities, as far as phones have reported.
+    /// The Starts section: how many starts were requested, accepted, confirmed by phones, and ended.
     private func starts(_ document: JSONValue) -> HTML {
         if let funnel = document["funnel"] { return FunnelSection(funnel: FunnelView(json: funnel)).body }
         // An owner of release 0.2 sends only the counts by state.
@@ -95,7 +95,7 @@ struct KeyPage {
         return "<section><h2>Starts</h2><ol class=\"funnel\">\(rows)</ol>\(part)</section>"
     }
 
-    /// The update tokens, and one other token of each phone that has none.
+    /// Picks the tokens for the Subscribers table: all that get updates, and one token of each other phone.
     private static func phones(_ tokens: [JSONValue]) -> [JSONValue] {
         var rows: [JSONValue] = tokens.filter(\.isSubscriber)
         for token in tokens where !token.isSubscriber {

@@ -9,31 +9,34 @@ struct KeyRow {
     let instance: Int64
     let event: String
     let acceptedAt: Int64?
-    /// For how long its phones have lacked the newest state, in milliseconds; nil: nothing waits.
+    /// For how many milliseconds the key's phones have lacked its newest state; nil if nothing is pending.
     let unsent: Int64?
     let delay: String
     /// Why the newest event is being retried, usually the reason that APNs gave.
     let deferral: String
     let eventID: String
-    /// Empty unless its channel was replaced lately.
+    /// The channel's new ID at APNs if it was replaced recently; otherwise empty.
     let newChannelID: String
-    /// The outcome of the last state, and the reason for it.
+    /// The outcome of the key's latest state, such as `apns_accepted`, and the reason for it. Empty if there is none.
     let outcome: String
     let reason: String
     let isTokenless: Bool
-    /// Whether the outcome holds for only some of its phones.
+    /// Whether `outcome`, such as a failure, applies to only some of the key's phones.
     let isPartial: Bool
-    /// The key's attributes type, and why it cannot decode the newest state; empty when the node reports none.
+    /// The key's attributes type in the app's schema, and why that type cannot decode the newest state. Each is empty
+    /// if the node reports none.
     let typeName: String
     let undecodable: String
-    /// The whole document, including the fields that only `why` and the page of a key get.
+    /// The key's whole JSON object. It has more fields when it comes from `carillon why` or a key's page than in a
+    /// list.
     let details: JSONValue
-    /// The node that owns it.
+    /// The name of the node that owns the key; empty where the caller does not need it.
     let node: String
     /// The platform of the key's audience, or of the one device that a finding is about.
     private(set) var platform: Platform
 
-    /// Waits up to this long are normal, because of pacing and budgets.
+    /// An update that has been pending for up to this long is not shown as late, since pacing and budgets cause such
+    /// waits.
     private static let momentMilliseconds: Int64 = 3_000
 
     /// Whether the newest state has waited unusually long, other than for its `not_before_ms`.
@@ -68,29 +71,31 @@ struct KeyRow {
         return copy
     }
 
-    /// A row of a list does not say which platforms its audience has, so it may have any that its app sends to.
+    /// Returns a copy with the platforms that the activity's app sends to, because a key in a list has no `platform`
+    /// field. A channel is returned unchanged.
     func listed(in known: Knowledge) -> KeyRow { kind == "activity" ? seen(on: known.platform(ofApp: app)) : self }
 
     /// The platform whose push service has deferred the newest event.
     var deferrer: Platform { Platform(ofReason: deferral) ?? platform }
-    /// Whether its newest event waits or has failed only for devices of the other platform.
+    /// Whether the newest event is being retried only for devices that are not of `platform`. `failedForOthers` says
+    /// the same of a failure.
     var waitsForOthers: Bool { unsent != nil && platform.isSpared(by: deferral) }
     var failedForOthers: Bool { outcome == "failed" && platform.isSpared(by: reason) }
 
-    /// When its first start is due, if that is still to come.
+    /// When the activity's first start is due, in milliseconds since 1970; nil unless that is still to come.
     var startsAt: Int64? { details["starts_at_ms"]?.integer }
 
-    /// When its scheduled end is due, if that is still to come.
+    /// When the key's scheduled end is due, in milliseconds since 1970; nil unless that is still to come.
     var endsAt: Int64? { details["ends_at_ms"]?.integer }
 
     var timeline: TimelineView? { details["timeline"].map { TimelineView($0) } }
 
     var isCancelled: Bool { details["is_cancelled"]?.bool == true }
 
-    /// Whether its app sends to the APNs simulator.
+    /// Whether the key's app sends to the APNs simulator.
     var isSimulated: Bool { details["is_simulated"]?.bool == true }
 
-    /// The phones that get its updates by token or on a channel; nil from a node that does not count both.
+    /// How many phones get the key's updates, by token or on a channel; nil if the node does not report both counts.
     var phoneCount: Int64? { details["on_channel"]?.integer.map { $0 + details.metric("tokens") } }
 
     var audience: String {
@@ -101,22 +106,21 @@ struct KeyRow {
 
     var topics: [HTML] { (details["topics"]?.array ?? []).map { .topic($0.text("topic")) } }
 
-    /// Whether so few devices have a problem that the activity is still healthy: at least ten times as many get its
-    /// updates.
+    /// Whether a problem on `count` devices is minor, because at least ten times as many get the activity's updates.
     func isFew(_ count: Int64) -> Bool { count > 0 && count <= (phoneCount ?? 0) / 10 }
 
-    /// Whether the last state has missed only devices whose own token is at fault.
+    /// Whether the latest state failed for only some devices, and for a reason that blames their tokens.
     var missesOnlyBadTokens: Bool { isPartial && outcome == "failed" && Words.tokenFault(reason) != nil }
     var isMissMinor: Bool { missesOnlyBadTokens && isFew(max(1, details.metric("refused"))) }
 
-    /// What to call the latest event in a sentence.
+    /// What to call the key's latest event in a sentence: "start", "end" or "latest update".
     var latest: String {
         // A scheduled end has not been sent, so a failure is that of the state before it.
         let isAboutEarlierState: Bool = endsAt != nil && miss != nil
         return event == "start" || event == "end" && !isAboutEarlierState ? event : "latest update"
     }
 
-    /// Why it waits, to be read after a colon.
+    /// Why the key's newest event is still pending, as a phrase to follow a colon.
     var wait: String {
         guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay, on: platform) }
         return "the request to \(deferrer.service) failed (\(deferral)) and is being retried"
@@ -126,7 +130,7 @@ struct KeyRow {
         "The \(latest) of \(link) has been pending for \(Format.duration(unsent ?? 0)): \(wait)."
     }
 
-    /// `wait` as a sentence, with what to do.
+    /// A sentence that says why the newest event is pending, followed by advice if the cause is APNs or FCM.
     var waitAdvice: String {
         let fact: String = wait.capitalisedFirst
         guard delay == "apns-trouble" else { return "\(fact)." }
@@ -145,18 +149,20 @@ struct KeyRow {
         "Devices on the old ID get no updates. The app must subscribe to \(newChannelID)."
     }
 
-    /// Why the last state was not delivered and is no longer pending; a phrase to follow a colon.
+    /// Why the key's latest state was not delivered, as a phrase to follow a colon. Nil unless it failed, expired or
+    /// had no token to go to.
     var miss: String? {
         if outcome == "failed" { return Words.failure(reason) }
         if isTokenless { return Words.delay("no-token", on: platform) }
         return outcome == "expired" ? "it expired before \(platform.service) accepted it" : nil
     }
 
-    /// Whether the undelivered state reached some phones or none, as a phrase and as a label.
+    /// For a state that was not delivered, says whether it missed all phones or only some: `reach` within a sentence,
+    /// and `missLabel` as a status label.
     var reach: String { isPartial ? "failed for some devices" : "was not delivered" }
     var missLabel: String { isPartial ? "partly failed" : "not delivered" }
 
-    /// What to do about `miss`.
+    /// Advice for a key whose latest state was not delivered for the reason in `miss`.
     var remedy: String {
         if outcome == "failed" {
             if isSimulated, Words.tokenFault(reason) == "wrong-environment" { return Words.simulatorToken }
@@ -174,7 +180,7 @@ struct KeyRow {
 
     var address: Link { Link("/console/name", ("app", app), (kind == "activity" ? "activity" : "channel", name)) }
 
-    /// A link to the trace of one of its events.
+    /// A link to the trace of one of the key's events.
     func trace(of eventID: String) -> HTML {
         let address = Link("/console/event", ("id", eventID), ("key", "\(app)/\(kind)/\(name)"))
         return "<a href=\"\(address.text)\"><bdi>\(eventID)</bdi></a>"

@@ -4,9 +4,9 @@ internal import LiveActivity
 struct LockScreen {
     /// The maximum number of fields on a card.
     private static let membersMax = 12
-    /// Swift encodes a date as seconds since 2001.
+    /// The offset between Unix time and Swift's encoding of a `Date`, which is seconds since 2001.
     private static let secondsFrom1970To2001: Double = 978_307_200
-    /// Without a schema, a number that is this close to the present is taken for a date.
+    /// Where no schema gives a field's type, a number is shown as a date if that date is within 60 days of now.
     private static let nearSeconds: Double = 60 * 86_400
 
     private struct Member: Equatable {
@@ -23,7 +23,8 @@ struct LockScreen {
     private let alert: String
     private let event: String
 
-    /// `declared` holds the fields of the app's type, if that is known. An app sees only those.
+    /// Extracts the content state and alert of `payload`. `declared` lists the fields of the app's `ContentState` type,
+    /// if that is known; only those are shown, because the app sees no others.
     init(_ payload: JSONValue, declared: [JSONValue]? = nil, now: Int64) {
         let aps = payload["aps"]
         let state: JSONValue? = aps?["content-state"]
@@ -63,7 +64,7 @@ struct LockScreen {
         return [Member(name: name, text: text)]
     }
 
-    /// The card; what differs from `other` is marked.
+    /// Renders the card under a title and a note. Values that differ from those in `other` are highlighted.
     func card(_ title: String, _ note: HTML, changedFrom other: LockScreen? = nil) -> HTML {
         Self.metric(title, note, "<div class=\"card\">\(inside(changedFrom: other))</div>")
     }
@@ -89,7 +90,7 @@ struct LockScreen {
         "<figure class=\"phone\"><figcaption><h2>\(title)</h2><p>\(note)</p></figcaption>\(card)</figure>"
     }
 
-    /// The content state; what differs from `other` is marked.
+    /// Renders the fields of the content state as a list. Values that differ from those in `other` are highlighted.
     func fields(changedFrom other: LockScreen? = nil) -> HTML {
         let rows = members.prefix(Self.membersMax).map { member -> HTML in
             let text: HTML = other?.members.contains(member) == false ? "<mark>\(member.value)</mark>" : member.value
@@ -108,7 +109,7 @@ struct LockScreen {
         return "\(fields(changedFrom: other))\(alert)\(end)"
     }
 
-    /// `homeScore` as `home score`.
+    /// Turns a field name into a lower-case label: `homeScore` and `home_score` become `home score`.
     private static func words(_ name: String) -> String {
         var text = ""
         for character in name {

@@ -1,7 +1,7 @@
 internal import CarillonOverview
 internal import LiveActivity
 
-/// All nodes side by side.
+/// The "Shards per node" section of the overview page: one bar for each node's share of the served shards.
 struct NodeStrip {
     let known: Knowledge
 

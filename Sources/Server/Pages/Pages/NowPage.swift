@@ -3,11 +3,11 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// The first screen: delivery status, charts, the busiest keys and the pipeline.
+/// The console's overview page: delivery status, charts, the busiest keys and the pipeline.
 struct NowPage {
     let known: Knowledge
     private let health: ClusterHealth
-    /// The keys that wait, the worst first.
+    /// The keys with a pending update, the longest wait first.
     private let waiting: [KeyRow]
     private let stages: [String: Times]
     let verdict: Headline
@@ -73,7 +73,7 @@ struct NowPage {
             """
     }
 
-    /// The median and the 99th percentile.
+    /// Renders the p50 and p99 of a latency histogram as `<dd>` elements.
     private static func spread(_ times: Times) -> HTML {
         guard let half = times.percentile(0.5), let most = times.percentile(0.99) else {
             return "<dd class=\"none\">–</dd><dd class=\"more\">no recent samples</dd>"
@@ -108,7 +108,7 @@ struct NowPage {
         ("settle", "responded", ["stages", "settle", "reports"]),
     ]
 
-    /// The six stages. Times count from the arrival of an event.
+    /// The Pipeline table: for each of the six stages, its rate and the p50 and p99 time since an event's arrival.
     private var way: HTML {
         let longest = stages.values.compactMap { $0.percentile(0.99) }.max() ?? 0
         let rows = Self.stageWords.map { stage, meaning, path -> HTML in

@@ -1,6 +1,7 @@
 internal import LiveActivity
 
-/// Two cards for a key: the delivered state beside the pending one, or a past state beside the newest.
+/// The two Lock Screen cards on a key's page: the state that APNs accepted beside the pending one, or a past state
+/// beside the newest.
 struct PhoneStates {
     private let document: JSONValue
     private let row: KeyRow

@@ -52,7 +52,7 @@ struct ProviderResponses {
         if let before { rows[position].before = (rows[position].before ?? 0) + before }
     }
 
-    /// For each app, the accepted requests and then the refusals, the most frequent first.
+    /// A table with, for each app, the accepted requests and then the refusals, the most frequent first.
     var table: HTML {
         let sorted = rows.sorted { left, right in
             (left.app, left.status == 200 ? 0 : 1, -left.count, left.reason)

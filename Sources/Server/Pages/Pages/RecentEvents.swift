@@ -12,7 +12,7 @@ struct RecentEvents {
         var rows: [HTML] = []
         var index = 0
         while index < events.count {
-            // Events of which only the outcome is known share a row.
+            // Consecutive events whose details were evicted, and whose outcomes are equal, share one table row.
             let count = events[index]["id"] == nil ? events[index...].prefix { $0 == events[index] }.count : 1
             rows.append(line(events[index], count: count, previous: events.dropFirst(index + 1).first))
             index += count

@@ -3,7 +3,7 @@ internal import Wire
 
 /// The starts that are not due yet, the earliest first.
 struct SchedulePage {
-    /// Each node lists this many, so later rows could have gaps.
+    /// The most starts shown. Each node lists only its earliest 50, so a longer merged list could have gaps.
     private static let rowsMax: Int = 50
 
     private let listing: Listing

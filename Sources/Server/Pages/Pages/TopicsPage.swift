@@ -7,8 +7,8 @@ struct TopicsPage {
 
     private let listing: Listing
     private let text: String
-    /// The topic list of one node, since every node has the whole registry. Cursors differ between nodes, so the same
-    /// node is read for each page.
+    /// The first node's list of topics, which is complete because every node has the whole device registry. Paging
+    /// cursors differ between nodes, so each page uses the same node.
     private let registry: JSONValue
     /// The running and scheduled activities, by app and topic.
     private let uses: [[String]: [JSONValue]]

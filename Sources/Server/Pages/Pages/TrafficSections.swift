@@ -1,7 +1,7 @@
 internal import LiveActivity
 internal import Wire
 
-/// The charts and the busiest keys on the first screen.
+/// The traffic charts and the table of the busiest keys on the overview page.
 struct TrafficSections {
     let known: Knowledge
 

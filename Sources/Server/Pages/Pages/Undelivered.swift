@@ -8,7 +8,7 @@ struct Undelivered {
     }
 
     private let count: Int64
-    /// A sample: each node lists only a few of these keys.
+    /// Some of the `count` undelivered keys, sorted by name. Each node lists only a few.
     private let rows: [KeyRow]
 
     init(_ known: Knowledge, _ kind: Kind) {
@@ -22,10 +22,12 @@ struct Undelivered {
         rows = found.sorted { $0.name < $1.name }
     }
 
-    /// Nil when there are none, apart from scheduled activities and healthy ones with a few bad tokens.
+    /// A sentence for the headline that names an undelivered key and counts the others. Nil if there are none, not
+    /// counting scheduled or cancelled activities and those that missed only a few bad tokens.
     var sentence: HTML? {
         let serious: [KeyRow] = self.rows.filter { !$0.isMissMinor && $0.startsAt == nil && !$0.isCancelled }
-        // Keys beyond the sample may be worse.
+        // If no listed key is serious but there are unlisted ones, report the listed ones anyway: the others may be
+        // worse.
         let rows: [KeyRow] = serious.isEmpty && self.count > self.rows.count ? self.rows : serious
         let count: Int64 = self.count - Int64(self.rows.count - rows.count)
         guard let first = rows.first, let miss = first.miss else { return nil }

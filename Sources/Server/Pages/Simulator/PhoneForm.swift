@@ -9,7 +9,8 @@ package struct PhoneForm: Sendable {
 
     package let command: JSONValue
 
-    /// Throws unless the body has the page's `key`: a browser adds the password to requests from other sites too.
+    /// Parses a submitted form. Throws unless it contains `key`, the page's secret, which prevents cross-site request
+    /// forgery: a browser adds the console's password to requests from other sites too.
     package init(_ body: [UInt8], key: String) throws(Fault) {
         let fields = HTTPTarget("/?" + String(decoding: body, as: UTF8.self))?.query ?? []
         func value(_ name: String) -> String { fields.last { $0.name == name }?.value ?? "" }

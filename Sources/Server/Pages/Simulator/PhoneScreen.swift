@@ -2,7 +2,7 @@ internal import LiveActivity
 
 /// One simulated phone: its Lock Screen, and below it who uses it and what they can do.
 struct PhoneScreen {
-    /// Ended cards can pile up, and only the newest matter.
+    /// The most cards shown for one phone. Ended cards can pile up, so they are the first to be left out.
     private static let cardsMax: Int = 12
 
     let phone: JSONValue
@@ -68,7 +68,7 @@ struct PhoneScreen {
         let status: String = card.text("status")
         let name: String = card["activity"]?.string ?? "Unknown activity"
         let content = LockScreen(["aps": ["content-state": card["state"] ?? .null]], now: now)
-        // The attributes that are text say what the card is about, such as the teams.
+        // The card's title is made of its first three string attributes, such as the names of the teams.
         let title: String = (card["attributes"]?.object ?? []).compactMap(\.value.string).filter { !$0.isEmpty }
             .prefix(3).joined(separator: " · ")
         let swipe: HTML = """
@@ -92,7 +92,8 @@ struct PhoneScreen {
             """
     }
 
-    /// The latest ordinary notification, which events with `fallback` send.
+    /// The banner for the phone's latest ordinary notification, as sent by an event with `fallback`; empty if it has
+    /// none.
     private var notification: HTML {
         guard let last = phone["notification"], let time = last["at_ms"]?.integer else { return "" }
         return """

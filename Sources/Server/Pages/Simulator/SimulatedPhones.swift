@@ -11,15 +11,15 @@ package struct SimulatedPhones: Sendable {
         package init(name: String, servesAndroid: Bool) { (self.name, self.servesAndroid) = (name, servesAndroid) }
     }
 
-    /// The page shows the phones that were added last.
+    /// The most phones that the Phones page shows: those that were added last.
     package static let shownMax: Int = 24
 
     let apps: [App]
-    /// The secret that each form must send back. Other sites cannot read it.
+    /// The secret that each form of the Phones page must send back, to prevent cross-site request forgery.
     let formKey: String
-    /// The simulator's response to `phones`; nil on other pages.
+    /// The simulator's response to its `phones` command; nil unless the Phones page is being rendered.
     package var listing: Result<JSONValue, Fault>?
-    /// Why the form that was just sent had no effect.
+    /// Why the form that the visitor just submitted had no effect; nil if it worked or there was none.
     package var refusal: Fault?
 
     package init(apps: [App], formKey: String) { (self.apps, self.formKey) = (apps, formKey) }

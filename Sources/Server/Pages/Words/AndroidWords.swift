@@ -21,7 +21,7 @@ enum AndroidWords {
         "Compare the project of `fcm_key_file` in `[app.\(app)]` with `google-services.json` in the Android app."
     }
 
-    /// What a refusal of FCM means; nil for other reasons.
+    /// Explains one of FCM's error reasons, with advice; nil if `reason` is not one of them.
     static func reason(_ reason: String) -> String? {
         switch reason {
         case "UNREGISTERED": deadToken
@@ -41,14 +41,15 @@ enum AndroidWords {
         }
     }
 
-    /// What to compare when FCM refuses the app's service account; nil for other reasons.
+    /// Advice on what to check if `reason` means that FCM refuses the app's service account; otherwise nil.
     static func settingsAdvice(_ reason: String) -> String? {
         guard ["PERMISSION_DENIED", "UNAUTHENTICATED", "NOT_FOUND"].contains(reason) else { return nil }
         return
             "Check that the service account in `fcm_key_file` may send, and that its project has the FCM API enabled."
     }
 
-    /// The state of a start on devices that are or may be Android; nil if the wording for iOS applies.
+    /// Describes the state of a start, with advice, for a device that is or may be Android. Nil if the wording for iOS
+    /// in `Words.start` applies.
     static func start(_ state: String, on platform: Platform) -> (fact: String, advice: String)? {
         guard platform != .ios else { return nil }
         let isAndroid: Bool = platform == .android

@@ -11,10 +11,10 @@ enum EntryOmission: String, CaseIterable {
 
     var isPublished: Bool { self == .alertLate || self == .alertTooLarge }
 
-    /// Whether cards lack what was planned for them, until a newer event comes.
+    /// Whether this result leaves the cards with an outdated state until a newer event is published.
     var leavesOldState: Bool { !isPublished && self != .skipped }
 
-    /// To be read after "was" or "were".
+    /// What happened to the entry, as a phrase to follow "The timeline entry was".
     var words: String {
         switch self {
         case .missed: "due before a restore, recovery or import, and may not have been sent"
@@ -37,6 +37,6 @@ enum EntryOmission: String, CaseIterable {
 }
 
 extension TimelineView.Entry {
-    /// Such as `an update with an alert`.
+    /// The entry's kind as a phrase, such as `an update with an alert` or `the end`.
     var words: String { (event == "end" ? "the end" : "an update") + (hasAlert ? " with an alert" : "") }
 }

@@ -3,10 +3,11 @@ internal import LiveActivity
 /// The platform that a statement is about.
 enum Platform: Hashable {
     case ios, android
-    /// An audience that may have both, or a device without a token in an app that serves both.
+    /// The platform is mixed or unknown: an audience that may have both, or a device without a token in an app that
+    /// serves both.
     case either
 
-    /// From a document's `platform`. Nodes before release 0.4 give none, and serve only iOS.
+    /// Reads the `platform` field of a node's document. Nodes before release 0.4 have none, and serve only iOS.
     init(of document: JSONValue) {
         switch document["platform"]?.string {
         case nil, "ios": self = .ios
@@ -29,11 +30,12 @@ enum Platform: Hashable {
     }
 
     var service: String { self == .ios ? "APNs" : self == .android ? "FCM" : "APNs or FCM" }
-    /// The same for a heading, which covers both.
+    /// The push service's name for a heading: "APNs", "FCM", or "APNs and FCM".
     var services: String { self == .either ? "APNs and FCM" : service }
     var name: String { self == .ios ? "iOS" : self == .android ? "Android" : "OS" }
 
-    /// Whether only devices of the other platform can have this reason.
+    /// Whether `reason`, from a refusal or a retry, comes from the other platform's push service, and so cannot affect
+    /// a device of this platform.
     func isSpared(by reason: String) -> Bool { self != .either && Platform(ofReason: reason) ?? self != self }
 }
 

@@ -1,6 +1,6 @@
 /// Translates the keywords in the nodes' documents into phrases for people.
 enum Words {
-    /// Why a key waits, to be read after a colon.
+    /// Translates a key's `waits_for` keyword into the reason why its update is pending, as a phrase to follow a colon.
     static func delay(_ word: String, on platform: Platform = .ios) -> String {
         switch word {
         case "key-interval": "updates of one key are paced"
@@ -23,7 +23,7 @@ enum Words {
         }
     }
 
-    /// What became of an event.
+    /// Translates an event's outcome, such as `apns_accepted`, into a phrase for people.
     static func outcome(_ word: String, on platform: Platform) -> String {
         switch word {
         case "accepted": "pending"
@@ -41,7 +41,7 @@ enum Words {
         return (parts.count > 1 ? "\(words):\(parts[1])" : words).capitalisedFirst
     }
 
-    /// Why an event failed, to be read after a colon.
+    /// Translates the `reason` of a failed event into a phrase to follow a colon.
     static func failure(_ reason: String) -> String {
         switch reason {
         case "": "it was rejected"
@@ -53,7 +53,8 @@ enum Words {
         }
     }
 
-    /// The fault of a token that was refused for this reason; nil if the token is not to blame.
+    /// Classifies the reason for a refused push as `wrong-environment`, `wrong-topic`, `dead` or
+    /// `environment-unavailable`. Nil if the token is not to blame.
     static func tokenFault(_ reason: String) -> String? {
         switch reason {
         case "BadDeviceToken": "wrong-environment"
@@ -65,7 +66,7 @@ enum Words {
         }
     }
 
-    /// What a refusal of APNs means.
+    /// Explains an error reason from APNs or FCM, such as `BadDeviceToken`, with advice.
     static func reason(_ reason: String) -> String {
         switch reason {
         case "BadDeviceToken":

@@ -11,16 +11,16 @@ public enum LogValue: Sendable, Equatable, ExpressibleByStringLiteral, Expressib
     /// true or false.
     case boolean(Bool)
 
-    /// Text.
+    /// Creates a `.string` value from a literal.
     public init(stringLiteral value: String) { self = .string(value) }
-    /// A whole number.
+    /// Creates an `.integer` value from a literal.
     public init(integerLiteral value: Int64) { self = .integer(value) }
-    /// A fraction.
+    /// Creates a `.number` value from a literal.
     public init(floatLiteral value: Double) { self = .number(value) }
-    /// true or false.
+    /// Creates a `.boolean` value from a literal.
     public init(booleanLiteral value: Bool) { self = .boolean(value) }
 
-    /// Any integer; one beyond Int64 is written as its nearest bound.
+    /// An `.integer` value from any integer type, clamped to the range of `Int64`.
     public static func count(_ value: some BinaryInteger) -> LogValue { .integer(Int64(clamping: value)) }
 
     /// The value's `description`. Never pass tokens, payloads or credentials; use `Redacted` for them.
@@ -32,7 +32,7 @@ public struct LogFields: Sendable, Equatable, ExpressibleByDictionaryLiteral {
     /// Key and value pairs.
     public var pairs: [(key: String, value: LogValue)]
 
-    /// `["event.id": .string(id), "copies": 2]`.
+    /// Creates fields from a literal such as `["event.id": .string(id), "copies": 2]`, and keeps their order.
     public init(dictionaryLiteral elements: (String, LogValue)...) {
         pairs = elements.map { (key: $0.0, value: $0.1) }
     }
@@ -42,7 +42,7 @@ public struct LogFields: Sendable, Equatable, ExpressibleByDictionaryLiteral {
         pairs.append((key, value))
     }
 
-    /// Equal when keys and values are, in order.
+    /// Whether both have the same keys and values in the same order.
     public static func == (left: LogFields, right: LogFields) -> Bool {
         left.pairs.count == right.pairs.count
             && zip(left.pairs, right.pairs).allSatisfy { $0.key == $1.key && $0.value == $1.value }

@@ -6,7 +6,7 @@ public enum LogLevel: UInt8, Sendable, Comparable, CaseIterable {
     case debug = 1
     /// Infrequent events that need no action.
     case info = 2
-    /// Lifecycle: started, recovered, drained.
+    /// Steps in the node's lifecycle, such as started, recovered or drained.
     case notice = 3
     /// Someone should act in working hours.
     case warning = 4
@@ -42,6 +42,6 @@ public enum LogLevel: UInt8, Sendable, Comparable, CaseIterable {
         }
     }
 
-    /// By severity.
+    /// Orders levels by severity, from `trace` up to `error`.
     public static func < (left: LogLevel, right: LogLevel) -> Bool { left.rawValue < right.rawValue }
 }

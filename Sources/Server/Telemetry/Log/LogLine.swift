@@ -15,7 +15,7 @@ enum LogLine {
     /// The maximum number of fields in a line. Further ones are left out.
     static let fieldsMax = 32
 
-    /// What every line says besides its fields.
+    /// The fixed part of every log line: time, level, message, component and stage.
     struct Head {
         var milliseconds: Int64
         var level: LogLevel

@@ -11,9 +11,10 @@ public final class LogWriter: Sendable {
     private struct Tally {
         var dropped: UInt64 = 0
         var reported: UInt64 = 0
-        /// Lines that the descriptor refused. A line about them would be refused too.
+        /// The number of lines lost because write(2) failed. Unlike `dropped`, it is not logged, as that would fail
+        /// too.
         var unwritten: UInt64 = 0
-        /// Boot-time milliseconds at which a stopping writer gives up; nil while running.
+        /// When a stopping writer abandons its queued lines, in milliseconds since boot; nil until `stop` is called.
         var deadline: Int64?
     }
 
@@ -26,7 +27,7 @@ public final class LogWriter: Sendable {
     /// Whether lines begin with a priority for systemd's journal.
     public let journal: Bool
 
-    /// Writes to `descriptor`, which stays the caller's; `linesMax` lines may wait.
+    /// Creates a writer for `descriptor`, which it never closes. Up to `linesMax` lines can wait to be written.
     public init(descriptor: Int32 = 2, format: LogFormat, journal: Bool = false, linesMax: Int = 8192) {
         mailbox = Mailbox(capacity: linesMax)
         thread = LoopThread(name: "log", wakeup: mailbox.wakeup)
@@ -96,7 +97,8 @@ public final class LogWriter: Sendable {
         mailbox.wakeup.clear()
     }
 
-    /// Writes all of `bytes`; false when the deadline of `stop` has passed.
+    /// Writes `bytes` to the descriptor. Returns false only if the deadline of `stop` has passed. If a write fails, it
+    /// counts the remaining lines as lost and returns true.
     private func write(_ bytes: [UInt8]) -> Bool {
         var offset = 0
         while offset < bytes.count {

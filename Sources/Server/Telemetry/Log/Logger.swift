@@ -7,7 +7,7 @@ internal import Loops
 /// credentials; use `Redacted` for them.
 public struct Logger: Sendable {
     private let writer: LogWriter?
-    /// Lines below it are not built.
+    /// The lowest level that is logged. The fields of less severe lines are not even evaluated.
     public let level: LogLevel
     /// The loop or command that the lines come from.
     public let component: String
@@ -35,7 +35,7 @@ public struct Logger: Sendable {
         return Logger(writer: writer, level: level, component: component, context: context)
     }
 
-    /// How many lines its writer has lost.
+    /// How many lines this logger's `LogWriter` has dropped or failed to write.
     public var droppedLines: UInt64 { writer?.droppedLines ?? 0 }
 
     /// Whether lines of `level` are written.
@@ -84,19 +84,19 @@ extension Logger {
         log(.info, message, stage: stage, fields())
     }
 
-    /// A step of the lifecycle.
+    /// Logs a step in the node's lifecycle, such as a start or a stop.
     @inlinable
     public func notice(_ message: StaticString, stage: Stage? = nil, _ fields: @autoclosure () -> LogFields = [:]) {
         log(.notice, message, stage: stage, fields())
     }
 
-    /// Someone should act in working hours.
+    /// Logs a problem that someone should act on in working hours.
     @inlinable
     public func warning(_ message: StaticString, stage: Stage? = nil, _ fields: @autoclosure () -> LogFields = [:]) {
         log(.warning, message, stage: stage, fields())
     }
 
-    /// Someone should act now.
+    /// Logs a problem that someone should act on now.
     @inlinable
     public func error(_ message: StaticString, stage: Stage? = nil, _ fields: @autoclosure () -> LogFields = [:]) {
         log(.error, message, stage: stage, fields())

@@ -7,7 +7,7 @@ public struct DescriptorUsage: Sendable, Hashable {
     /// The soft limit, RLIMIT_NOFILE.
     public var limit: Int
 
-    /// Asks the kernel. It opens nothing, so it also works when no descriptor is left.
+    /// Returns the process's current usage. It opens no file, so it also works when no descriptor is left.
     public static func current() -> DescriptorUsage {
         var limits = rlimit()
         let limit = getrlimit(RLIMIT_NOFILE, &limits) == 0 ? Int(clamping: limits.rlim_cur) : .max

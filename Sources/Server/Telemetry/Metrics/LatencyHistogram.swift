@@ -12,7 +12,7 @@ public struct LatencyHistogram: Sendable, Hashable {
     private var buckets: [UInt64] = []
     /// How many values were recorded.
     public private(set) var count: UInt64 = 0
-    /// The sum of all values; saturates.
+    /// The sum of all recorded values. It stops at `UInt64.max` instead of overflowing.
     public private(set) var sum: UInt64 = 0
     /// The largest value; 0 when empty.
     public private(set) var maximum: Int64 = 0
@@ -60,7 +60,7 @@ public struct LatencyHistogram: Sendable, Hashable {
     /// The mean; 0 when empty.
     public var mean: Double { count == 0 ? 0 : Double(sum) / Double(count) }
 
-    /// The value that a share of all values (0…1) does not exceed; 0 when empty.
+    /// The percentile for `share`, which is 0…1, so 0.99 gives p99. Returns 0 if the histogram is empty.
     ///
     /// The result is the upper bound of that value's bucket, capped at `maximum`, so it is too high by less than 1.6 %.
     public func percentile(_ share: Double) -> Int64 {
@@ -74,7 +74,7 @@ public struct LatencyHistogram: Sendable, Hashable {
         return maximum
     }
 
-    /// How many values lie at or below `value`, counted in whole buckets.
+    /// How many recorded values are in the buckets that lie entirely at or below `value`.
     public func count(upTo value: Int64) -> UInt64 {
         guard value >= 0 else { return 0 }
         var end = Self.index(of: UInt64(value))

@@ -1,4 +1,4 @@
-/// What a metric measures over time.
+/// The Prometheus type of a metric.
 public enum MetricKind: String, Sendable {
     /// Only grows, until the process ends.
     case counter
@@ -8,11 +8,11 @@ public enum MetricKind: String, Sendable {
     case histogram
 }
 
-/// A label of a series: a word from a small, closed set.
+/// A Prometheus label. Its values must come from a small set, because each one creates a series.
 public struct MetricLabel: Sendable, Hashable {
-    /// Lower-case words joined by `_`.
+    /// The label's name: lower-case words joined by `_`.
     public let name: String
-    /// Any text from a small set.
+    /// The label's value, which may be any text.
     public let value: String
 
     /// Makes a label.
@@ -21,16 +21,16 @@ public struct MetricLabel: Sendable, Hashable {
         self.value = value
     }
 
-    /// The label `stage` with one of the six words.
+    /// The label `stage`, with the name of a pipeline stage as its value.
     public static func stage(_ stage: Stage) -> MetricLabel { MetricLabel("stage", stage.rawValue) }
 }
 
 /// Checks metric names against the naming practices of prometheus.io. Pure.
 enum MetricName {
-    /// Labels whose values have no bound, or are secret.
+    /// Label names that no metric may use, because their values are secret or would create unboundedly many series.
     private static let forbiddenLabels: Set<String> = ["token", "activity", "channel", "channel_id", "key", "event"]
 
-    /// What is wrong with a family; empty when nothing is.
+    /// A message for each naming rule that a metric's name or labels break; empty if they break none.
     static func problems(name: String, kind: MetricKind, labels: [String]) -> [String] {
         var problems: [String] = []
         if !isIdentifier(name) { problems.append("\(name): not lower-case words joined by _") }

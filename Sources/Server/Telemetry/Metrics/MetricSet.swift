@@ -8,7 +8,8 @@ package struct MetricSet {
     /// are `other`.
     static let seriesMax: Int = 256
 
-    /// One combination of labels. The family's kind selects the value that is rendered.
+    /// The value of a metric for one combination of labels. Only the property that matches the metric's kind is
+    /// rendered.
     package struct Series {
         let labels: [MetricLabel]
         package var counter: UInt64 = 0
@@ -38,7 +39,8 @@ package struct MetricSet {
 
     package init() {}
 
-    /// Changes a series, which starts at zero. Traps if the name breaks the naming rules or has another kind.
+    /// Applies `change` to the series with this name and labels, which is created at zero if it is new. Traps if the
+    /// name breaks the naming rules, or was used before with another `kind`.
     package mutating func update(
         _ kind: MetricKind, _ name: String, help: String, labels: [MetricLabel], _ change: (inout Series) -> Void
     ) {

@@ -12,7 +12,7 @@ public struct ProcessUsage: Sendable, Hashable {
     /// The open descriptors and their limit.
     public var descriptors: DescriptorUsage
 
-    /// Reads getrusage(2) and /proc/self/statm.
+    /// Returns the process's current usage, from getrusage(2) and /proc/self/statm.
     public static func current() -> ProcessUsage {
         var usage = rusage()
         getrusage(RUSAGE_SELF, &usage)

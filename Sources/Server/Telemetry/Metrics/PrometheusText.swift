@@ -7,10 +7,10 @@ package enum PrometheusText {
         250_000_000, 500_000_000, 750_000_000, 1_000_000_000, 2_500_000_000, 5_000_000_000, 7_500_000_000,
         10_000_000_000,
     ]
-    /// Upper bounds for sizes, in bytes.
+    /// Upper bounds of histogram buckets for sizes, in bytes.
     static let sizeBounds: [Int64] = [256, 512, 1024, 2048, 4096, 5120, 8192, 16384, 65536, 1_048_576]
 
-    /// The whole page. Families in the order of declaration, series likewise.
+    /// Returns all metrics as Prometheus text, in the order in which they were added to the set.
     package static func render(_ metrics: MetricSet) -> String {
         var page = ""
         for family in metrics.families {
@@ -48,7 +48,7 @@ package enum PrometheusText {
         return "{" + labels.map { "\($0.name)=\"\(escapedValue($0.value))\"" }.joined(separator: ",") + "}"
     }
 
-    /// Seconds without exponent and without trailing zeros.
+    /// Formats nanoseconds as decimal seconds, without an exponent or trailing zeros, such as `0.0025`.
     static func decimal(nanoseconds: UInt64) -> String {
         let (whole, rest) = nanoseconds.quotientAndRemainder(dividingBy: 1_000_000_000)
         guard rest > 0 else { return String(whole) }
