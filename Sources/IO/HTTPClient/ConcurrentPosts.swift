@@ -6,16 +6,16 @@ package struct PostTarget: Sendable {
     fileprivate let url: String
     fileprivate let caFile: String
     fileprivate let timeoutMilliseconds: Int
-    /// Empty for a direct connection.
+    /// The proxy's URL, including any credentials. Empty for a direct connection.
     fileprivate var proxy: String = ""
 
-    /// `caFile` may be empty.
+    /// `caFile` is the path of a PEM file of trusted authorities, or empty to use the system's.
     package init(url: String, caFile: String, timeoutMilliseconds: Int) {
         HTTPEndpoint.library
         (self.url, self.caFile, self.timeoutMilliseconds) = (url, caFile, timeoutMilliseconds)
     }
 
-    /// `credentials` are `USER:PASSWORD`, not percent-encoded.
+    /// Sends requests through an HTTP proxy. `credentials` are `USER:PASSWORD`, not percent-encoded.
     package mutating func useProxy(host: String, port: UInt16, credentials: [UInt8]?) {
         var login: String = ""
         for byte in credentials ?? [] {
@@ -33,14 +33,14 @@ package struct PostResult: Sendable {
     package let status: Int
     /// The `Retry-After` header, or 0 if there was none.
     package let retryAfterSeconds: Int
-    /// For the log. It quotes neither the URL nor the response.
+    /// The status or error in words, for the log. It quotes neither the URL nor the response.
     package let summary: String
 }
 
-/// Runs POST requests side by side over reused connections. It follows no redirects, ignores the proxy variables and
-/// discards response bodies.
+/// Runs POST requests concurrently over reused connections. It follows no redirects, ignores proxy environment
+/// variables such as `HTTPS_PROXY`, and discards response bodies.
 ///
-/// Threads: one.
+/// Threads: use it from one thread only.
 package final class ConcurrentPosts<Tag> {
     private struct Transfer {
         let tag: Tag
@@ -60,12 +60,13 @@ package final class ConcurrentPosts<Tag> {
         curl_multi_cleanup(multi)
     }
 
-    /// Requests whose results `wait` has yet to return.
+    /// The number of started requests whose results `wait` has not returned yet.
     package var count: Int { transfers.count + finished.count }
     /// When the oldest running request began, in milliseconds since boot.
     package var oldestStart: Int64? { transfers.values.map(\.startedAt).min() }
 
-    /// `headers` are whole lines without line breaks.
+    /// Starts a POST of `body`, whose result `wait` returns with `tag`. Each header is `Name: value`, with no line
+    /// break.
     package func start(_ body: [UInt8], headers: [String], tag: Tag) {
         guard let handle = target.makeHandle() else { return failToStart(tag) }
         var lines: UnsafeMutablePointer<curl_slist>?
@@ -79,7 +80,7 @@ package final class ConcurrentPosts<Tag> {
         failToStart(tag)
     }
 
-    /// Waits for network activity or `wakeup`, which it clears, and returns the requests that have ended.
+    /// Waits up to `milliseconds` for network activity or `wakeup`, clears `wakeup`, and returns the finished requests.
     package func wait(milliseconds: Int64, wakeup: Wakeup) -> [(tag: Tag, result: PostResult)] {
         let timeout: Int64 = finished.isEmpty ? max(0, milliseconds) : 0
         var extra = curl_waitfd(fd: wakeup.descriptor, events: Int16(CURL_WAIT_POLLIN), revents: 0)
@@ -100,7 +101,7 @@ package final class ConcurrentPosts<Tag> {
 
     private func result(of handle: UnsafeMutableRawPointer, _ code: CURLcode) -> PostResult {
         let (status, proxyStatus): (Int, Int) = (crl_curl_status(handle), crl_curl_proxy_status(handle))
-        // The status decides, even if the body after it was cut off.
+        // A final HTTP status counts as the result, even if the transfer failed later, while reading the body.
         guard status < 200 else {
             return PostResult(
                 status: status, retryAfterSeconds: crl_curl_retry_after(handle), summary: "HTTP \(status)")

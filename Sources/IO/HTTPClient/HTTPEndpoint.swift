@@ -24,7 +24,8 @@ package final class HTTPEndpoint: Sendable {
     private let usesProxy: Bool
     private let idle: Lock<[UnsafeMutableRawPointer]> = Lock([])
 
-    /// `headers` are whole lines without line breaks. `usesProxy` enables the usual proxy variables.
+    /// Each header is `Name: value`, with no line break. `usesProxy` makes libcurl honor proxy environment variables
+    /// such as `HTTPS_PROXY`.
     package init(url: String, headers: [String], caFile: String?, usesProxy: Bool) {
         Self.library
         self.url = url
@@ -35,7 +36,9 @@ package final class HTTPEndpoint: Sendable {
 
     deinit { idle.withLock { for handle in $0 { curl_easy_cleanup(handle) } } }
 
-    /// Throws `no-answer` if the connection fails or times out, and `url-unusable` if a retry cannot help.
+    /// Posts `body` and returns the response, whatever its status. Throws `no-answer` if the connection fails or times
+    /// out, and `url-unusable` for failures that a retry cannot fix, such as a malformed URL or an untrusted
+    /// certificate.
     package func post(_ body: [UInt8], timeoutMilliseconds: Int64) async throws(Fault) -> Response {
         // libcurl blocks, and a few slow requests would use up Swift's thread pool.
         let thread = LoopThread(name: "http")

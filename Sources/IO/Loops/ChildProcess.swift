@@ -14,7 +14,7 @@ public struct ChildProcess: Sendable {
 
     /// Why a process could not be started.
     public struct StartFailure: Error, CustomStringConvertible {
-        /// The program.
+        /// The path of the program that could not be started.
         public let program: String
         /// errno of posix_spawn or open.
         public let number: Int32
@@ -53,7 +53,7 @@ public struct ChildProcess: Sendable {
         _ = CLinux.kill(processID, signal)
     }
 
-    /// Waits for the end. Call once.
+    /// Blocks until the process has ended, and returns how it ended. Call it once.
     public func wait() -> Ending {
         var status: Int32 = 0
         while waitpid(processID, &status, 0) < 0, crl_errno() == EINTR {}

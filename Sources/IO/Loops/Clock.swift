@@ -2,12 +2,12 @@ internal import CLinux
 
 /// The clocks of the process. Pure modules never read them: shells do and pass the time in.
 public enum Clock {
-    /// Milliseconds since 1970 (UTC). Steps when the machine's clock is set.
+    /// Milliseconds since 1970 (UTC). The value jumps when the machine's clock is set.
     public static func wallMilliseconds() -> Int64 {
         read(CLOCK_REALTIME) / 1_000_000
     }
 
-    /// Milliseconds since boot, suspend included; never steps. For leases, time-outs and pacing.
+    /// Milliseconds since boot, including time suspended. It never jumps, so it suits leases, timeouts and pacing.
     public static func bootMilliseconds() -> Int64 {
         read(CLOCK_BOOTTIME) / 1_000_000
     }

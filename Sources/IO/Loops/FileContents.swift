@@ -3,9 +3,9 @@ package import Codes
 
 /// The bytes and permissions of a small file, read through one descriptor.
 package struct FileContents {
-    /// The file's bytes, up to the limit.
+    /// The file's first bytes, at most the `bytesMax` given to `init`.
     package let bytes: [UInt8]
-    /// Whether the file is longer than the limit.
+    /// Whether the file is longer than the `bytesMax` given to `init`.
     package let isTruncated: Bool
     /// The file's type and permission bits.
     package let mode: UInt32

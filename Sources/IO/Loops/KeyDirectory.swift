@@ -1,15 +1,16 @@
 internal import CLinux
 package import Codes
 
-/// Finds certificates and tokens in the key directory.
+/// Finds certificate and token files in the directory that holds a node's keys.
 ///
 /// Callers name files as `DIRECTORY/ROLE/FILE`. The file may also be `DIRECTORY/ROLE.FILE`, because a Kubernetes Secret
-/// has no subdirectories. `NAME.private_key` stands for both `NAME.key` and `NAME.key_secret`.
+/// has no subdirectories. A file `NAME.private_key` can replace both `NAME.key` and `NAME.key_secret`.
 public enum KeyDirectory {
-    /// The ending of a file that holds only a secret CURVE key, from which the public key is derived.
+    /// The extension of a file that holds only a secret CURVE key, from which the public key is derived.
     package static let privateKeyEnding: String = ".private_key"
 
-    /// The existing file that `path` stands for, or `path` if there is none.
+    /// Returns the first existing file among `DIRECTORY/ROLE/FILE` (`path`), `DIRECTORY/ROLE.FILE` and their
+    /// `.private_key` variants. Returns `path` if none exists.
     package static func locate(_ path: String) -> String {
         var paths: [String] = [path]
         if let slash = path.lastIndex(of: "/") { paths.append("\(path[..<slash]).\(path[slash...].dropFirst())") }
@@ -19,12 +20,14 @@ public enum KeyDirectory {
         return paths.first { access($0, F_OK) == 0 } ?? path
     }
 
-    /// The sorted names of a role's files in both layouts; nil if the role has neither a directory nor flat files.
+    /// Lists the files of `directory`, which is `DIRECTORY/ROLE`, together with those named `DIRECTORY/ROLE.FILE`. The
+    /// names are sorted, and `NAME.private_key` appears as `NAME.key`. Returns nil if neither the directory nor such a
+    /// file exists.
     package static func names(in directory: String) throws(Fault) -> [String]? {
         let parent: String = directory.lastIndex(of: "/").map { String(directory[...$0]) } ?? ""
         let prefix: String = String(directory.dropFirst(parent.count)) + "."
         let nested: [String]? = try entries(of: directory)
-        // Role directories may be readable inside a directory that cannot be listed.
+        // If the role's directory is readable but its parent cannot be listed, skip the parent instead of failing.
         let siblings: [String]? = nested != nil && access(parent + ".", R_OK) != 0 ? nil : try entries(of: parent + ".")
         let flat: [String] = (siblings ?? []).filter { $0.hasPrefix(prefix) }
             .map { String($0.dropFirst(prefix.count)) }.filter { $0.contains(".") }
@@ -35,7 +38,7 @@ public enum KeyDirectory {
         return Set(names).sorted()
     }
 
-    /// Whether a role has a directory or flat files.
+    /// Whether `directory`, which is `DIRECTORY/ROLE`, exists, or else some file is named `DIRECTORY/ROLE.FILE`.
     package static func exists(_ directory: String) -> Bool {
         access(directory, F_OK) == 0 || (try? names(in: directory)) != nil
     }
@@ -51,11 +54,11 @@ public enum KeyDirectory {
         return names.filter { $0 != "." && $0 != ".." }
     }
 
-    /// Whether a missing directory means that its keys were revoked.
+    /// Whether a missing key directory was removed on purpose, so that its keys count as revoked.
     ///
-    /// Kubernetes and git remove a directory with its last file, and that key must not stay valid. A volume that has
-    /// vanished revokes nothing. It is recognized by a parent directory that is missing or empty, or by a dangling
-    /// link.
+    /// Kubernetes and git remove a directory with its last file, and that key must not stay valid. The result is false
+    /// if the parent directory is missing or empty, or `directory` is a dangling link: that suggests a vanished volume,
+    /// which revokes nothing.
     public static func isWithdrawn(missing directory: String) -> Bool {
         var status = stat()
         let parent = directory.lastIndex(of: "/").map { String(directory[...$0]) } ?? "."

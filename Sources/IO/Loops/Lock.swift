@@ -20,7 +20,7 @@ public final class Lock<Value>: @unchecked Sendable {  // the value is only reac
         mutex.deallocate()
     }
 
-    /// Runs `body` with the value while no other thread can. Never call out of the module or block inside.
+    /// Runs `body` on the value with the mutex held. `body` must not block or call into another module.
     public func withLock<Result, Failure: Error>(
         _ body: (inout Value) throws(Failure) -> Result
     ) throws(Failure) -> Result {

@@ -8,7 +8,7 @@ package final class LookupPool<Key: Hashable & Sendable, Value: Sendable>: Senda
     package typealias Completion = @Sendable (Value) -> Void
 
     private struct State {
-        /// The callers of each key that is queued or being looked up.
+        /// The completions that wait for each key whose lookup is queued or running.
         var waiters: [Key: [Completion]] = [:]
         /// The keys that no thread has taken yet.
         var queue: [Key] = []
@@ -22,7 +22,7 @@ package final class LookupPool<Key: Hashable & Sendable, Value: Sendable>: Senda
     private let lookUp: @Sendable (Key) -> Value
     private let state: Lock<State> = Lock(State())
 
-    /// All threads share `wakeup`, so starting one needs no file descriptor.
+    /// `wakeup` is given to every `LoopThread` of the pool, so that starting one needs no new file descriptor.
     package init(
         threadName: String, threadsMax: Int, waitersPerKeyMax: Int, wakeup: Wakeup,
         lookUp: @escaping @Sendable (Key) -> Value
@@ -66,7 +66,8 @@ package final class LookupPool<Key: Hashable & Sendable, Value: Sendable>: Senda
         }
     }
 
-    /// Takes a key from the queue. If there is none, the calling thread no longer counts and must end.
+    /// Takes the next key from the queue. If it is empty, this decrements `threads` and returns nil, and the calling
+    /// thread must exit.
     private func nextKey() -> Key? {
         state.withLock { state in
             guard state.queue.isEmpty else { return state.queue.removeFirst() }

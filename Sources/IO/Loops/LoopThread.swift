@@ -18,7 +18,7 @@ public final class LoopThread: SerialExecutor {
     /// Ends the loop's wait when a job arrives; share it with the loop's mailboxes.
     public let wakeup: Wakeup
 
-    /// Prepares the thread; it runs from `start` on.
+    /// Creates the object only. The thread does not run until `start`.
     public init(name: String, wakeup: Wakeup = Wakeup()) {
         precondition(name.utf8.count <= 15, "thread name too long: \(name)")
         self.name = name
@@ -30,8 +30,8 @@ public final class LoopThread: SerialExecutor {
         if let thread = state.withLock({ $0.joined ? nil : $0.thread }) { pthread_detach(thread) }
     }
 
-    /// Starts the thread with `body`, which runs until it returns. Call once; traps only when the machine allows no
-    /// more threads at start-up.
+    /// Starts the thread, which runs `body` and then exits. Call it once. It traps if the machine allows no more
+    /// threads, so use `startIfPossible` after startup.
     public func start(_ body: @escaping @Sendable () -> Void) {
         let hasStarted = startIfPossible(body)
         precondition(hasStarted, "cannot create thread \(name); check the process and memory limits")
@@ -61,7 +61,7 @@ public final class LoopThread: SerialExecutor {
         if let thread { pthread_join(thread, nil) }
     }
 
-    /// Runs the queued jobs of the pinned actor. Call it once per turn, on this thread.
+    /// Runs the queued jobs of the actor whose executor is this thread. Call it once per turn, on this thread.
     public func runJobs() {
         let jobs = state.withLock { state in
             let jobs = state.jobs
@@ -71,7 +71,7 @@ public final class LoopThread: SerialExecutor {
         for job in jobs { job.runSynchronously(on: asUnownedSerialExecutor()) }
     }
 
-    /// Called by the Swift runtime.
+    /// Queues an actor's job for `runJobs`, and wakes the loop. The Swift runtime calls this.
     public func enqueue(_ job: consuming ExecutorJob) {
         let unowned = UnownedJob(job)
         // Once queued, the job may run and release the last reference to this object before this call returns.
@@ -81,7 +81,7 @@ public final class LoopThread: SerialExecutor {
         wakeup.signal()
     }
 
-    /// Called by the Swift runtime.
+    /// Returns an unowned reference to this executor, for the Swift runtime.
     public func asUnownedSerialExecutor() -> UnownedSerialExecutor {
         UnownedSerialExecutor(ordinary: self)
     }
@@ -91,12 +91,12 @@ public final class LoopThread: SerialExecutor {
         state.withLock { $0.thread.map { pthread_equal($0, pthread_self()) != 0 } ?? false }
     }
 
-    /// Called by the Swift runtime for `assumeIsolated`.
+    /// Traps unless the caller runs on this thread. The Swift runtime calls this for `assumeIsolated`.
     public func checkIsolated() {
         precondition(isCurrent, "not on thread \(name)")
     }
 
-    /// Called by the Swift runtime.
+    /// Tells the Swift runtime whether the caller runs on this thread.
     public func isIsolatingCurrentContext() -> Bool? { isCurrent }
 
     fileprivate final class Entry {

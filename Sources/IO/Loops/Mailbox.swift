@@ -51,8 +51,9 @@ public final class Mailbox<Element: Sendable>: Sendable {
         return accepted
     }
 
-    /// Hands everything that waits to the reader by swapping arrays: `batch` is emptied and its storage kept for
-    /// senders. When nothing waits, large arrays are freed, so that one burst does not hold their memory for ever.
+    /// Replaces the contents of `batch` with all queued elements. The arrays are swapped, so senders reuse the old
+    /// storage of `batch`. If nothing is queued, large arrays are freed, so that one burst does not hold memory
+    /// forever.
     public func take(into batch: inout [Element]) {
         if !batch.isEmpty { batch.removeAll(keepingCapacity: true) }
         state.withLock { state in

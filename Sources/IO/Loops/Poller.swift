@@ -1,12 +1,12 @@
 internal import CLinux
 
-/// Level-triggered epoll over a handful of descriptors, each known by a caller's tag.
+/// A level-triggered epoll instance. Each watched descriptor is identified by a tag that the caller chooses.
 ///
 /// Threads: one loop thread, except the initialiser.
 public final class Poller {
     /// One descriptor's readiness.
     public struct Readiness: Sendable {
-        /// The tag given at `add`.
+        /// The tag that was passed to `Poller.add` with the descriptor.
         public let tag: UInt64
         /// Reading will not block, or there is an error or hang-up to be read.
         public let readable: Bool
@@ -28,8 +28,8 @@ public final class Poller {
     /// Readable while a watched descriptor is ready, so that another poller can watch this one.
     package var descriptor: Int32 { epoll }
 
-    /// Watches a descriptor that a loop needs from its start; `writable` asks for write readiness too. Traps when the
-    /// kernel refuses, because the loop would never wake.
+    /// Watches `descriptor` for reading, and with `writable` for writing too. It traps if the kernel refuses, because
+    /// the loop would never wake, so use `addIfPossible` after startup.
     public func add(_ descriptor: Int32, tag: UInt64, writable: Bool = false) {
         let isAdded = addIfPossible(descriptor, tag: tag, writable: writable)
         precondition(isAdded, "epoll_ctl: errno \(crl_errno())")

@@ -8,7 +8,7 @@ package enum ProcessMemory {
         return words.count > 1 ? Int(words[1]).map { $0 * sysconf(Int32(_SC_PAGESIZE)) } : nil
     }
 
-    /// The lowest limit of the process's control group and those above it, or else the machine's memory.
+    /// The lowest memory limit of the process's cgroup and its ancestors, capped at the machine's physical memory.
     package static var limit: Int {
         let machine: Int = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
         return min(machine, groupLimit(read: read) ?? .max)

@@ -2,11 +2,12 @@
 public enum ReadAhead {
     /// The number of elements that are passed on together, so that the threads seldom wake each other.
     private static let pieceCount = 512
-    /// The reader pauses while this many pieces wait.
+    /// The most batches of `pieceCount` elements that may await the consumer. The reading thread pauses at this limit.
     private static let piecesMax = 8
 
-    /// Runs `read` on a thread called `name`, and passes each element that it hands out to `use`, in order. What `read`
-    /// throws is thrown after its last element was used. This is for start-up: it traps if it gets no thread.
+    /// Runs `read` on a new thread called `name`, and passes each element that it emits to `use` on the calling thread,
+    /// in order. An error from `read` is rethrown after all elements were used. Use it only at startup, because it
+    /// traps if no thread can be created.
     public static func run<Element: Sendable, Failure: Error>(
         name: String, read: @escaping @Sendable ((Element) -> Void) throws(Failure) -> Void, use: (Element) -> Void
     ) throws(Failure) {
@@ -35,7 +36,7 @@ public enum ReadAhead {
         var isLast = false
         while !isLast {
             pause(until: mailbox.wakeup)
-            // This is read before taking, so that nothing can be posted after the last take.
+            // `isClosed` is read before `take`, so that no element can be posted after the final `take`.
             isLast = mailbox.isClosed
             mailbox.take(into: &pieces)
             reader.wakeup.signal()

@@ -26,7 +26,8 @@ public final class TaskThread: TaskExecutor {
         jobs.wakeup.signal()
     }
 
-    /// Runs `body` here and waits for it, from a plain thread. Returns false on a time-out; it may still finish later.
+    /// Runs `body` on this executor, and blocks the caller, which must not be a task, for up to `milliseconds`. Returns
+    /// false on a timeout, in which case `body` may still finish later.
     @discardableResult
     public func wait(milliseconds: Int64, _ body: @escaping @Sendable () async -> Void) -> Bool {
         let done = Latch()
@@ -37,7 +38,7 @@ public final class TaskThread: TaskExecutor {
         return done.wait(milliseconds: milliseconds)
     }
 
-    /// Called by the Swift runtime.
+    /// Queues a task's job to run on this thread. The Swift runtime calls this.
     public func enqueue(_ job: consuming ExecutorJob) {
         // Once queued, the job may run and release the last reference to this object before this call returns.
         let kept = Unmanaged.passRetained(self)

@@ -29,7 +29,7 @@ public final class Wakeup: Sendable {
         _ = write(descriptor, &one, 8)
     }
 
-    /// Waits up to `milliseconds` for a signal, and returns whether there is one. It stays until `clear`.
+    /// Waits up to `milliseconds` for `signal`, and returns whether it was called. It stays signalled until `clear`.
     @discardableResult
     public func wait(milliseconds: Int64 = .max) -> Bool {
         let start = Clock.bootMilliseconds()

@@ -15,13 +15,14 @@ import Codes
 final class BatchLog {
     /// A pass that removes replaced entries, one slice at a time. It ignores batches written after it began.
     struct Sweep {
-        /// The newest batch when it began.
+        /// The number of the log's newest batch when the sweep began.
         let newest: Int64
-        /// The batch at which the next slice starts.
+        /// The number of the batch at which the next slice starts. A sweep moves from newer batches to older ones.
         var next: Int64
         var seen = SeenNames()
         var keptBytes = 0
-        /// Set when sweeping into a `FreshCopy`, which has no older values that a removal must hide.
+        /// Whether entries that record a deletion are dropped at once. It is set when sweeping into a `FreshCopy`,
+        /// which has no older values that they must hide.
         var dropsRemovals: Bool = false
     }
 
@@ -42,10 +43,10 @@ final class BatchLog {
     private var sweep: Sweep?
     /// The newest batch that the last completed sweep covered.
     private var sweptUpTo: Int64
-    /// The batch that is being written. Its storage is reused for the next one.
+    /// The encoded entries of the batch that is being assembled. The array is reused for the next batch.
     private var open: [UInt8] = []
 
-    /// Size of all batches.
+    /// The total size of all batches in the log, in bytes.
     private(set) var bytes: Int
     /// The bytes that the last completed sweep kept.
     private(set) var sweptBytes: Int
@@ -70,10 +71,10 @@ final class BatchLog {
         try checkCount()
     }
 
-    /// Throws if the disk has lost batches, which SQLite does not notice if their page still looks sound. Only sweeps
-    /// leave gaps in the numbers, so only they record how many there are, and a commit writes no second page.
+    /// Throws if the disk has lost batches, which SQLite may not notice. The numbers missing up to `newest` must equal
+    /// the count in the `gaps` table. Only sweeps change that count, so a commit need not write an extra page.
     private func checkCount() throws(Fault) {
-        // A file of an earlier layout has no such table while it is only being checked.
+        // A database with an older schema, opened only to be checked, has no `gaps` table.
         guard try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'gaps'") > 0 else { return }
         let count = try database.integer("SELECT count(*) FROM batches")
         guard try database.integer("SELECT count FROM gaps") == newest - count else {
@@ -83,7 +84,7 @@ final class BatchLog {
 
     // MARK: Writing
 
-    /// Appends in one durable transaction; nothing is kept when it throws.
+    /// Appends all writes of `batches` to the log in one durable transaction. If it throws, none of them is kept.
     func commit(_ batches: [StoreBatch]) throws(Fault) {
         let before = (newest, bytes)
         do throws(Fault) {
@@ -99,7 +100,8 @@ final class BatchLog {
         }
     }
 
-    /// Call this inside a transaction, and call `closeBatch` before committing.
+    /// Adds one write to the open batch, and inserts that batch once it reaches `sliceBytes`. Call it inside a
+    /// transaction, and call `closeBatch` before committing.
     private func append(_ write: RawWrite) throws(Fault) {
         Entry.append(write, to: &open)
         if open.count >= sliceBytes { try closeBatch() }
@@ -123,7 +125,8 @@ final class BatchLog {
 
     // MARK: Reading
 
-    /// Calls `body` with the newest entry of every kind and key, unless that entry is a removal.
+    /// Calls `body` with the newest entry of every kind and key, unless that entry is a removal. Throws if such an
+    /// entry has a corrupt value and its kind is in `vitalKinds`.
     func load(vitalKinds: [UInt8] = [], _ body: (Entry) -> Void) throws(Fault) {
         var seen = SeenNames()
         try backwards.bind(1, newest)
@@ -138,7 +141,7 @@ final class BatchLog {
         }
     }
 
-    /// The entries of the current row of `backwards`. They are valid only until its next step.
+    /// Decodes the entries of the batch at which the `backwards` query stands. They are valid only until its next step.
     private func entries() throws(Fault) -> [Entry] {
         guard let entries = Entry.all(in: backwards.view(1)), !entries.isEmpty else {
             throw Fault(.storageCorrupt, "batch \(backwards.integer(0)) is corrupt", at: database.path)
@@ -170,7 +173,8 @@ final class BatchLog {
         sweep = walk
     }
 
-    /// Sweeps one slice into another log, and leaves this one as it is. Returns false when the sweep is complete.
+    /// Copies the live entries of the next slice of `walk` into `other`, without changing this log. Returns false when
+    /// no slice was left, which completes the sweep.
     func copySlice(_ walk: inout Sweep, to other: BatchLog) throws(Fault) -> Bool {
         let slice = try nextSlice(&walk)
         guard let numbers = slice.numbers else {
@@ -183,7 +187,8 @@ final class BatchLog {
         return true
     }
 
-    /// Copies a slice of the unswept batches after `number`. Returns the number of the last one.
+    /// Copies about `sliceBytes` of the batches after `number` into `other`, unchanged. Returns the number of the last
+    /// batch copied, or `number` if there was none.
     func copy(after number: Int64, to other: BatchLog) throws(Fault) -> Int64 {
         let forwards = try database.prepare("SELECT entries FROM batches WHERE number > \(number) ORDER BY number")
         var (last, size): (Int64, Int) = (number, 0)

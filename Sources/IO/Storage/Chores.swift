@@ -1,6 +1,6 @@
 internal import Codes
 
-/// A kind of housekeeping.
+/// A kind of background maintenance that the store does on its database.
 public enum Chore: Sendable {
     /// A sweep removes replaced entries from the batches.
     case sweeping

@@ -9,7 +9,7 @@ import Codes
 final class CommitNote {
     private let file: Int32
 
-    /// Opens the note. One that is missing or corrupt is durably set to `newest`.
+    /// Opens the file `node.count`. If it is missing or corrupt, `newest` is written to it and synced.
     init(directory: String, newest: Int64) throws(Fault) {
         let path = Self.path(directory)
         let opened = crl_open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
@@ -26,7 +26,8 @@ final class CommitNote {
 
     deinit { close(file) }
 
-    /// A write that fails leaves an older note, which is still true.
+    /// Records `number` as the newest durable batch, and returns whether that worked. A failure is harmless, because
+    /// the file may lag behind the database.
     @discardableResult
     func write(_ number: Int64) -> Bool {
         withUnsafeBytes(of: (number.littleEndian, ~number.littleEndian)) {
@@ -44,7 +45,7 @@ final class CommitNote {
         return Int64(littleEndian: words[0])
     }
 
-    /// Removes the note, so that the directory can start with an empty database.
+    /// Deletes the file `node.count`, so that an empty database in `directory` is not mistaken for lost commits.
     static func remove(_ directory: String) { unlink(path(directory)) }
 
     private static func path(_ directory: String) -> String { directory + "/node.count" }

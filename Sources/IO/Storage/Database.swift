@@ -5,10 +5,10 @@ import Codes
 /// One SQLite connection: it is used by one thread at a time.
 final class Database {
     private let connection: OpaquePointer
-    /// Written by SQLite after every commit; lives as long as the connection.
+    /// The storage of `logPages`, which the WAL hook updates after every commit. It lives as long as the connection.
     private let logPagesCell: UnsafeMutablePointer<Int>
     let path: String
-    /// Prepared once, because every transaction uses them.
+    /// The prepared `BEGIN IMMEDIATE` and `COMMIT` statements, which every transaction reuses.
     private var begin: OpaquePointer?
     private var commit: OpaquePointer?
 
@@ -33,7 +33,7 @@ final class Database {
         commit = try handle("COMMIT")
     }
 
-    /// Every `Statement` retains its database, so only these two statements are left to finalize.
+    /// Only `begin` and `commit` are left to finalize, because every other `Statement` keeps its database alive.
     deinit {
         sqlite3_finalize(begin)
         sqlite3_finalize(commit)

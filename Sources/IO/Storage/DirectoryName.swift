@@ -15,11 +15,11 @@ enum DirectoryName {
         defer { close(file) }
         guard try !containsName(name, file, directory) else { return }
         let text = Array("\(name)\n".utf8)
-        // A full disk is reported when the database is opened, and the next start writes the name.
+        // A failed write is ignored: opening the database will report a full disk, and the next start tries again.
         if pwrite(file, text, text.count, 0) == text.count { fsync(file) } else { ftruncate(file, 0) }
     }
 
-    /// Fails as `claim` would, and writes nothing.
+    /// Throws if the directory belongs to a node other than `name`. Unlike `claim`, it writes nothing.
     static func check(_ directory: String, for name: String) throws(Fault) {
         let file = crl_open(directory + "/node.name", O_RDONLY | O_CLOEXEC, 0)
         guard file >= 0 else { return }
@@ -27,7 +27,7 @@ enum DirectoryName {
         _ = try containsName(name, file, directory)
     }
 
-    /// False when the file is empty; fails when it has another name.
+    /// Returns true if the `node.name` file holds `name`, and false if it is empty. Throws if it holds another name.
     private static func containsName(_ name: String, _ file: Int32, _ directory: String) throws(Fault) -> Bool {
         let path = directory + "/node.name"
         var bytes = [UInt8](repeating: 0, count: bytesMax)

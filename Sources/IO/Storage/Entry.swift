@@ -1,6 +1,6 @@
 import Wire
 
-/// One change in its on-disk form. It is a view and does not own its bytes.
+/// One stored write or removal of a key, as encoded in a batch. It is a view and does not own its bytes.
 ///
 /// It has a head, the kind (1 byte), the key and the value. There are two checksums because a corrupt value loses one
 /// known key, whereas with a corrupt head the lost key is unknown.
@@ -13,7 +13,7 @@ struct Entry {
         var nameSum: UInt32 = 0
         var valueSum: UInt32 = 0
         var keyBytes: UInt32 = 0
-        /// It is `removal` if the key is removed.
+        /// The value's length in bytes, or `Head.removal` if the entry removes the key.
         var valueBytes: UInt32 = 0
 
         mutating func code(_ coder: inout Coder) {
@@ -32,7 +32,7 @@ struct Entry {
     private var head = Head()
     /// The whole encoded entry.
     let bytes: UnsafeRawBufferPointer
-    /// Kind and key.
+    /// The kind byte followed by the key, which together identify the row.
     let name: UnsafeRawBufferPointer
     /// The value, or nil if the entry removes the key.
     let value: UnsafeRawBufferPointer?
@@ -77,7 +77,7 @@ struct Entry {
         batch.append(contentsOf: write.key)
         batch.withUnsafeMutableBytes { bytes in
             let entry = UnsafeMutableRawBufferPointer(rebasing: bytes[start...])
-            // The first checksum covers the other fields, so the head is written before it and after.
+            // The head is written twice: first so that `nameSum` can cover its other fields, then with that sum.
             head.write(to: entry)
             head.nameSum = nameSum(of: UnsafeRawBufferPointer(entry), keyEnd: entry.count)
             head.write(to: entry)
@@ -89,8 +89,8 @@ struct Entry {
         checksum(UnsafeRawBufferPointer(rebasing: entry[4..<keyEnd]))
     }
 
-    /// Detects disk corruption, not tampering. Each step is invertible, so a change to one word always changes the sum
-    /// before it is truncated to 32 bits. This is part of the disk format: never change it.
+    /// A 32-bit checksum that detects disk corruption, not tampering. Each step is invertible, so a change to one word
+    /// always changes the sum before it is truncated. This is part of the disk format: never change it.
     private static func checksum(_ bytes: UnsafeRawBufferPointer) -> UInt32 {
         var sum = ~UInt64(bytes.count)
         func mix(_ word: UInt64) {

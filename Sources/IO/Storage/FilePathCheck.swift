@@ -11,7 +11,8 @@ struct FilePathCheck {
 
     private let path: String
     private let identity: Identity?
-    /// Stays set, because a later write may restore a truncated file's length but not its contents.
+    /// Whether a check ever found the file too short. It stays set, because a later write may restore a truncated
+    /// file's length but not its contents.
     private var wasCutShort = false
 
     /// Records which file is at `path` now.

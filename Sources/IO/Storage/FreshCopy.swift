@@ -9,14 +9,15 @@ final class FreshCopy {
     private let database: Database
     private let source: BatchLog
     private let target: BatchLog
-    /// Nil once all batches that existed at the beginning are copied.
+    /// The sweep that copies the live entries of `source`. Nil once it has covered all batches that existed at `init`.
     private var sweep: BatchLog.Sweep?
-    /// Batches after this one are copied unchanged.
+    /// The number of the newest batch that `sweep` covers or that was copied since. Later ones are copied unchanged.
     private var copiedUpTo: Int64
 
     static func path(in directory: String) -> String { directory + "/node.new.sqlite" }
 
-    /// `source` must not be swept while the copy exists.
+    /// Creates an empty database file to copy `source` into, or throws if the disk has no room for the copy. `source`
+    /// must not be swept while this object exists.
     init(of source: BatchLog, directory: String, settings: StoreSettings) throws(Fault) {
         let path: String = Self.path(in: directory)
         if let room = FreeSpace.look(directory), room.free < source.bytes + settings.keptLogBytes {

@@ -3,7 +3,7 @@ package import Codes
 
 /// A locked data directory of Carillon 0.1, whose database can be read and then replaced atomically.
 package final class LegacyDirectory {
-    /// What the old database is called after a migration.
+    /// The file name under which the 0.1 database is kept after a migration.
     package static let keptName: String = "node.0.1.sqlite"
 
     package let path: String
@@ -20,7 +20,8 @@ package final class LegacyDirectory {
         var words: [Int32] = [0, 0, 0]
         guard pread(file, &words, 12, 60) == 12 else { return false }
         if words[2] != 0 { return words[2].bigEndian == Schema.applicationID && words[0].bigEndian == 1 }
-        // Until its first checkpoint, 0.1 had both only in the write-ahead log. It never wrote the last two files.
+        // A 0.1 database has those values only in its write-ahead log until its first checkpoint. It is then recognized
+        // by having a log but neither `node.count` nor `node.name`, which 0.1 never wrote.
         let found: [Bool] = ["sqlite-wal", "count", "name"].map { access("\(path)/node.\($0)", F_OK) == 0 }
         return found == [true, false, false]
     }
@@ -30,13 +31,13 @@ package final class LegacyDirectory {
         !exists(at: path) && ["node.sqlite", keptName].allSatisfy { access("\(path)/\($0)", F_OK) == 0 }
     }
 
-    /// Why the directory cannot be locked, as while 0.1 still runs.
+    /// Why the directory cannot be locked, for example because 0.1 is still running. Nil if it can be.
     package static func obstacle(at path: String) -> Fault? {
         do throws(Fault) { _ = try DirectoryLock(directory: path) } catch { return error }
         return nil
     }
 
-    /// Opens those of the paths that have a database of 0.1, each once however it is spelled.
+    /// Opens and locks each of `paths` that holds a 0.1 database. Paths that lead to the same directory count once.
     package static func all(at paths: [String]) throws(Fault) -> [LegacyDirectory] {
         var (seen, status): (Set<[UInt]>, stat) = ([], stat())
         let distinct = paths.filter { stat($0, &status) == 0 && seen.insert([status.st_dev, status.st_ino]).inserted }
@@ -50,7 +51,7 @@ package final class LegacyDirectory {
         try open().checkpoint(truncate: true)
     }
 
-    /// Passes every write (kind, key, value) in order. A nil value deletes its key.
+    /// Calls `body` with the kind, key and value of every stored write, oldest first. A nil value deletes its key.
     package func read(_ body: (UInt8, [UInt8], [UInt8]?) -> Void) throws(Fault) {
         let database = try open()
         for table in ["latest", "journal ORDER BY seq"] {
@@ -68,7 +69,7 @@ package final class LegacyDirectory {
         guard access(staging + "/node.sqlite-wal", F_OK) != 0 else {
             throw Fault(.storageIO, "the new database was not closed cleanly; check the free disk space", at: staging)
         }
-        // Root may migrate for a service that runs as another user.
+        // The new file gets the old one's owner, because root may migrate for a service that runs as another user.
         var old = stat()
         if geteuid() == 0, stat(file, &old) == 0, chown(staging + "/node.sqlite", old.st_uid, old.st_gid) != 0 {
             throw Store.diskFault(staging)
@@ -80,7 +81,7 @@ package final class LegacyDirectory {
         try sync(after: rename(staging + "/node.sqlite", file))
     }
 
-    /// Renames the database, so that the node starts empty.
+    /// Renames the 0.1 database to `keptName` without migrating it, so that the node starts empty.
     package func retire() throws(Fault) {
         CommitNote.remove(path)
         try sync(after: rename(file, path + "/" + Self.keptName))

@@ -16,14 +16,16 @@ struct LossCheck {
         noted = CommitNote.read(directory)
     }
 
-    /// Call this before SQLite opens the database, because SQLite deletes a log that it cannot use.
+    /// Throws if the files' sizes show that commits were lost, or that this cannot be ruled out. Call it before SQLite
+    /// opens the database, because SQLite deletes a write-ahead log that it cannot use.
     func checkFiles() throws(Fault) {
         guard !acceptsLoss else { return }
         if size(of: "node.sqlite") == 0 { try compare(newest: 0) }
         if noted == nil, size(of: "node.sqlite-wal") > 0 { throw unverifiable }
     }
 
-    /// Checks the open database, whose last batch is `newest`.
+    /// Throws if the open database, whose last batch is `newest`, is behind the `CommitNote`, or if that note is
+    /// missing after a crash.
     func check(_ database: Database, newest: Int64) throws(Fault) {
         guard !acceptsLoss else { return }
         if noted == nil, try OpenMarker.isSet(in: database) { throw unverifiable }

@@ -1,9 +1,9 @@
 import Codes
 
-/// Records in the main database file that commits may exist only in the write-ahead log.
+/// A flag in the main database file which says that commits may exist only in the write-ahead log.
 ///
 /// It is set before a run's first commit and cleared at a clean shutdown, so it reveals a crash even when the log and
-/// the commit note are both gone. It is a view, which needs no page and which 0.2 ignores.
+/// the `CommitNote` are both gone. It is stored as an SQL view, which needs no page and which Carillon 0.2 ignores.
 enum OpenMarker {
     static func isSet(in database: Database) throws(Fault) -> Bool {
         try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'open_marker'") > 0

@@ -7,7 +7,7 @@ public struct RawWrite: Sendable, Hashable {
     /// The value's bytes, which may be empty; nil removes the key.
     public var value: [UInt8]?
 
-    /// Makes a change.
+    /// Creates a write of `value` to `key`, or a removal if `value` is nil.
     public init(kind: UInt8, key: [UInt8], value: [UInt8]?) {
         self.kind = kind
         self.key = key
@@ -23,9 +23,9 @@ public struct RawWrite: Sendable, Hashable {
 public struct StoreBatch: Sendable, Hashable {
     /// The number by which `onCommit` reports the batch. The submitter must increase it from batch to batch.
     public var number: UInt64
-    /// The changes in order: the last one of a key wins.
+    /// The writes, in order. If several have the same kind and key, the last one wins.
     public var writes: [RawWrite]
-    /// The batch repeats all refused changes, so writing may resume with it.
+    /// Whether this batch repeats all writes that were refused or failed, so that the store may resume writing with it.
     public var isRetry: Bool
 
     /// Makes a batch.

@@ -16,7 +16,8 @@ enum Schema {
         PRAGMA application_id = \(applicationID);
         """
 
-    /// How many batch numbers have no batch because sweeps removed it. A file of an earlier layout gets the table too.
+    /// SQL that creates the `gaps` table, which counts the batch numbers that sweeps have removed. It also runs when an
+    /// older file is upgraded.
     private static let gaps = """
         CREATE TABLE IF NOT EXISTS gaps AS
         SELECT max((SELECT up_to FROM swept), coalesce(max(number), 0)) - count(*) AS count FROM batches
@@ -34,8 +35,8 @@ enum Schema {
         try check(Int64(Int32(bigEndian: words[0])), settings, at: path)
     }
 
-    /// The layout of the file; nil when it is empty. Refuses a file of another program, and a layout that the settings
-    /// do not cover.
+    /// Returns the file's format version (`user_version`), or nil for an empty database. Throws for another program's
+    /// file, and for a version that `settings` does not support.
     static func layout(of database: Database, _ settings: StoreSettings) throws(Fault) -> Int64? {
         let found = try database.integer("PRAGMA user_version")
         let owner = try database.integer("PRAGMA application_id")
@@ -60,8 +61,8 @@ enum Schema {
         }
     }
 
-    /// Makes the tables of an empty file and raises the file to the layout of the settings, in one transaction. Writes
-    /// nothing when it refuses the file.
+    /// Creates the tables in an empty file, and raises an older file's format version to `settings.layout`, in one
+    /// transaction. Throws without writing if the file is another program's or has an unsupported version.
     static func prepare(_ database: Database, _ settings: StoreSettings) throws(Fault) {
         let found = try layout(of: database, settings)
         guard found ?? 0 < Int64(settings.layout) else { return }
@@ -70,7 +71,8 @@ enum Schema {
             try database.execute(gaps)
             try database.execute("PRAGMA user_version = \(settings.layout)")
         }
-        // This brings the layout into the header for `checkHeader`. Housekeeping reports a lasting failure.
+        // A checkpoint puts the new version into the file's header, which `checkHeader` reads. If checkpoints keep
+        // failing, the store's housekeeping reports it.
         try? database.checkpoint(truncate: true)
     }
 }

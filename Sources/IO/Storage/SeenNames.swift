@@ -16,7 +16,7 @@ struct SeenNames {
             return true
         }
 
-        /// The slot that has the mark, or else the empty one where it belongs.
+        /// The index at which the hash `mark` is stored in `marks`, or else of the empty slot where it belongs.
         private func slot(for mark: UInt128) -> Int {
             let mask = marks.count - 1
             var slot = Int(truncatingIfNeeded: mark) & mask
@@ -31,10 +31,11 @@ struct SeenNames {
         }
     }
 
-    /// The table is split because moving millions of marks at once would delay commits.
+    /// 256 tables, chosen by a hash's top byte. Growing a single table of millions of hashes would delay commits.
     private var parts = [Part](repeating: Part(), count: 256)
 
-    /// Returns the entries whose kind and key were not seen before, from the last of the batch to the first.
+    /// Adds the kind and key of each entry to the set, from the last entry to the first, and returns in that order the
+    /// entries that were not yet in it.
     mutating func insert(_ entries: [Entry]) -> [Entry] {
         // Hashing everything first lets the processor overlap the cache misses of several slots.
         let marks = entries.map { Self.mark($0.name) }

@@ -58,7 +58,7 @@ extension Store {
         return fsync(file) == 0 ? nil : diskFault(path)
     }
 
-    /// Enough bytes for a small database and one commit.
+    /// The bytes that `diskProblem` writes as a test: enough for a small database and one commit.
     private static let roomNeeded = 1 << 20
 
     static func diskFault(_ path: String) -> Fault {

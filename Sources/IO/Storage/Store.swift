@@ -19,7 +19,7 @@ public final class Store: Sendable {
     private let metrics = Lock(StoreStatistics())
     private let directory: String
     private let phase = Lock(Phase.opened)
-    /// Whether `submit` has refused a batch and has taken no retry since.
+    /// Whether `submit` has refused a batch, and so refuses all others until it accepts one with `isRetry`.
     private let isBehind = Lock(false)
     private let wantsRewrite: Lock<Bool> = Lock(false)
     private let wantedLayout: Lock<Int> = Lock(0)
@@ -43,7 +43,7 @@ public final class Store: Sendable {
     }
 
     /// Opens and locks the directory. It creates the directory (mode 0700) and `node.sqlite` if they are missing, and
-    /// raises the layout of an older file that is still supported.
+    /// upgrades the format version of an older file that is still supported.
     ///
     /// `name` is the node that the directory must belong to; a directory without a name gets it. Nil skips the check.
     ///
@@ -55,8 +55,8 @@ public final class Store: Sendable {
         Store(try StoreFile(directory: directory, settings: settings, name: name), settings, directory: directory)
     }
 
-    /// Renames the files of a directory that nobody has open, so that it is empty for the next `open`. Files that were
-    /// put aside earlier are replaced.
+    /// Renames the database to `node.old.sqlite`, replacing any earlier one, so that the next `open` starts empty. No
+    /// process may have the directory open.
     public static func putAside(directory: String) throws(Fault) {
         CommitNote.remove(directory)
         // Move the write-ahead log first. If it were left behind, SQLite would apply it to the next database.
@@ -70,7 +70,7 @@ public final class Store: Sendable {
     ///
     /// Throws `storageCorrupt` if a key is corrupt, or a value of one of the settings' `vitalKinds`.
     public func load(_ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
-        // Reading the file and skipping replaced entries take almost as long as the caller takes to restore the rows.
+        // The file is read on a second thread, because that takes almost as long as `body` takes to restore the rows.
         try ReadAhead.run(name: "load") { [self] (hand: (RawWrite) -> Void) throws(Fault) in
             let file = file.withLock { $0 }
             precondition(file != nil, "load after start")
@@ -108,7 +108,7 @@ public final class Store: Sendable {
     }
 
     /// Queues a batch for the writer. Returns false, and stores nothing of it, if the queue is full or the store is
-    /// stopping. After a refusal, all batches are refused until a retry is accepted.
+    /// stopping. After a refusal, all batches are refused until one with `isRetry` is accepted.
     public func submit(_ batch: StoreBatch) -> Bool {
         let isTaken = isBehind.withLock { isBehind in
             if !isBehind || batch.isRetry { isBehind = !mailbox.post(batch) }
@@ -123,8 +123,8 @@ public final class Store: Sendable {
     /// far.
     package func rewrite() { wantsRewrite.withLock { $0 = true } }
 
-    /// Asks the writer to raise the file's layout before it writes later batches. The caller must not exceed the
-    /// settings' `newestLayout`.
+    /// Asks the writer to raise the file's format version to `layout` before it writes later batches. `layout` must not
+    /// exceed `StoreSettings.newestLayout`.
     package func raiseLayout(to layout: Int) {
         wantedLayout.withLock { $0 = layout }
         thread.wakeup.signal()
@@ -151,7 +151,7 @@ public final class Store: Sendable {
         }
     }
 
-    /// The metrics at this moment; from any thread.
+    /// Returns the store's current metrics. Any thread may call it.
     public func statistics() -> StoreStatistics { metrics.withLock { $0 } }
 
     private func run(_ writer: inout StoreWriter) {
@@ -167,7 +167,8 @@ public final class Store: Sendable {
                 if wantsRewrite.withLock({ exchange(&$0, with: false) }) { writer.wantsRewrite = true }
             }
             let longest: Int32 = min(writer.continueRewrite(), Self.lookMilliseconds)
-            // The phase is read first. The mailbox closes before the phase changes, so the last take misses nothing.
+            // `phase` is read before `take`. The mailbox closes before the phase changes, so the final `take` gets
+            // every batch.
             let stopping = phase.withLock { $0 != .running }
             mailbox.take(into: &batches)
             writer.raiseLayout(to: wantedLayout.withLock { $0 })

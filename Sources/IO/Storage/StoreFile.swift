@@ -9,7 +9,7 @@ final class StoreFile {
     private var settings: StoreSettings
     private var database: Database
     private var freshCopy: FreshCopy?
-    /// Detect that the database file or its write-ahead log was removed, replaced or truncated.
+    /// The checks that detect whether the database file or its write-ahead log was removed, replaced or truncated.
     private var pathChecks: (database: FilePathCheck, log: FilePathCheck)
     private let note: CommitNote
     private let lock: DirectoryLock
@@ -32,7 +32,7 @@ final class StoreFile {
         unlink(FreshCopy.path(in: directory))
         let loss = LossCheck(directory: directory, settings: settings)
         try loss.checkFiles()
-        // A new database gets its note first, so that no crash leaves a write-ahead log without one.
+        // For a new database, create the `CommitNote` first, so that no crash leaves a write-ahead log without one.
         let early = (try? FilePathCheck(path)) == nil ? try CommitNote(directory: directory, newest: 0) : nil
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
@@ -47,7 +47,7 @@ final class StoreFile {
     }
 
     private static func configure(_ database: Database, _ settings: StoreSettings) throws(Fault) {
-        // An 8 KiB page holds about ten rows, and needs half the system calls and copies of the default size.
+        // An 8 KiB page holds about ten rows, and needs half the system calls and copies of the default 4 KiB.
         try database.execute("PRAGMA page_size = \(Self.pageBytes); PRAGMA cache_size = \(-settings.cacheKibibytes)")
         // WAL with FULL: a commit has been synced when it returns. Exclusive: no shared-memory file, no other reader.
         try database.execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")
@@ -58,7 +58,7 @@ final class StoreFile {
         try Schema.prepare(database, settings)
     }
 
-    /// Gives the file, and every rewrite of it, at least this layout.
+    /// Raises the format version of the file, and of later rewrites of it, to `layout`. A lower value does nothing.
     func raiseLayout(to layout: Int) throws(Fault) {
         guard layout > settings.layout else { return }
         try checkPaths()
@@ -70,7 +70,8 @@ final class StoreFile {
 
     var isRewriting: Bool { freshCopy != nil }
 
-    /// Begins or continues replacing the file with a `FreshCopy`. When this throws, the next rewrite begins anew.
+    /// Copies one slice into a `FreshCopy`, creating it if need be, and replaces the database file with it once it is
+    /// complete. After a failure, the next call starts a new copy.
     func rewriteSlice() throws(Fault) {
         if freshCopy == nil { freshCopy = try FreshCopy(of: batches, directory: directory, settings: settings) }
         guard let copy = freshCopy.take() else { return }
@@ -82,7 +83,7 @@ final class StoreFile {
         let path: String = database.path
         try syncDirectory()
         let failure: Fault? = rename(FreshCopy.path(in: directory), path) == 0 ? nil : Store.diskFault(path)
-        // If reopening fails, `checkPaths` misses the write-ahead log and refuses all further commits.
+        // If reopening fails, `checkPaths` finds the write-ahead log missing, and so refuses all further commits.
         try syncDirectory()
         let reopened = try Database(path: path)
         try Self.configure(reopened, settings)
@@ -91,7 +92,7 @@ final class StoreFile {
         if let failure { throw failure }
     }
 
-    /// Gives back the space of an unfinished rewrite.
+    /// Deletes the unfinished `FreshCopy`, if there is one, to free its disk space.
     func abandonRewrite() { freshCopy = nil }
 
     private func syncDirectory() throws(Fault) {
@@ -108,7 +109,7 @@ final class StoreFile {
         isMarkedOpen = false
     }
 
-    /// Whether the files are still at their paths. Every commit checks this too.
+    /// Whether the database and its write-ahead log are still at their paths, and the log was not truncated.
     var isInPlace: Bool { (try? checkPaths()) != nil }
 
     /// Throws if the database or its write-ahead log was removed or replaced, or if the log was truncated.

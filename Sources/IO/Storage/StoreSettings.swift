@@ -1,11 +1,12 @@
-/// How the store trades memory, disk and pauses.
+/// The queue limit, housekeeping thresholds and supported format versions of a `Store`.
 public struct StoreSettings: Sendable, Hashable {
     /// The most batches that may be queued in memory for the writer. Beyond it, `submit` returns false.
     public var waitingBatchesMax: Int
-    /// The total batch size below which no sweep runs while the volume has room; without room, a quarter of it.
-    /// Above it, a sweep begins when the size has doubled since the last sweep.
+    /// The least total size of the stored batches at which a sweep removes replaced entries; on a nearly full volume, a
+    /// quarter of this. Above it, a sweep begins at the latest when the size has doubled since the last one.
     public var sweepBytesMin: Int
-    /// Bytes that one step of a sweep reads: a commit may have to wait for it, some 5 ms for each MiB.
+    /// How many bytes one step of a sweep reads, and the size at which a stored batch is closed. A commit may have to
+    /// wait for one step, about 5 ms per MiB.
     public var sliceBytes: Int
     /// The milliseconds without a commit after which the writer counts as idle and does non-urgent housekeeping.
     public var idleMilliseconds: Int
@@ -16,17 +17,17 @@ public struct StoreSettings: Sendable, Hashable {
     /// That pauses the writer for a few milliseconds, after the commit was reported. A short log is soon overwritten,
     /// which is cheaper than growing the file.
     public var checkpointPagesMax: Int
-    /// Memory for pages of the file, in KiB.
+    /// The size of SQLite's page cache, in KiB.
     public var cacheKibibytes: Int
-    /// Most pages (8 KiB) of the database file; nil: as many as the disk takes.
+    /// The most pages, of 8 KiB each, that the database file may have. If nil, only the disk limits it.
     public var databasePagesMax: Int?
-    /// The version of the row format, which only grows. The store does not interpret rows: it refuses a file with a
-    /// version above this and `newestLayout` without touching it, and raises a lower version to this one.
+    /// The format version of the stored rows, which only grows. A file with a lower version is raised to this one. A
+    /// file with a version above both this and `newestLayout` is refused without being touched.
     public var layout: Int
-    /// The highest version that the caller can read, if it is above `layout`. Only `Store.raiseLayout` upgrades a file
-    /// beyond `layout`.
+    /// The highest format version that the caller can read, if that is above `layout`. Only `Store.raiseLayout`
+    /// upgrades a file beyond `layout`.
     public var newestLayout: Int = 1
-    /// The lowest version that the caller reads. A file with a lower one is refused without being touched.
+    /// The lowest format version that the caller can read. A file with a lower one is refused without being touched.
     public var oldestLayout = 1
     /// The kinds for which a corrupt value makes `load` fail. Other values are returned unchecked: they have their own
     /// checksums, and the caller handles their loss.
@@ -34,7 +35,7 @@ public struct StoreSettings: Sendable, Hashable {
     /// Opens the database even if it has lost its last commits. An operator must ask for this.
     public var acceptsLoss = false
 
-    /// Makes settings; all of them must be positive.
+    /// Creates settings. Traps unless every number is positive.
     public init(
         waitingBatchesMax: Int = 65_536, sweepBytesMin: Int = 32 << 20, sliceBytes: Int = 512 << 10,
         idleMilliseconds: Int = 250, checkpointPagesWhenIdle: Int = 250, checkpointPagesMax: Int = 600,
@@ -63,10 +64,10 @@ public struct StoreSettings: Sendable, Hashable {
     /// they are faster when they need not grow the file.
     var keptLogBytes: Int { 8 * usualLogBytes }
 
-    /// The total batch size above which a sweep is due.
+    /// The total batch size above which a sweep is due, given the bytes that the last sweep kept and the free space.
     ///
-    /// A sweep needs room for the write-ahead log, so it begins early on a nearly full volume. New commits add up to a
-    /// quarter to the size during a sweep, so the threshold is higher than that; otherwise sweeps would never pause.
+    /// A sweep needs room for the write-ahead log, so it begins early on a nearly full volume. Commits during a sweep
+    /// add up to a quarter to the size, so the threshold stays above that; otherwise sweeps would never pause.
     func sweepThreshold(sweptBytes: Int, freeBytes: Int64?) -> Int {
         guard let freeBytes, freeBytes < 16 * usualLogBytes else { return max(sweepBytesMin, 2 * sweptBytes) }
         return min(max(sweepBytesMin / 4, 2 * sweptBytes), sweptBytes + max(usualLogBytes, sweptBytes / 3))

@@ -26,13 +26,13 @@ public struct StoreStatistics: Sendable, Hashable {
     public var worstCommitMicroseconds: Int64 = 0
     /// Duration of the fastest of the last three commits, which estimates the disk's latency without contention.
     public var usualCommitMicroseconds: Int64 = 0
-    /// Size of all stored batches, replaced entries among them.
+    /// The total size of the stored batches, including entries that were replaced but not yet swept.
     public var batchBytes: Int = 0
-    /// Sweeps that have ended.
+    /// The number of completed sweeps, which remove replaced entries from the stored batches.
     public var sweeps: UInt64 = 0
     /// Sweep slices, checkpoints and rewrites that failed. They are retried within about half a minute.
     public var failedHousekeepings: UInt64 = 0
-    /// Set while housekeeping keeps failing, which lets the files grow.
+    /// The sweep, checkpoint or rewrite that keeps failing, which lets the files grow. Nil if none is failing.
     public var housekeepingProblem: Problem?
     /// Checkpoints of the write-ahead log.
     public var checkpoints: UInt64 = 0
@@ -44,6 +44,6 @@ public struct StoreStatistics: Sendable, Hashable {
     public var isInPlace = true
     /// Pages in the write-ahead log after the last commit or checkpoint.
     public var logPages: Int = 0
-    /// The size of `logPages` in bytes.
+    /// The size of the write-ahead log in bytes, computed from `logPages`.
     public var logBytes: Int { logPages * StoreFile.pageBytes }
 }

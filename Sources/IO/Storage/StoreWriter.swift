@@ -12,22 +12,23 @@ struct StoreWriter {
     private let settings: StoreSettings
     private let metrics: Lock<StoreStatistics>
     private let onCommit: @Sendable (UInt64, Fault?) -> Void
-    /// Set after housekeeping fails. It then backs off until the next commit or for `restMilliseconds`, so that a full
-    /// disk is not hammered.
+    /// Whether housekeeping is backing off after a failure, so that a full disk is not hammered. That lasts until the
+    /// next commit, or for `restMilliseconds`.
     private var resting = false
     /// When housekeeping last failed, in milliseconds since boot.
     private var failedAt: Int64 = 0
     private static let restMilliseconds: Int64 = 30_000
     private var chores = Chores()
-    /// The fault of the last transaction if it failed, until a retry batch arrives.
+    /// Why the last transaction failed. Nil if it succeeded, or once a batch with `isRetry` has arrived.
     private var lost: Fault?
     /// When the last commit ended, in milliseconds since boot.
     private var committedAt: Int64 = 0
     /// How long the last two commits took, in microseconds.
     private var earlierCommits: (Int64, Int64) = (0, 0)
-    /// Bytes that a sweep has to read to keep ahead of the commits.
+    /// The bytes that the current sweep or rewrite must still process to keep up with commits; see `keepUp`.
     private var sweepBacklogBytes = 0
-    /// Sweeps pause after a failure, because a new sweep would reread all newer batches and hit the same corrupt one.
+    /// No sweep runs before this time, in milliseconds since boot. It is set after a failure, because a new sweep would
+    /// reread all newer batches and hit the same corrupt one.
     private var sweepsRestUntil = Int64.min
     /// Free bytes on the volume as of some seconds ago; nil if unknown.
     var freeBytes: Int64?
@@ -36,7 +37,8 @@ struct StoreWriter {
     /// Commits since a checkpoint was last tried.
     private var commitsInLog = 0
     private static let commitsPerCheckpoint = 256
-    /// Whether a rewrite is still to begin, and when its next slice is due, in milliseconds since boot.
+    /// Whether a rewrite of the file was requested and has yet to begin. `rewriteAt` is when a rewrite's next slice is
+    /// due, in milliseconds since boot.
     var wantsRewrite: Bool = false
     private var rewriteAt: Int64 = 0
     private static let rewritePauseMilliseconds: Int64 = 15
@@ -57,8 +59,8 @@ struct StoreWriter {
         metrics.withLock { $0.isInPlace = isInPlace }
     }
 
-    /// Raises the file's layout and ignores a failure. The caller repeats this call every turn, and commits report a
-    /// disk that accepts no writes.
+    /// Raises the file's format version to `layout`. A failure is ignored, because the caller repeats this call every
+    /// turn, and commits report a disk that accepts no writes.
     func raiseLayout(to layout: Int) {
         if lost == nil { try? file.raiseLayout(to: layout) }
     }
@@ -104,8 +106,9 @@ struct StoreWriter {
         committedAt = Clock.bootMilliseconds()
     }
 
-    /// A sync takes 50 % longer while the log's file grows. After many small commits a checkpoint is cheap per commit,
-    /// so it runs before the log reaches its limit.
+    /// Whether to checkpoint after this commit: the write-ahead log exceeds `checkpointPagesMax`, or has reached
+    /// `checkpointPagesWhenIdle` after many commits. The early checkpoint costs little per commit, and a sync takes 50
+    /// % longer while the log's file grows.
     private var isCheckpointDue: Bool {
         file.logPages > settings.checkpointPagesMax
             || commitsInLog >= Self.commitsPerCheckpoint && file.logPages >= settings.checkpointPagesWhenIdle
@@ -117,7 +120,8 @@ struct StoreWriter {
             || file.batches.bytes > settings.sweepThreshold(sweptBytes: file.batches.sweptBytes, freeBytes: freeBytes)
     }
 
-    /// Sweeps or rewrites four times as many bytes as were committed, so that it finishes at any write rate.
+    /// Advances a due sweep or a running rewrite by four times the `bytes` just committed, so that it finishes at any
+    /// write rate.
     private mutating func keepUp(with bytes: Int) {
         sweepBacklogBytes = isSweepDue || file.isRewriting ? sweepBacklogBytes + 4 * bytes : 0
         while sweepBacklogBytes >= settings.sliceBytes, isSweepDue || file.isRewriting, !resting {
@@ -126,7 +130,8 @@ struct StoreWriter {
         }
     }
 
-    /// Copies a slice if one is due, whether the writer is idle or not. Returns the milliseconds until the next.
+    /// Copies the next slice of a requested rewrite if it is due, even if the writer is busy. Returns the milliseconds
+    /// until the next slice, or `.max` if there is no rewrite.
     mutating func continueRewrite() -> Int32 {
         guard wantsRewrite || file.isRewriting else { return .max }
         if rewriteAt <= Clock.bootMilliseconds() { rewrite() }

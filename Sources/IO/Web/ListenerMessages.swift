@@ -8,15 +8,15 @@ public import Wire
 public enum ListenerRequest: Sendable {
     /// A caller's request. Every response to it carries its sequence number.
     case message(ProducerMessage, HTTPCaller)
-    /// Asks whether the core loop is running and accepts callers.
+    /// Asks whether the core loop is running and ready. The `ListenerResponse.pulse` reply repeats `number`.
     case pulse(number: Int64)
-    /// The node's whole status, for the probes.
+    /// Asks for the node's status document, for the health and metrics probes. The reply repeats `number`.
     case status(number: Int64)
-    /// Reports the tokens that expire soon, whenever that list changes.
+    /// Reports the HTTP bearer tokens that expire within 30 days, whenever that list changes.
     case endingTokens([AccessTokens.End])
-    /// Reports why the TLS files cannot be used, or nil when they can again.
+    /// Reports why the API's TLS certificate and key files cannot be used, or nil once they are usable again.
     case identityFault(Fault?)
-    /// Reports when the certificate in use is valid, in milliseconds since 1970, whenever that changes.
+    /// Reports the validity period of the API's TLS certificate, in milliseconds since 1970, whenever it changes.
     case certificateValidity(ClosedRange<Int64>?)
 }
 
@@ -29,7 +29,7 @@ public struct HTTPCaller: Sendable, Hashable {
     /// The earliest time at which the request may have arrived, in milliseconds since boot. It is nil for queries that
     /// the web loop makes on a caller's behalf.
     public var sinceMilliseconds: Int64?
-    /// The thread of the phone listener that waits for the response; nil for the HTTP API.
+    /// The index of the phone listener's thread that waits for the response. Nil for a caller of the HTTP API.
     package var phoneThread: Int?
 }
 
@@ -37,31 +37,33 @@ public struct HTTPCaller: Sendable, Hashable {
 public enum ListenerResponse: Sendable {
     /// The frames of a message for a caller: a response, or an unsolicited message such as a receipt.
     case frames([[UInt8]], to: String)
-    /// The core loop is running. `isLive` says whether the APNs loops are running too.
+    /// The reply to `ListenerRequest.pulse`, which proves that the core loop runs. `isReady` answers the readiness
+    /// probe, and `isLive` says whether the APNs loops are running too.
     case pulse(number: Int64, isReady: Bool, isLive: Bool)
-    /// The status document.
+    /// The reply to `ListenerRequest.status`: the node's status document, as JSON.
     case status(number: Int64, document: [UInt8])
 }
 
-/// What the web loop needs of the node besides its core.
+/// The mailbox and callbacks through which the web loop reaches the rest of the node.
 public struct ListenerNode: Sendable {
     /// Where requests to the core go.
     public let asked: Mailbox<ListenerRequest>
-    /// Returns the limit that the named caller would reach with these connections and bytes, or nil.
+    /// Checks whether the named caller may have this many concurrent requests and body bytes. Returns the fault of the
+    /// limit that it would reach, or nil.
     public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> Fault?
-    /// Counts a batch that was refused because the named caller has too many lines under way.
+    /// Counts, for the metrics, a batch request refused because the named caller has too many batch items in progress.
     public let batchRefused: @Sendable (_ name: String) -> Void
     /// Counts a request that was refused because the named caller has used up its `WorkBudget`.
     public let workRefused: @Sendable (_ name: String) -> Void
     /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
     public let linter: @Sendable (_ owner: AccessTokens.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
-    /// The status document as metrics for Prometheus.
+    /// Converts the node's status document into Prometheus' text format.
     public let metrics: @Sendable (JSONValue) -> String
     /// Reports a caller that failed authentication or speaks ZeroMQ.
     public let refused: @Sendable (_ fault: Fault, _ address: String) -> Void
     /// Reports a problem to the operator.
     public let warn: @Sendable (Fault) -> Void
-    /// Nil unless an app sends to the APNs simulator.
+    /// How the console reaches the APNs simulator. Nil unless an app is configured to send to it.
     package var simulator: SimulatorAccess?
 
     /// Creates the value from its mailbox and callbacks.

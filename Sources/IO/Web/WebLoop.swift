@@ -16,9 +16,9 @@ actor WebLoop {
     /// The steps of a graceful stop.
     enum Stage: Sendable {
         case serving
-        /// `/ready` fails and keep-alive is off.
+        /// `/ready` fails and keep-alive is off, so that clients move to other nodes. Requests are still served.
         case leaving
-        /// New connections are refused too.
+        /// New connections are refused, and the requests on open ones are finished.
         case finishing
     }
 
@@ -26,12 +26,12 @@ actor WebLoop {
     private static let activeMilliseconds: Int64 = 250
     /// The interval between checks for time-outs and changed files.
     private static let lookMilliseconds: Int64 = 1000
-    /// How long the loop keeps sending responses when the node stops, in milliseconds.
+    /// The longest that the loop keeps sending pending responses when the node stops.
     private static let endMilliseconds: Int64 = 500
 
     nonisolated let thread: LoopThread
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
-    /// Closed when the loop is to end.
+    /// The mailbox for the core's responses. Closing it ends the loop.
     nonisolated let responses: Mailbox<ListenerResponse>
     nonisolated let stage: Lock<Stage> = Lock(.serving)
     /// Signalled when the stage is `finishing` and no request is left.
@@ -61,10 +61,11 @@ actor WebLoop {
     private var identityFault: Fault?
     /// Whether this loop logs an unusable certificate. Only one of the loops that share a listener does.
     private let warnsOfIdentity: Bool
-    /// What the core was last told about the certificate in use.
+    /// The validity period of the TLS certificate in use, as last reported to the core, in milliseconds since 1970.
     private var validity: ClosedRange<Int64>?
 
-    /// `listener` is that of `settings.api`. With `phones`, it serves phones instead of the API.
+    /// Creates a loop that serves the HTTP API on `listener`, the opened `settings.api`, and probes on
+    /// `settings.probes`. With `phones`, it serves phones on `listener` instead of the API.
     init(
         _ settings: WebSettings, _ node: ListenerNode, listener: HTTPListener?,
         phones: (intake: PhoneIntake, thread: Int)? = nil
@@ -75,7 +76,7 @@ actor WebLoop {
         warnsOfIdentity = (phones?.thread ?? 0) == 0
         self.settings = settings
         self.node = node
-        // The responses to all that `BatchLoad` lets in must fit, with room to spare for receipts.
+        // The capacity must hold the responses to all batch items that `BatchLoad` admits, with room for receipts.
         responses = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
         poller.add(thread.wakeup.descriptor, tag: Tag.woken.rawValue)
         if let listener {
@@ -135,7 +136,7 @@ actor WebLoop {
         pauseWithoutDescriptors()
         var ready: [UInt64] = []
         // libmicrohttpd 0.9.75 reports that it is busy for as long as a TLS handshake cannot write, which any client
-        // can cause. To avoid spinning, each turn pauses briefly after more idle turns than real work takes.
+        // can cause. To avoid spinning, each turn pauses 2 ms after 64 busy turns in a row with no descriptor ready.
         let pause: Int64 = restlessTurns < 64 ? 0 : 2
         let wakeAt = min(lookAt, api?.held.nextDeadline ?? .max, api?.outcomes.nextDeadline ?? .max, stopCheckAt)
         let sleep = isBusy ? pause : max(0, wakeAt - Clock.bootMilliseconds())
@@ -159,8 +160,8 @@ actor WebLoop {
         return isBusyStill
     }
 
-    /// Passes the phones' requests on. While they are batched, sleeps until the next batch is due, so that one wake-up
-    /// serves all sockets and responses. Returns whether the next turn should start without waiting.
+    /// Passes the phones' queued requests to the core. While they are being batched, it sleeps until the next batch is
+    /// due, so that one wake-up serves all sockets. Returns whether the next turn should start without waiting.
     private func gather(in intake: PhoneIntake, isBusy: Bool) -> Bool {
         let now: Int64 = Clock.bootMilliseconds()
         let due: Int64 = intake.flush(now: now)

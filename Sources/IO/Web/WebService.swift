@@ -11,7 +11,7 @@ public final class WebService: Sendable {
     private let loop: WebLoop
     private let phoneLoops: [WebLoop]
     private let phoneIntake: PhoneIntake?
-    /// What callers and probes ask of the core.
+    /// The mailbox that carries the requests of HTTP callers and probes to the core.
     public let asked: Mailbox<ListenerRequest>
 
     /// Opens the ports. No request is served before `start`.
@@ -42,7 +42,7 @@ public final class WebService: Sendable {
     var phonePort: UInt16? { phoneLoops.first?.apiPort }
     package var phoneCertificate: CertificateState? { phoneLoops.first?.phoneCertificate.withLock { $0 } }
 
-    /// Nil if the node does not have that listener.
+    /// The counters of the HTTP API's listener, or nil if the node has none.
     package var apiCounts: ListenerCounts? { loop.counts?.withLock { $0 } }
     package var phoneCounts: ListenerCounts? { phoneLoops.first?.counts?.withLock { $0 } }
 
@@ -58,7 +58,7 @@ public final class WebService: Sendable {
         )
         for case var trial? in [settings, settings.ofPhoneListener] {
             guard trial.api != nil, let files = trial.identityFiles else { continue }
-            // Use another port, since a running node holds the real one. Only starting a server validates the files.
+            // Only starting a server validates the TLS files. Use a free port, since a node may hold the real one.
             trial.phones = nil
             (trial.api, trial.probes) = (WebSettings.Place(host: "127.0.0.1", port: 0), nil)
             do throws(Fault) { _ = try WebService(trial, nobody) } catch {
@@ -77,9 +77,9 @@ public final class WebService: Sendable {
 
     /// The mailbox for the core's responses to callers and probes.
     public var responses: Mailbox<ListenerResponse> { loop.responses }
-    /// Where callers connect; nil: nowhere.
+    /// The port on which the HTTP API listens, or nil if it is disabled.
     public var apiPort: UInt16? { loop.apiPort }
-    /// Where probes connect; nil: nowhere.
+    /// The port on which the probes listen, or nil if they are disabled.
     public var probePort: UInt16? { loop.probePort }
 
     /// Starts the threads that serve requests.
@@ -95,7 +95,7 @@ public final class WebService: Sendable {
         }
     }
 
-    /// Refuses new connections, and waits for the requests on open ones.
+    /// Refuses new connections, and waits up to `milliseconds` for the requests on open ones to finish.
     package func finishRequests(withinMilliseconds milliseconds: Int64) {
         enter(.finishing)
         let deadline: Int64 = Clock.bootMilliseconds() + milliseconds

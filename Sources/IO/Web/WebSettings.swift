@@ -6,7 +6,7 @@ public struct WebSettings: Sendable {
     public struct Place: Sendable, Hashable {
         /// A name or address; `*` for every interface.
         public let host: String
-        /// 0: any free one.
+        /// The TCP port, or 0 for any free one.
         public let port: UInt16
 
         /// Creates an address to listen on.
@@ -18,9 +18,11 @@ public struct WebSettings: Sendable {
         let place: Place
         let requestsPerMinute: Int
         let tokensPerDay: Int
-        /// TLS handshakes and JWTs can keep many CPUs busy. Two are left for the core and for sending.
+        /// The number of threads that serve phones, whose TLS handshakes and JWTs can keep many CPUs busy: the CPU
+        /// count less two for the core and for sending, but from 2 to 8.
         var threads: Int = min(8, max(2, Processors.count - 2))
-        /// For how long a steady stream of requests is batched; 0: not at all.
+        /// How long requests from phones are collected before they go to the core together, while they arrive steadily.
+        /// 0 disables this batching.
         package var gatherMilliseconds: Int64 = 0
         package var identityFiles: (certificate: String, key: String)?
 
@@ -32,9 +34,9 @@ public struct WebSettings: Sendable {
     package var phones: Phones?
     /// Where the HTTP API listens; nil disables it.
     public var api: Place?
-    /// Where the probes listen; nil: nowhere.
+    /// Where the health probes and metrics listen; nil disables them.
     public var probes: Place?
-    /// Certificate chain and key, PEM; nil: without TLS.
+    /// The paths of the PEM certificate chain and key for the HTTP API. Nil disables TLS.
     public var identityFiles: (certificate: String, key: String)?
     /// The token directory of each role. Nil disables authentication and treats every caller as an admin.
     public var tokens: [(role: String, path: String)]?
@@ -49,7 +51,7 @@ public struct WebSettings: Sendable {
         guard let phones else { return nil }
         var own = WebSettings()
         (own.api, own.identityFiles, own.limits, own.tokens) = (phones.place, phones.identityFiles, limits, [])
-        // A phone seldom sends another request.
+        // Idle connections get no protection from eviction here, because a phone seldom sends another request.
         own.limits.protectsIdle = false
         return own
     }

@@ -5,7 +5,7 @@ public import Codes
 ///
 /// Threads: any one at a time; usually the loop thread that serves the connections.
 public final class Listener {
-    /// For the poller: readable when a connection waits.
+    /// The socket, for a poller to watch. It becomes readable when a connection is waiting to be accepted.
     public let descriptor: Int32
     /// The address listened on; its port is the real one when 0 was asked for.
     public let address: SocketAddress
@@ -35,7 +35,8 @@ public final class Listener {
     /// The port listened on.
     public var port: UInt16 { address.port }
 
-    /// The next waiting connection for `ServerConnection`, which will own the descriptor; nil when none waits.
+    /// Accepts the next waiting connection and returns its descriptor, which the caller then owns. Returns nil if no
+    /// connection waits.
     ///
     /// Throws `connect-failed` when the process has no descriptor left; the caller should pause before it tries again.
     public func accept() throws(Fault) -> Int32? {

@@ -1,7 +1,8 @@
 internal import CNGHTTP2
 internal import Loops
 
-/// A session with our callbacks and limits; the caller sets the user data.
+/// Creates an nghttp2 client session with the callbacks of this file. The caller must set the session's user data to
+/// its `ClientConnection`.
 func makeClientSession(_ options: ClientOptions) -> OpaquePointer {
     var callbacks: OpaquePointer?
     var settings: OpaquePointer?
@@ -17,9 +18,9 @@ func makeClientSession(_ options: ClientOptions) -> OpaquePointer {
     nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, clientReadsFrame)
     nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, clientClosesStream)
     nghttp2_session_callbacks_set_error_callback2(callbacks, clientMetViolation)
-    // nghttp2 would assume 100 until the first SETTINGS; APNs allows 1 at that time (Docs/APNs.md 1.3).
+    // nghttp2 would assume 100 concurrent streams until the first SETTINGS, but APNs allows 1 then (Docs/APNs.md 1.3).
     nghttp2_option_set_peer_max_concurrent_streams(settings, UInt32(clamping: max(1, options.initialStreams)))
-    // Closed streams are kept for the priority tree only, which APNs ignores.
+    // nghttp2 would keep closed streams only for its priority tree, which APNs ignores.
     nghttp2_option_set_no_closed_streams(settings, 1)
     var session: OpaquePointer?
     guard nghttp2_session_client_new2(&session, callbacks, nil, settings) == 0, let session else {
@@ -33,8 +34,9 @@ func submitClientSettings(_ session: OpaquePointer, _ options: ClientOptions) {
         setting(NGHTTP2_SETTINGS_ENABLE_PUSH, 0),
         setting(NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, options.streamWindow),
         setting(NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, options.maxHeaderBytes),
-        // With this, nghttp2 sends bodies in the order of their requests. Its older scheduler puts a body that flow
-        // control has split behind all newer streams. Servers that do not know the setting ignore it (RFC 9113 6.5.2).
+        // This setting makes nghttp2 send bodies in the order of their requests. Its older scheduler puts a body that
+        // flow control has split behind all newer streams. Servers that do not know the setting ignore it (RFC 9113
+        // 6.5.2).
         setting(NGHTTP2_SETTINGS_NO_RFC7540_PRIORITIES, 1),
     ]
     nghttp2_submit_settings(session, FrameFlag.none, entries, entries.count)
@@ -46,7 +48,8 @@ func setting(_ id: nghttp2_settings_id, _ value: Int) -> nghttp2_settings_entry 
     nghttp2_settings_entry(settings_id: Int32(id.rawValue), value: UInt32(clamping: min(value, Int(Int32.max))))
 }
 
-/// The unretained reference is safe, because nghttp2 calls back only from within a method of the connection.
+/// Calls `body` with the connection that a callback's user data points to. The unretained reference is safe, because
+/// nghttp2 calls back only from within a method of that connection.
 @inline(__always)
 private func withConnection<Result>(_ data: UnsafeMutableRawPointer, _ body: (ClientConnection) -> Result) -> Result {
     Unmanaged<ClientConnection>.fromOpaque(data)._withUnsafeGuaranteedRef(body)
@@ -72,7 +75,7 @@ func readClientBody(
     }
 }
 
-/// Copies the part of `body` that starts at `offset`, at most `length` bytes.
+/// Copies at most `length` bytes of `body`, from `offset` on, to `buffer`. Returns how many were copied.
 package func copyBody(_ body: [UInt8], from offset: Int, to buffer: UnsafeMutablePointer<UInt8>, _ length: Int) -> Int {
     let count = min(length, body.count - offset)
     body.withUnsafeBufferPointer { bytes in

@@ -22,21 +22,22 @@ public final class ClientConnection {
     let options: ClientOptions
     let session: OpaquePointer
     private let input: UnsafeMutableRawBufferPointer
-    // Callbacks reach these from inside nghttp2, always on the one thread; checking each access costs 2 % of a request.
+    // The exclusivity checks are off for these properties, because they cost 2 % of a request's CPU time. nghttp2's
+    // callbacks access them, but always on the connection's own thread.
     @exclusivity(unchecked) var table: SlotTable<ClientSlot>
     @exclusivity(unchecked) var events: [ClientEvent] = []
 
-    /// nghttp2's last error message about the peer's frames, and the error code of the GOAWAY that it sent, if any.
+    /// nghttp2's last error message about the peer's frames. `ownVerdict` is the error code of a GOAWAY that we sent.
     var lastViolation = ""
     var ownVerdict: ErrorCode?
-    /// The stream that the last callback was about (0: none), and its slot.
+    /// The ID of the stream that was looked up last, or 0 for none. `recentSlot` caches that stream's index in `table`.
     @exclusivity(unchecked) var recentStream: Int32 = 0
     @exclusivity(unchecked) var recentSlot = 0
-    /// The slot whose last body bytes nghttp2 has just read; -1: none.
+    /// The index in `table` of the request whose last body bytes nghttp2 has just read, or -1 if there is none.
     @exclusivity(unchecked) var endingSlot = -1
     var pingSent: Int64 = 0
     var isDraining = false
-    /// Events from `submit` and `cancel`, which have no array to append to. The next call that has one reports them.
+    /// Events raised by `submit` and `cancel`, which have no `into:` array. The next call with one reports them.
     private var deferred: [ClientEvent] = []
     private let context: TLSClientContext
     private var isOver = false
@@ -46,24 +47,27 @@ public final class ClientConnection {
     var encoder = HeaderEncoder()
     private var block = HeaderWriter()
 
-    /// Requests that were submitted and not yet reported.
+    /// The number of requests that were submitted and have had neither a `response` nor a `streamFailed` event.
     public internal(set) var openStreams = 0
-    /// How many streams the peer allows, cut to `maxOpenStreams`; `initialStreams` until its SETTINGS arrived.
+    /// How many concurrent streams the peer allows, capped at `ClientOptions.maxOpenStreams`. Until the peer's SETTINGS
+    /// arrive, it is `ClientOptions.initialStreams`.
     public internal(set) var peerMaxConcurrentStreams: Int
-    /// For the poller; stays open until the connection is released.
+    /// The socket, for a poller to watch. It stays open until this object is deallocated.
     public var descriptor: Int32 { channel.descriptor }
-    /// Write readiness should be waited for.
+    /// Whether the caller should also poll `descriptor` for writing: output is blocked, or unread input needs another
+    /// call of `ready`.
     public var wantsWrite: Bool { !isOver && (channel.isBlocked || hasMoreInput) }
     /// Whether the TCP connection was ever established.
     public var isHeard: Bool { channel.isHeard }
     /// The proxy has accepted the connection, but has not responded to CONNECT yet.
     package var awaitsTunnel: Bool { channel.phase == .tunneling }
-    /// TLS and ALPN are done and `closed` was not reported.
+    /// Whether the TLS handshake and ALPN are done and the connection has not closed since.
     public var isEstablished: Bool { !isPreparing && !isOver }
-    /// `closed` was reported.
+    /// Whether the connection has ended and reported `ClientEvent.closed`.
     public var isClosed: Bool { isOver }
 
-    /// Whether `submit` would take a request now: established, below the peer's limit, no GOAWAY, identifiers left.
+    /// Whether `submit` would accept a request now: the connection is established, is below the peer's stream limit,
+    /// has had no GOAWAY and has stream IDs left.
     public var canSubmit: Bool {
         isEstablished && !isDraining && openStreams < peerMaxConcurrentStreams
             && lastStreamID <= options.maxStreamID &- 2
@@ -106,7 +110,7 @@ public final class ClientConnection {
 
     private static let slotsKept: Int = 128
 
-    /// Frees the memory that a burst of requests has left behind. Does nothing while a stream is open.
+    /// Shrinks the slot table after a burst of requests has grown it. Does nothing while a stream is open.
     package func trim() {
         guard table.isEmpty, table.capacity > Self.slotsKept else { return }
         destroyTable()
@@ -116,7 +120,8 @@ public final class ClientConnection {
 
     // MARK: Turns of the loop
 
-    /// Carries on after the poller reported the descriptor. Reads whatever is there.
+    /// Advances the handshake, writes pending output and reads what has arrived, appending the events to `target`. Call
+    /// it when the poller reports `descriptor` as ready.
     public func ready(readable: Bool, writable: Bool, into target: inout [ClientEvent]) {
         collect(into: &target) { () throws(Fault) in
             if isPreparing {
@@ -128,13 +133,13 @@ public final class ClientConnection {
         }
     }
 
-    /// Sends what this turn queued. Call once per turn, after `ready` and `submit`.
+    /// Writes the queued frames to the socket. Call it once per turn of the loop, after `ready` and `submit`.
     public func flush(into target: inout [ClientEvent]) {
         guard isEstablished else { return }
         collect(into: &target) { () throws(Fault) in try pump() }
     }
 
-    /// Ends the connection now, and reports the open tags and then `closed(nil)`.
+    /// Ends the connection now. Reports an outcome for every open request, and then `closed(nil)`.
     ///
     /// With no open request, TLS is shut down cleanly. Otherwise the connection is reset as by `abandon`, so that a
     /// request that the caller has given up on cannot arrive later.
@@ -142,8 +147,8 @@ public final class ClientConnection {
         collect(into: &target) { finish(nil) }
     }
 
-    /// Ends the connection now without one more byte leaving the machine. Requests that had not left whole are reported
-    /// as `unprocessed`, the others as lost; then `closed(nil)`.
+    /// Resets the connection and discards all unsent data. Open requests fail as `unprocessed` if they had not been
+    /// sent in full, and otherwise as `unknown`. Then `closed(nil)` is reported.
     public func abandon(into target: inout [ClientEvent]) {
         collect(into: &target) {
             channel.abandon()
@@ -154,7 +159,7 @@ public final class ClientConnection {
     /// Whether requests are open and the kernel has bytes that the peer has not acknowledged.
     public var hasUndeliveredRequests: Bool { !isOver && openStreams > 0 && channel.hasUndelivered }
 
-    /// Whether a request was submitted whose last byte has not left the process. Looks at every open request.
+    /// Whether the last byte of some open request has not left the process yet. This scans all open requests.
     public var hasUnsentRequests: Bool {
         guard !isOver else { return false }
         return (0..<table.capacity).contains { index in
@@ -276,7 +281,7 @@ public final class ClientConnection {
         finish(orderly ? nil : Fault(.connectionLost, "closed by the peer", at: channel.place))
     }
 
-    /// Reports what is open and ends the connection.
+    /// Ends the connection, reports an outcome for every open request, and then reports `closed(fault)`.
     private func finish(_ fault: Fault?) {
         guard !isOver else { return }
         isOver = true
@@ -289,7 +294,8 @@ public final class ClientConnection {
 
     // MARK: Requests
 
-    /// Queues a request; nothing is sent before `flush`. False when it is not taken (see `canSubmit`).
+    /// Queues a request, which is not sent before `flush`. Returns false if the connection cannot accept it now (see
+    /// `canSubmit`).
     ///
     /// `tag` comes back with the outcome; the caller keeps tags unique among its open requests.
     public func submit(_ request: borrowing ClientRequest, tag: UInt64) -> Bool {
@@ -321,7 +327,8 @@ public final class ClientConnection {
         return true
     }
 
-    /// nghttp2 gets only the method, which it needs to validate the response. `stage` supplies the real header block.
+    /// Calls `body` with the `:method` field, the only header that nghttp2 is given: it needs it to validate the
+    /// response. `stage` later substitutes the real header block.
     private func withMethod(_ template: RequestTemplate, _ body: (UnsafePointer<nghttp2_nv>) -> Int32) -> Int32 {
         let method = template.pseudo[0]
         return method.name.withUnsafeBufferPointer { name in
@@ -333,22 +340,23 @@ public final class ClientConnection {
         }
     }
 
-    /// Gives a request up; its outcome comes with a later event: a response that was already there, `unprocessed` if it
-    /// had not left, or else `unknown(CANCEL)`.
+    /// Cancels the request with this tag. A later event reports its outcome: the response if that was already complete,
+    /// `unprocessed` if the request had not been sent, or else `unknown(CANCEL)`.
     public func cancel(tag: UInt64) {
         guard isEstablished else { return }
         for index in 0..<table.capacity where table.slots[index].inUse && table.slots[index].tag == tag {
             let slot = table.slots + index
             nghttp2_submit_rst_stream(session, FrameFlag.none, slot.pointee.streamID, ErrorCode.cancel.rawValue)
             guard !slot.pointee.begun, !slot.pointee.reported else { continue }
-            // nghttp2 may hold the stream for a long time if the peer's limit has fallen, so it is reported at once.
+            // The unsent request is reported at once, because nghttp2 may hold its stream for a long time if the peer
+            // has lowered its stream limit.
             slot.pointee.reported = true
             openStreams -= 1
             deferred.append(.streamFailed(tag: tag, .unprocessed))
         }
     }
 
-    /// Sends a PING, whose acknowledgement is reported as `pong`. A second ping replaces the first.
+    /// Queues a PING, whose acknowledgement is reported as `pong`. Only the latest PING's acknowledgement counts.
     public func ping() {
         guard isEstablished else { return }
         pingSent = Clock.monotonicNanoseconds()
@@ -357,7 +365,8 @@ public final class ClientConnection {
         }
     }
 
-    /// Takes no more requests, tells the peer (GOAWAY), and ends once the open ones are reported.
+    /// Closes gracefully: refuses new requests, sends GOAWAY, and ends the connection once all open requests have an
+    /// outcome.
     public func shutdown() {
         guard isEstablished, !isDraining else { return }
         isDraining = true

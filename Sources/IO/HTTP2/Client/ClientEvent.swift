@@ -2,7 +2,7 @@ public import Codes
 
 /// A complete response.
 public struct ClientResponse: Sendable, Hashable {
-    /// The tag given at `submit`.
+    /// The tag that the caller passed to `ClientConnection.submit` with the request.
     public let tag: UInt64
     /// The final status, 200 to 599 in practice.
     public let status: Int
@@ -27,7 +27,7 @@ public enum StreamFailure: Sendable, Hashable {
 public enum ClientEvent: Sendable {
     /// TLS and ALPN are done; requests can be submitted.
     case connected(ConnectionInfo)
-    /// How many streams the peer allows from now on, already cut to `maxOpenStreams`; 0 is possible.
+    /// How many concurrent streams the peer allows from now on, capped at `ClientOptions.maxOpenStreams`. It may be 0.
     case peerLimit(Int)
     /// A request got its response.
     case response(ClientResponse)
@@ -37,6 +37,6 @@ public enum ClientEvent: Sendable {
     case goAway(lastStreamID: Int32, errorCode: ErrorCode, debugData: [UInt8])
     /// The peer acknowledged `ping` after this round-trip time.
     case pong(nanoseconds: Int64)
-    /// The connection has ended and all its tags were reported. The fault is nil after a clean shutdown.
+    /// The connection has ended, and every request has had its outcome. The fault is nil after a clean shutdown.
     case closed(Fault?)
 }

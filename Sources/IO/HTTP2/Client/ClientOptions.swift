@@ -1,8 +1,8 @@
-/// Bounds and windows of one client connection.
+/// The limits, flow-control windows and proxy of one `ClientConnection`.
 public struct ClientOptions: Sendable, Hashable {
-    /// Streams assumed to be allowed until the peer's SETTINGS say more.
+    /// How many concurrent streams may be opened before the peer's first SETTINGS frame announces its limit.
     public var initialStreams = 1
-    /// Most streams open at once however many the peer allows, 1 to 100,000; also bounds memory.
+    /// The most streams that are open at once, even if the peer allows more: 1 to 100,000. It also bounds memory.
     public var maxOpenStreams = 1_000
     /// Largest response body, in bytes; a longer one ends as `responseTooLarge`.
     public var maxResponseBytes = 1 << 20
@@ -15,11 +15,11 @@ public struct ClientOptions: Sendable, Hashable {
     /// The largest TCP segment in both directions, for paths that silently drop larger packets. Nil uses the
     /// interface's default.
     public var maxSegmentBytes: Int?
-    /// No stream gets a higher identifier; then the connection must be replaced (RFC 9113 5.1.1).
+    /// The highest stream ID to use. A connection that reaches it must be replaced (RFC 9113 5.1.1).
     public var maxStreamID: Int32 = .max
-    /// Set if the address is that of an HTTP proxy.
+    /// The CONNECT exchange to run before TLS when connecting through an HTTP proxy. Nil for a direct connection.
     package var tunnel: ProxyTunnel?
 
-    /// The defaults above.
+    /// Creates options with the default values.
     public init() {}
 }

@@ -1,5 +1,5 @@
 extension ClientRequest {
-    /// The whole header block in the order in which it is sent, for tests and diagnosis; secret values are in it.
+    /// All header fields of the request in sending order, for tests and diagnosis. Secret values are not redacted.
     public var fields: [(name: String, value: String)] {
         func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
         var all = template.pseudo.map { (name: text($0.name), value: text($0.value)) }

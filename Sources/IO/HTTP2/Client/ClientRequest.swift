@@ -1,9 +1,9 @@
-/// One request: a template, and what is different this time. Copies share their arrays.
+/// One HTTP/2 request: a shared header template, plus this request's own path, body and variable header values.
 public struct ClientRequest: Sendable {
-    /// How many variable fields a template may have.
+    /// How many variable header fields a `RequestTemplate` may have.
     public static let slots = 4
 
-    /// The shared part.
+    /// The header fields that this request shares with others.
     public var template: RequestTemplate
     /// The `:path`, ASCII.
     public var path: [UInt8]
@@ -11,27 +11,28 @@ public struct ClientRequest: Sendable {
     public var body: [UInt8]
     private var values: InlineArray<4, [UInt8]> = .init(repeating: [])
 
-    /// A request without variable fields; set those by subscript.
+    /// Creates a request whose variable header fields are all empty. Set them with the subscript.
     public init(template: RequestTemplate, path: [UInt8], body: [UInt8] = []) {
         self.template = template
         self.path = path
         self.body = body
     }
 
-    /// The value of a variable field; while it is empty the field is left out. `slot` is 0 to 3.
+    /// The value of the template's variable header field number `slot` (0 to 3). An empty field is not sent.
     public subscript(slot: Int) -> [UInt8] {
         get { values[slot] }
         set { values[slot] = newValue }
     }
 
-    /// Most bytes of path and variable values together; longer requests are reported as `unprocessed` at once.
+    /// The most bytes that the path and the variable header values may have together. A longer request is not sent, and
+    /// fails as `unprocessed`.
     public static let maxValueBytes = 8_192
 
     var totalValueCount: Int {
         path.count + values[0].count + values[1].count + values[2].count + values[3].count
     }
 
-    /// Copies path and values one after the other and returns their lengths.
+    /// Copies the path and then the variable header values to `target`, back to back, and returns their lengths.
     func copyValues(to target: UnsafeMutablePointer<UInt8>) -> InlineArray<5, Int32> {
         var lengths = InlineArray<5, Int32>(repeating: 0)
         lengths[0] = Int32(copy(path, to: target))

@@ -1,9 +1,10 @@
 internal import CNGHTTP2
 internal import Loops
 
-/// What the callbacks do: they collect responses in the slots and report what ended.
+/// The handlers of nghttp2's callbacks. They collect each response in its `ClientSlot`, and report finished requests.
 extension ClientConnection {
-    /// The slot of a stream. Most callbacks in a row are about the same one, which spares nghttp2's look-up.
+    /// Returns the slot of a stream, or nil if it has none. The last result is cached, because consecutive callbacks
+    /// usually concern the same stream.
     func slot(of stream: Int32) -> UnsafeMutablePointer<ClientSlot>? {
         if stream == recentStream { return table.slots + recentSlot }
         guard let index = slotIndex(nghttp2_session_get_stream_user_data(session, stream)) else { return nil }
@@ -12,7 +13,8 @@ extension ClientConnection {
         return table.slots + index
     }
 
-    /// A field of the header block that is being read.
+    /// Stores one header field of a response in its stream's slot. Trailers and the fields of 1xx responses are
+    /// dropped.
     func readHeader(_ stream: Int32, _ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>) {
         guard let slot = slot(of: stream), !slot.pointee.headersDone else { return }
         if name.first == UInt8(ascii: ":") {
@@ -29,7 +31,7 @@ extension ClientConnection {
         slot.pointee.headers.append(name, value)
     }
 
-    /// A part of a response's body.
+    /// Appends a chunk to a response's body, or cancels the stream if the body would exceed `maxResponseBytes`.
     func readData(_ stream: Int32, _ bytes: UnsafeBufferPointer<UInt8>) {
         guard let slot = slot(of: stream), !slot.pointee.tooLarge else { return }
         guard slot.pointee.response.count + bytes.count <= options.maxResponseBytes else {
@@ -46,7 +48,7 @@ extension ClientConnection {
         nghttp2_submit_rst_stream(session, FrameFlag.none, slot.pointee.streamID, ErrorCode.cancel.rawValue)
     }
 
-    /// A whole frame was read.
+    /// Handles a frame that nghttp2 has received in full.
     func readFrame(_ frame: UnsafePointer<nghttp2_frame>) {
         let header = frame.pointee.hd
         switch header.type {
@@ -100,7 +102,7 @@ extension ClientConnection {
                 debugData: debugData))
     }
 
-    /// Called when nghttp2 has closed a stream.
+    /// Reports the outcome of a stream that nghttp2 has closed, and frees its slot.
     func streamClosed(_ stream: Int32, _ code: ErrorCode) {
         guard let slot = slot(of: stream) else { return }
         // A request that nghttp2 never serialised cannot have been acted on; neither can a refused one.
@@ -108,7 +110,8 @@ extension ClientConnection {
         settle(recentSlot, left: left && code != .refusedStream, code)
     }
 
-    /// Reports the outcome of a slot and frees it. `left`: the peer may have acted on the request.
+    /// Reports the outcome of the request in slot `index`, unless already reported, and frees the slot. `left` says
+    /// that the request was sent, so the peer may have acted on it.
     func settle(_ index: Int, left: Bool, _ code: ErrorCode) {
         let slot = table.slots + index
         guard slot.pointee.inUse else { return }

@@ -1,15 +1,15 @@
-/// One request from `submit` to its event.
+/// The state of one request and its response, from `ClientConnection.submit` until its stream is closed.
 struct ClientSlot {
     static let notStaged = UInt64.max
 
     var tag: UInt64 = 0
     var inUse = false
-    /// The header block was serialised.
+    /// Whether the request's HEADERS frame has been encoded and passed to TLS.
     var begun = false
-    /// The outcome was reported although nghttp2 still holds the stream.
+    /// Whether the request was cancelled and already reported as failed, although nghttp2 still holds its stream.
     var reported = false
     var streamID: Int32 = 0
-    /// Final status; 0 until its header field came.
+    /// The response's final HTTP status, or 0 until its `:status` field has arrived.
     var status: Int32 = 0
     /// The response is complete.
     var answered = false
@@ -19,16 +19,16 @@ struct ClientSlot {
     var headersDone = false
     var tooLarge = false
     var headerBytes = 0
-    /// How far the body was handed to nghttp2.
+    /// How many bytes of `body` have been handed to nghttp2.
     var bodyOffset = 0
-    /// The channel's plaintext offset just past the last byte of the request, or `notStaged`.
+    /// The value of `TLSChannel.staged` just after the request's last byte was staged, or `notStaged` before that.
     var endPosition = ClientSlot.notStaged
-    /// The fixed fields, encoded when the request leaves.
+    /// The request's header template, kept until the HEADERS frame is encoded. Nil while the slot is free.
     var template: RequestTemplate?
     var body: [UInt8] = []
     var headers = HeaderBlock()
     var response: [UInt8] = []
-    /// Path and variable values one after the other; the memory is kept from request to request.
+    /// The request's path and variable header values, back to back. The buffer is reused for later requests.
     var values = UnsafeMutablePointer<UInt8>.allocate(capacity: 128)
     var valuesCapacity = 128
     var lengths = InlineArray<5, Int32>(repeating: 0)
@@ -58,7 +58,7 @@ struct ClientSlot {
         response = []
     }
 
-    /// Copies path and variable values, which are encoded when the request leaves.
+    /// Copies the request's path and variable header values into `values`, to be encoded when the request is sent.
     mutating func keepValues(_ request: borrowing ClientRequest) {
         let count = request.totalValueCount
         if count > valuesCapacity {

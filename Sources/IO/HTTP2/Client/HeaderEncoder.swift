@@ -9,7 +9,7 @@
 ///   smaller table, ours is emptied and never used again.
 /// - A cached encoding is reused only while `tableVersion` is unchanged, because each addition shifts the indexes.
 struct HeaderEncoder {
-    /// An encoded template.
+    /// A template's cached HPACK encoding. `head` precedes the path's value, and `tail` holds the fields after it.
     private struct Encoded {
         let template: RequestTemplate
         let tableVersion: Int
@@ -28,9 +28,9 @@ struct HeaderEncoder {
     private var entries: [Entry] = []
     private var size = 0
     private var capacity = 4_096
-    /// The peer must be told that the table is now empty and stays so.
+    /// Whether the next header block must begin by setting the dynamic table's size to 0.
     private var mustReset = false
-    /// Grows with every change of the table.
+    /// Incremented whenever the dynamic table changes, which invalidates the cached encodings.
     private var tableVersion = 0
     private var encoded: [Encoded] = []
     private var lastUsed = 0
@@ -38,7 +38,8 @@ struct HeaderEncoder {
     /// Most templates whose encoding is kept.
     private static let maxEncoded = 32
 
-    /// The peer announced the size of its table. A smaller one than ours ends the use of the table (RFC 7541 4.2).
+    /// Applies the peer's SETTINGS_HEADER_TABLE_SIZE. If it is below `capacity`, the dynamic table is emptied and never
+    /// used again (RFC 7541 4.2).
     mutating func limitTable(to announced: Int) {
         guard announced < capacity else { return }
         capacity = 0
@@ -48,8 +49,8 @@ struct HeaderEncoder {
         tableVersion += 1
     }
 
-    /// Appends the block of one request: `values` holds the path and the variable values, one after the other,
-    /// `lengths` their lengths (0: the field is left out).
+    /// Appends one request's header block to `block`. `values` holds the path and the variable values back to back, and
+    /// `lengths` has their lengths. A variable field of length 0 is left out.
     mutating func encode(
         _ template: RequestTemplate, values: UnsafePointer<UInt8>, lengths: InlineArray<5, Int32>,
         into block: inout HeaderWriter
@@ -91,7 +92,8 @@ struct HeaderEncoder {
         }
     }
 
-    /// The first request of a template, or the first after the table changed: adds to the table what may be added.
+    /// Encodes a request whose template has no valid cached encoding, adding fields to the dynamic table where allowed.
+    /// The encoding is cached only if the table did not change.
     private mutating func encodeAnew(
         _ template: RequestTemplate, _ values: UnsafePointer<UInt8>, _ lengths: InlineArray<5, Int32>,
         into block: inout HeaderWriter
@@ -181,7 +183,7 @@ struct HeaderEncoder {
         return entries.lastIndex { $0.name == name && $0.value == value }.map { StaticTable.count + entries.count - $0 }
     }
 
-    /// The index of an entry with this name; 0: none.
+    /// The HPACK index of a static or dynamic table entry with this name, or 0 if there is none.
     private func nameIndex(_ name: [UInt8]) -> Int {
         if let index = StaticTable.index(of: name) { return index }
         return entries.lastIndex { $0.name == name }.map { StaticTable.count + entries.count - $0 } ?? 0

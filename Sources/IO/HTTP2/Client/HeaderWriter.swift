@@ -1,7 +1,7 @@
 /// The memory in which one HEADERS frame is put together.
 struct HeaderWriter {
-    /// Most bytes of a block and its frame header: it must fit one frame of the smallest allowed maximum (RFC 9113
-    /// 4.2).
+    /// The buffer's size: 16,384 bytes of header block, which every peer must accept in one frame (RFC 9113 4.2), plus
+    /// the 9-byte frame header.
     static let capacity = 16_384 + 9
 
     private let start: UnsafeMutablePointer<UInt8>
@@ -14,7 +14,7 @@ struct HeaderWriter {
 
     var bytes: UnsafePointer<UInt8> { UnsafePointer(start) }
 
-    /// Starts over with type, flags and stream of nghttp2's frame.
+    /// Starts a new frame by copying the 9-byte frame header (type, flags and stream ID) from nghttp2's `frame`.
     mutating func begin(_ frame: UnsafePointer<UInt8>) {
         start.update(from: frame, count: 9)
         count = 9

@@ -21,8 +21,8 @@ package struct ProxyTunnel: Sendable, Hashable {
         return Array("CONNECT \(target) HTTP/1.1\r\nHost: \(target)\r\nUser-Agent: carillon\r\n\(login)\r\n".utf8)
     }
 
-    /// Takes the next bytes of the response, and returns true once the tunnel is open. No bytes of the tunnel can
-    /// follow yet, because a TLS client speaks first.
+    /// Consumes the next bytes of the proxy's response, and returns true once the tunnel is open. No tunnelled bytes
+    /// can follow the response yet, because a TLS client speaks first.
     mutating func receive(_ bytes: some Sequence<UInt8>) throws(Fault) -> Bool {
         for byte in bytes {
             received += 1
@@ -54,7 +54,8 @@ package struct ProxyTunnel: Sendable, Hashable {
         return status >= 200
     }
 
-    /// The proxy's own text is never quoted, because it may repeat the credentials.
+    /// Parses `line` as the proxy's status line and returns a 1xx or 2xx status; throws for any other. Errors never
+    /// quote the proxy's own text, because it may repeat the credentials.
     private func readStatus() throws(Fault) -> Int {
         let words: [Substring] = String(decoding: line, as: UTF8.self).split(separator: " ")
         guard words.count > 1, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]) else {

@@ -6,7 +6,7 @@ internal import CNGHTTP2
 /// until a fixed value changes; then make a new one. What differs from request to request is the path and up to
 /// `ClientRequest.slots` variable fields.
 public final class RequestTemplate: Sendable {
-    /// How a field's value relates to the peer's compression table.
+    /// Whether a header field may be stored in HPACK's dynamic table.
     public enum Indexing: Sendable, Hashable {
         /// The value repeats: it may enter the table, and later requests send one or two bytes.
         case table
@@ -33,7 +33,7 @@ public final class RequestTemplate: Sendable {
         }
     }
 
-    /// A field with one value, ready for the encoder.
+    /// A header field whose value is the same in every request, as bytes for `HeaderEncoder`.
     struct Fixed {
         let name: [UInt8]
         let value: [UInt8]
@@ -46,7 +46,7 @@ public final class RequestTemplate: Sendable {
         let indexing: Indexing
     }
 
-    /// `:method`, `:scheme`, `:authority`: what stands in front of the path.
+    /// The `:method`, `:scheme` and `:authority` fields, which are sent before `:path`.
     let pseudo: [Fixed]
     let fixed: [Fixed]
     let variable: [Variable]
@@ -56,9 +56,8 @@ public final class RequestTemplate: Sendable {
     /// Most bytes of all fixed names and values together.
     public static let maxFixedBytes = 4_096
 
-    /// Lays out `method`, `https`, `authority` and `fields`, of which at most `ClientRequest.slots` may be variable;
-    /// they get the slots 0, 1, … in their order. Traps beyond `maxFields` or `maxFixedBytes`: those are the program's
-    /// own constants.
+    /// Creates a template for HTTPS requests. At most `ClientRequest.slots` of `fields` may be variable; they are
+    /// numbered 0, 1, … in order. Traps if `maxFields` or `maxFixedBytes` is exceeded, which is a programming error.
     public init(method: String, authority: String, fields: [Field]) {
         let values = fields.filter { $0.value != nil }
         pseudo = [
@@ -75,7 +74,7 @@ public final class RequestTemplate: Sendable {
         precondition(bytes <= Self.maxFixedBytes, "fixed fields too long")
     }
 
-    /// The slot of the variable field `name`, or nil.
+    /// The `ClientRequest` subscript of the variable field `name`, or nil if the template has no such field.
     public func slot(_ name: String) -> Int? { variable.firstIndex { $0.name == Array(name.utf8) } }
 }
 
@@ -87,8 +86,8 @@ extension RequestTemplate.Fixed {
     }
 }
 
-/// The never-indexed representation of a field, Huffman-coded by nghttp2: once per template instead of once per
-/// request.
+/// Encodes a header field as an HPACK "never indexed" literal, using nghttp2's Huffman coder. It runs once per
+/// template, not per request.
 private func neverIndexedLiteral(_ name: [UInt8], _ value: [UInt8]) -> [UInt8] {
     var deflater: OpaquePointer?
     guard nghttp2_hd_deflate_new(&deflater, 4_096) == 0, let deflater else { preconditionFailure("out of memory") }

@@ -3,14 +3,14 @@ public struct ErrorCode: RawRepresentable, Hashable, Sendable, CustomStringConve
     /// The number on the wire.
     public let rawValue: UInt32
 
-    /// Any number is allowed; unknown ones are kept.
+    /// Wraps any number, including codes that RFC 9113 does not define.
     public init(rawValue: UInt32) { self.rawValue = rawValue }
 
     /// Not an error.
     public static let noError = ErrorCode(rawValue: 0)
-    /// The peer saw a violation.
+    /// The endpoint detected a violation of the HTTP/2 protocol.
     public static let protocolError = ErrorCode(rawValue: 1)
-    /// The peer failed.
+    /// The endpoint had an unexpected internal error.
     public static let internalError = ErrorCode(rawValue: 2)
     /// Flow control was violated.
     public static let flowControlError = ErrorCode(rawValue: 3)
@@ -20,13 +20,13 @@ public struct ErrorCode: RawRepresentable, Hashable, Sendable, CustomStringConve
     public static let streamClosed = ErrorCode(rawValue: 5)
     /// A frame had an invalid size.
     public static let frameSizeError = ErrorCode(rawValue: 6)
-    /// The request was not looked at and may be sent again.
+    /// The stream was refused before any processing, so the request may be sent again.
     public static let refusedStream = ErrorCode(rawValue: 7)
     /// The stream is no longer wanted.
     public static let cancel = ErrorCode(rawValue: 8)
     /// The header compression state can no longer be kept in sync.
     public static let compressionError = ErrorCode(rawValue: 9)
-    /// A tunnel was closed.
+    /// The connection behind a CONNECT request was reset or closed abnormally.
     public static let connectError = ErrorCode(rawValue: 10)
     /// The peer considers the load excessive.
     public static let enhanceYourCalm = ErrorCode(rawValue: 11)

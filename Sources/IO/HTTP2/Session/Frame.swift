@@ -1,6 +1,6 @@
 internal import CNGHTTP2
 
-/// nghttp2's constants with the types its functions take.
+/// nghttp2's frame type constants, converted to the `UInt8` that frame headers use.
 package enum FrameType {
     package static let data = UInt8(NGHTTP2_DATA.rawValue)
     package static let headers = UInt8(NGHTTP2_HEADERS.rawValue)
@@ -22,7 +22,7 @@ enum FieldFlag {
 
 package func nghttp2Text(_ code: Int) -> String { String(cString: nghttp2_strerror(Int32(truncatingIfNeeded: code))) }
 
-/// A decimal status; nil unless it is three digits.
+/// Parses the value of a `:status` field. Returns nil unless it is exactly three digits.
 func parseStatus(_ text: UnsafeBufferPointer<UInt8>) -> Int32? {
     guard text.count == 3 else { return nil }
     var value: Int32 = 0

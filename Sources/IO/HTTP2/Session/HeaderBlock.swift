@@ -7,7 +7,7 @@ public struct HeaderBlock: Sendable, Hashable {
     /// How many fields there are.
     public private(set) var count = 0
 
-    /// No fields.
+    /// Creates an empty block.
     public init() {}
 
     /// Adds a field; `name` must be lower-case. Fields longer than 65,535 bytes are left out.
@@ -74,7 +74,7 @@ public struct HeaderBlock: Sendable, Hashable {
         return ((index + 4)..<nameEnd, nameEnd..<(nameEnd + (Int(bytes[index + 2]) << 8 | Int(bytes[index + 3]))))
     }
 
-    /// Calls `body` with a walk over the fields, whose pointers hold until it returns.
+    /// Calls `body` with an iterator over the fields. The pointers that it yields are valid only until `body` returns.
     package func withAll<Result>(_ body: (inout Walk) -> Result) -> Result {
         bytes.withUnsafeBufferPointer { bytes in
             var walk = Walk(block: self, bytes: bytes)

@@ -1,8 +1,9 @@
-/// The states of streams, at stable indexes that are reused through a free list. nghttp2 keeps each stream's index.
+/// Holds one `Slot` of state per open HTTP/2 stream. A slot keeps its index, which nghttp2 stores with the stream, and
+/// is reused through a free list.
 ///
 /// The table grows by doubling up to `limit`, which therefore bounds the open streams.
 public struct SlotTable<Slot> {
-    /// The states by number. The pointer is valid until the next `take`.
+    /// All slots, free or taken, by index. The pointer is valid until the next `take`.
     public private(set) var slots: UnsafeMutablePointer<Slot>
     private(set) var capacity: Int
     private var free: [Int32]
@@ -21,13 +22,13 @@ public struct SlotTable<Slot> {
 
     var isEmpty: Bool { free.count == capacity }
 
-    /// A free slot's number, or nil when `limit` slots are taken.
+    /// Reserves a free slot and returns its index, or nil when `limit` slots are taken.
     public mutating func take() -> Int? {
         if free.isEmpty { grow() }
         return free.popLast().map { Int($0) }
     }
 
-    /// Gives a taken number back.
+    /// Frees the slot at `index`, which `take` returned, for reuse.
     public mutating func release(_ index: Int) { free.append(Int32(index)) }
 
     private mutating func grow() {
@@ -49,7 +50,7 @@ public struct SlotTable<Slot> {
     }
 }
 
-/// What nghttp2 keeps as a stream's user data: the slot's number plus one, as a pointer that is never followed.
+/// Encodes a `SlotTable` index as nghttp2's stream user data: the index plus one, as a pointer never dereferenced.
 @inline(__always)
 package func streamData(_ index: Int) -> UnsafeMutableRawPointer? { UnsafeMutableRawPointer(bitPattern: index + 1) }
 

@@ -12,7 +12,7 @@ func trust(_ source: PEM, in context: OpaquePointer) throws(Fault) {
     }
 }
 
-/// Sets certificate, chain and key, and checks that they belong together.
+/// Installs the certificate, its chain and its private key in an `SSL_CTX`, and checks that the key matches.
 package func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
     let chain = try readCertificates(credentials.certificate)
     guard SSL_CTX_use_certificate(context, chain[0]) == 1 else {
@@ -40,7 +40,7 @@ private func readCertificates(_ source: PEM) throws(Fault) -> [OpaquePointer] {
         return certificates
     }
     guard !certificates.isEmpty else { throw Fault(.tlsSettings, "no certificate in PEM form", at: source.place) }
-    // The end of the text is reported as an error too.
+    // OpenSSL has queued an error for reaching the end of the PEM text, which is expected here.
     ERR_clear_error()
     return certificates
 }

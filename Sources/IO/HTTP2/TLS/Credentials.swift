@@ -1,11 +1,11 @@
 /// PEM text, from a file or held in memory.
 public enum PEM: Sendable, Hashable {
-    /// A file, read when the context is made.
+    /// The path of a PEM file, which is read when the TLS context is created.
     case file(String)
     /// The text itself.
     case bytes([UInt8])
 
-    /// Where it comes from, for messages; never the content.
+    /// The file's path, for error messages. Empty for text in memory, whose content must not be shown.
     var place: String {
         switch self {
         case .file(let path): path

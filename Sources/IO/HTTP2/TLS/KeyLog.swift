@@ -13,7 +13,8 @@ final class KeyLog: Sendable {
 
     deinit { close(descriptor) }
 
-    /// The context's owner keeps the log alive as long as the context.
+    /// Makes an `SSL_CTX` write its session secrets to this log. The caller must keep the log alive as long as
+    /// `context`.
     func attach(to context: OpaquePointer) {
         SSL_CTX_set_ex_data(context, 0, Unmanaged.passUnretained(self).toOpaque())
         SSL_CTX_set_keylog_callback(context, writeKeyLogLine)

@@ -5,7 +5,7 @@ internal import COpenSSL
 /// Many TLS records leave with one write(2), which is what makes small requests cheap.
 struct OutputBuffer {
     static let capacity = 128 * 1024
-    /// Most that one TLS record takes here: 16 KiB of plaintext and its frame, rounded up.
+    /// An upper bound on the size of one encrypted TLS record: 16 KiB of plaintext plus overhead.
     static let record = 16_384 + 512
 
     let bytes: UnsafeMutableRawPointer
@@ -17,7 +17,7 @@ struct OutputBuffer {
     var count: Int { end - start }
     var room: Int { Self.capacity - end }
 
-    /// Adds bytes that bypass TLS.
+    /// Appends unencrypted bytes, such as the CONNECT request to a proxy.
     mutating func append(_ plain: [UInt8]) {
         precondition(plain.count <= room)
         (bytes + end).copyMemory(from: plain, byteCount: plain.count)
@@ -41,7 +41,7 @@ func makeOutput(_ buffer: UnsafeMutablePointer<OutputBuffer>) -> OpaquePointer? 
     return output
 }
 
-// A table of functions that is never changed once made.
+// The OpenSSL `BIO_METHOD` that writes into an `OutputBuffer`. It never changes after it is created.
 nonisolated(unsafe) private let outputMethod: OpaquePointer? = {  // written once, before its first use
     let method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "carillon output")
     BIO_meth_set_write(method, writeOutput)

@@ -20,24 +20,26 @@ package final class TLSChannel {
     private(set) var phase: Phase
     /// Whether the TCP connection was ever established.
     private(set) var isHeard: Bool
-    /// Write readiness should be waited for: the socket was full, or the connection is being opened.
+    /// Whether the caller should poll for writing, because the socket's buffer was full or TCP is still connecting.
     package private(set) var isBlocked: Bool
-    /// Plaintext bytes staged since the start.
+    /// The total number of plaintext bytes passed to `stage` on this connection.
     private(set) var staged: UInt64 = 0
-    /// Plaintext bytes that may have left the process: all that were encrypted when the kernel last took bytes.
+    /// An upper bound on the plaintext bytes that have left the process: the value of `encrypted` when the kernel last
+    /// accepted data.
     private(set) var bytesWritten: UInt64 = 0
 
     private let acceptsMissingALPN: Bool
     private let ssl: OpaquePointer
     private let output: UnsafeMutablePointer<OutputBuffer>
     private let staging: UnsafeMutablePointer<UInt8>
-    /// The CONNECT exchange that precedes the handshake.
+    /// The CONNECT exchange with a proxy, which precedes the TLS handshake. Nil without a proxy, or once it is done.
     private var tunnel: ProxyTunnel?
     private var stagedCount = 0
     private var encrypted: UInt64 = 0
     package static let recordSize = 16_384
 
-    /// Takes over `descriptor`. `serverName` is given by clients; the certificate must be for it.
+    /// Takes ownership of `descriptor`. A client passes the `serverName` that the peer's certificate must match, and a
+    /// server passes nil.
     init(
         _ context: OpaquePointer, descriptor: Int32, place: String, serverName: String?, phase: Phase,
         acceptsMissingALPN: Bool = false, tunnel: ProxyTunnel? = nil
@@ -82,7 +84,8 @@ package final class TLSChannel {
         CLinux.close(descriptor)
     }
 
-    /// Names and addresses are checked differently, and addresses are not sent as SNI (RFC 6066 3).
+    /// Requires the server's certificate to match `serverName`, a DNS name or an IP address. Only a DNS name is also
+    /// sent as SNI (RFC 6066 3).
     private func expect(_ serverName: String) throws(Fault) {
         let parameters = SSL_get0_param(ssl)
         if X509_VERIFY_PARAM_set1_ip_asc(parameters, serverName) == 1 { return }
@@ -150,7 +153,7 @@ package final class TLSChannel {
             return false
         case SSL_ERROR_SSL:
             let fault = handshakeFault(ssl, at: place)
-            // The alert that tells the peer why is already in the buffer.
+            // Send the TLS alert that OpenSSL has already buffered, which tells the peer why the handshake failed.
             try? send()
             throw fault
         default:
@@ -195,7 +198,7 @@ package final class TLSChannel {
 
     package enum Read { case bytes(Int), nothing, end }
 
-    /// Reads what is there into `buffer`, at most one TLS record.
+    /// Decrypts received bytes into `buffer`, at most one TLS record, without blocking.
     package func read(into buffer: UnsafeMutableRawBufferPointer) throws(Fault) -> Read {
         ERR_clear_error()
         let count = SSL_read(ssl, buffer.baseAddress, Int32(buffer.count))
@@ -221,10 +224,11 @@ package final class TLSChannel {
 
     // MARK: Writing
 
-    /// Whether one more HTTP/2 frame surely fits.
+    /// Whether the output buffer is sure to have room for one more HTTP/2 frame.
     package var hasRoom: Bool { output.pointee.room >= 2 * OutputBuffer.record }
 
-    /// Adds plaintext; full records are encrypted. Call only while `hasRoom`, with at most one frame.
+    /// Queues plaintext for sending, and encrypts each TLS record that it fills. Call it only while `hasRoom` is true,
+    /// and with at most one HTTP/2 frame.
     package func stage(_ bytes: UnsafePointer<UInt8>, _ count: Int) throws(Fault) {
         var rest = count
         var from = bytes
@@ -313,13 +317,14 @@ private func cutSocket(_ descriptor: Int32) {
     }
 }
 
-/// Whether closing the descriptor discards what the kernel has not delivered; also when the process is killed.
+/// Sets SO_LINGER. With `discards`, closing the socket resets the connection and drops undelivered data, even when the
+/// process is killed.
 func setLinger(_ descriptor: Int32, discards: Bool) {
     var option = linger(l_onoff: discards ? 1 : 0, l_linger: 0)
     setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &option, socklen_t(MemoryLayout<linger>.size))
 }
 
-/// What was agreed in the handshake.
+/// The parameters negotiated in a TLS handshake.
 public struct ConnectionInfo: Sendable, Hashable {
     /// For example `TLSv1.3`.
     public let tlsVersion: String

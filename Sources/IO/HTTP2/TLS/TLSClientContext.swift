@@ -53,7 +53,7 @@ public final class TLSClientContext: Sendable {
     deinit { SSL_CTX_free(context) }
 }
 
-/// Creates a context with the settings that clients and servers share.
+/// Creates an `SSL_CTX` with the settings that clients and servers share, such as TLS 1.2 as the minimum version.
 package func makeContext(_ method: OpaquePointer?) throws(Fault) -> OpaquePointer {
     ERR_clear_error()
     guard let context = SSL_CTX_new(method), crl_ssl_ctx_require_tls12(context) == 1 else {

@@ -9,7 +9,8 @@ package func tlsErrorText() -> String {
     return ERR_reason_error_string(code).map { String(cString: $0) } ?? "error \(code)"
 }
 
-/// Why a handshake ended, as one of the codes a person can act on.
+/// Converts the OpenSSL error of a failed handshake into a `Fault` whose code names the cause, such as an unknown
+/// certificate authority.
 func handshakeFault(_ ssl: OpaquePointer, at place: String) -> Fault {
     let verification = SSL_get_verify_result(ssl)
     let error = ERR_peek_error()
@@ -35,7 +36,8 @@ private func verificationCode(_ result: Int32) -> Code {
     }
 }
 
-/// OpenSSL gives a received alert the reason 1000 + its number (RFC 8446 6).
+/// Maps an OpenSSL reason code to our error code. For a TLS alert from the peer, the reason is 1000 plus the alert's
+/// number (RFC 8446 6).
 private func alertCode(_ reason: Int32) -> Code {
     switch reason - 1000 {
     case 120: .noHTTP2

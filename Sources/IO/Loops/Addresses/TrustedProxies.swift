@@ -2,7 +2,7 @@
 package struct TrustedProxies: Sendable {
     private let ranges: [IPRange]
 
-    /// Takes addresses and CIDR ranges; nil if no proxy is trusted.
+    /// Parses IP addresses and CIDR ranges, skipping invalid entries. Returns nil if no valid one is left.
     package init?(_ entries: [String]) {
         ranges = entries.compactMap { IPRange($0) }
         if ranges.isEmpty { return nil }
@@ -11,8 +11,9 @@ package struct TrustedProxies: Sendable {
     /// Whether `peer` is the address of a trusted proxy.
     package func trusts(_ peer: String) -> Bool { IPAddress(peer).map(contains) ?? false }
 
-    /// The client in a header that a trusted proxy sent: the rightmost address that is not a trusted proxy. Entries
-    /// further left come from the client, so the search also ends at an unreadable one.
+    /// Returns the client's address from the `X-Forwarded-For` header of a trusted proxy: the rightmost entry that is
+    /// not itself a trusted proxy, since entries further left can be forged. If the entries run out or one is
+    /// unreadable, it returns the last proxy read, or nil if there was none.
     package func client(forwardedFor header: String) -> String? {
         var rest: Substring = header[...]
         var client: IPAddress?

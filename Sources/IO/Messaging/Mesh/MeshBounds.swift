@@ -1,5 +1,5 @@
-/// Limits the memory that peers' connections may occupy in this node. It only decides which connections to cut, and
-/// uses neither sockets nor clocks.
+/// Limits the memory that peers' incoming connections may occupy in this node. It only decides which connections to
+/// close ("cut"), and uses neither sockets nor clocks.
 ///
 /// Honest nodes wait for each other's responses, so little of their data is ever unread. An attacker with a node's key
 /// need not wait.
@@ -10,13 +10,14 @@ struct MeshBounds {
         case withdrawn
         /// The peer has more unread bytes queued here than an honest node would send.
         case waitingBytes = "waiting_bytes"
-        /// The peer has more connections than any node makes.
+        /// The peer has more than `MeshBounds.connectionsMax` connections to this node.
         case connections
-        /// The connection has sent more bytes than the longest message has, without completing one.
+        /// The connection has sent more than `MeshBounds.unheardBytesMax` without completing its first message.
         case hostile
     }
 
-    /// A connection to cut. `name` is the peer's name, or empty if no message has arrived from it.
+    /// A connection to close. `name` is the peer's name, its descriptor number if peers have no names, or empty if no
+    /// message has arrived on it.
     struct Cut: Equatable {
         let descriptor: Int32
         let name: String
@@ -25,14 +26,16 @@ struct MeshBounds {
 
     /// Most bytes that a connection may send without completing its first message. The longest message has 4 MiB.
     static let unheardBytesMax = 2 * MeshPort.messageBytesMax
-    /// Most connections per node that have delivered a message. An honest node has one, but connections lost in the
-    /// network take some seconds to be noticed. Silent connections are limited in the handshake instead.
+    /// The most connections that one peer may have, counting only those that have delivered a message. An honest peer
+    /// has one, but a lost connection takes some seconds to be noticed. Silent connections are limited in the handshake
+    /// instead.
     static let connectionsMax = 16
 
-    /// Most unread bytes per node.
+    /// The most unread bytes that one peer may have queued here, over all its connections.
     let waitingBytesMax: Int
 
-    /// Returns the connections to cut. `name` maps a user ID to its node, or to nil if the certificate was revoked.
+    /// Returns the connections to close. `name` maps a connection's ZAP user ID to the name of its node, or to nil if
+    /// the certificate was revoked.
     func excess(_ loads: [ProducerPort.Load], name: (String) -> String?) -> [Cut] {
         var cuts: [Cut] = []
         var heard: [String: [ProducerPort.Load]] = [:]
@@ -56,7 +59,8 @@ struct MeshBounds {
         return cuts
     }
 
-    /// Chooses the oldest connections above `connectionsMax`, and then the largest ones until the unread bytes fit.
+    /// Chooses which of one peer's connections to close: the oldest until `connectionsMax` remain, and then those with
+    /// the most unread bytes until the rest fit in `waitingBytesMax`.
     private func excess(_ loads: [ProducerPort.Load], of account: String) -> [Cut] {
         let sorted = loads.sorted { ($0.acceptedAt, $0.descriptor) < ($1.acceptedAt, $1.descriptor) }
         let old = sorted.prefix(max(0, loads.count - Self.connectionsMax))

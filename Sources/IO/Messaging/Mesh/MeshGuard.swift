@@ -1,18 +1,19 @@
 /// Identifies and authorizes the sender of each mesh message. Every message is checked, because removing a certificate
 /// does not close the connections that were opened with it.
 struct MeshGuard {
-    /// The most senders that are cached. When the cache is full, it is emptied.
+    /// The most user IDs that `names` caches. When the cache is full, it is emptied.
     private static let sendersMax = 4096
 
     private let allowList: AllowList?
     private let sharedName: String?
     private var snapshot = AllowList.Snapshot()
     private var names: [String: String?] = [:]
-    /// The key with which each node last authenticated here. A node uses the same key for listening.
+    /// The public key with which each node last authenticated here, by node name. A node listens with that key too.
     private var proven: [String: PublicKey] = [:]
     private var hasNewProof = false
 
-    /// With a nil list, every sender is accepted and has an empty name. A sender with the shared key has one too.
+    /// If `allowList` is nil, every sender is accepted, with an empty name. `sharedName` names a certificate that all
+    /// nodes share; a sender that uses it also gets an empty name.
     init(_ allowList: AllowList?, sharedName: String? = nil) {
         self.allowList = allowList
         self.sharedName = sharedName
@@ -30,7 +31,8 @@ struct MeshGuard {
         return true
     }
 
-    /// The name in a connection's certificate, or nil if that is not a node's certificate or is no longer allowed.
+    /// Returns the node name for a connection's ZAP user ID, or nil if its certificate is not a node's or was revoked.
+    /// The name is empty without an allow-list, and for the certificate that all nodes share.
     mutating func name(of userID: String) -> String? {
         guard allowList != nil else { return "" }
         if let known = names[userID] { return known }
@@ -49,7 +51,8 @@ struct MeshGuard {
         hasNewProof = true
     }
 
-    /// The public keys of the node `name`, the likeliest first: two while its key is changed.
+    /// The public keys of the node `name`, of which there are two during a key rotation. The one with which it last
+    /// authenticated comes first.
     func keys(of name: String) -> [PublicKey] {
         let keys = snapshot.certificates(of: sharedName ?? name).filter { $0.role == .node }.map(\.publicKey)
         guard let last = proven[name], keys.contains(last) else { return keys }

@@ -15,20 +15,21 @@
 /// - The link neither dials nor resolves. It returns a `Step`, which `MeshPort` carries out.
 /// - `look` never redials a reachable link, because a new dial drops the queued messages.
 final class MeshLink {
-    /// How long a link may be unreachable before it is dialled anew, at first; doubles up to `redialMillisecondsMax`.
+    /// How long a link may be unreachable before its first redial. The delay doubles up to `redialMillisecondsMax`.
     static let redialMilliseconds: Int64 = 3000
     static let redialMillisecondsMax: Int64 = 24_000
-    /// The redial delay while messages arrive from the peer, which suggests that it has moved or now accepts our key.
-    /// This delay also doubles, because redialling aborts a handshake, and distant handshakes take seconds.
+    /// The shorter first redial delay that applies while the unreachable peer's own messages arrive here, which
+    /// suggests that it has moved or now accepts our key. It also doubles, because a redial aborts a handshake that may
+    /// take seconds.
     static let redialHeardMilliseconds: Int64 = 1000
     static let redialHeardMillisecondsMax: Int64 = 4000
-    /// How long each of several addresses is tried: enough for four round trips and a slow machine.
+    /// The least time that one address and key is tried before the next: enough for four round trips on a slow machine.
     static let tryMilliseconds: Int64 = 1500
     /// The interval between DNS look-ups for an unreachable peer.
     static let askMilliseconds: Int64 = 2000
     /// How long a look-up may take before the name server counts as unresponsive.
     static let silentMilliseconds: Int64 = 3000
-    /// Most earlier addresses that are kept when a peer whose name does not resolve connects from a new one.
+    /// How many earlier addresses are kept when a peer whose host name does not resolve connects from a new address.
     private static let formerAddressesMax: Int = 4
     /// Most unexpected incoming messages that one call of `look` discards.
     static let dropsMax = 10_000
@@ -39,7 +40,7 @@ final class MeshLink {
         let key: PublicKey?
     }
 
-    /// What is to be done about a link.
+    /// The action that `MeshPort` should take next for a link.
     enum Step: Equatable {
         case nothing
         case dial(Way)
@@ -51,11 +52,11 @@ final class MeshLink {
     let plane: MeshPlane
     /// The endpoint that the peer advertises.
     let endpoint: TCPEndpoint
-    /// The advertised endpoint, unparsed.
+    /// The peer's advertised `endpoint`, as the text from which it was parsed.
     let text: String
-    /// The peer's keys, the likeliest first; empty without encryption.
+    /// The public keys with which the peer may be listening, the likeliest first. Empty without encryption.
     private var keys: [PublicKey]
-    /// The key that the last dial used.
+    /// The peer's public key that the last dial expected. Nil before the first dial, or without encryption.
     private var dialledKey: PublicKey?
     private let bytesMax: Int
     private var unwanted = Multipart()
@@ -65,10 +66,10 @@ final class MeshLink {
     private(set) var isResolving = false
     /// The last look-up returned no address.
     private var hasNoAddress = false
-    /// The name's last addresses, and those of them that are still to be tried.
+    /// The peer's last known addresses. `candidates` holds the pairs of address and key that are still to be dialled.
     private var addresses: [TCPEndpoint] = []
     private var candidates: ArraySlice<Way> = []
-    /// Dial after the next look-up, even if the addresses have not changed.
+    /// Whether to dial after the next DNS look-up, even if the addresses have not changed.
     private var mustDial = false
     private var triedAt: Int64
     private var askedAt: Int64
@@ -92,7 +93,7 @@ final class MeshLink {
         guard let socket else { return .unreachable }
         let result = socket.send(bytes, partBytes: MeshPort.partBytes, in: flight, bytesMax: bytesMax)
         if result == .sent { isReachable = true }
-        // A full queue and a missing connection are the same error to libzmq.
+        // libzmq reports a full queue and a missing connection as the same error. Frames in flight mean a full queue.
         return result == .unreachable && flight.load.frames > 0 ? .full : result
     }
 
@@ -113,14 +114,16 @@ final class MeshLink {
 
     // MARK: Finding the peer
 
-    /// Returns the first step of a new dial, even if the link is connected.
+    /// Begins a new connection attempt, even if the link is connected. Returns `dial` for a numeric endpoint, and `ask`
+    /// for a host name.
     func start() -> Step {
         guard !endpoint.isNumeric else { return dial([endpoint]) }
         mustDial = true
         return .ask
     }
 
-    /// Dials the first pair of address and key, and keeps the other pairs as candidates.
+    /// Pairs each address with each of the peer's keys. Returns a step to dial the first pair, and keeps the rest in
+    /// `candidates`.
     private func dial(_ addresses: [TCPEndpoint]) -> Step {
         let ways = addresses.flatMap { address in
             keys.isEmpty ? [Way(address: address, key: nil)] : keys.map { Way(address: address, key: $0) }
@@ -129,8 +132,8 @@ final class MeshLink {
         return .dial(ways[0])
     }
 
-    /// Updates the peer's keys and returns the next step, or nil if the key that the link was dialled with is no longer
-    /// among them.
+    /// Replaces the peer's public keys, and returns the next step. Returns nil, changing nothing, if `keys` lacks the
+    /// key that the link was dialled with.
     func take(_ keys: [PublicKey]) -> Step? {
         guard keys != self.keys else { return .nothing }
         if let dialledKey, !keys.contains(dialledKey) { return nil }
@@ -193,14 +196,14 @@ final class MeshLink {
         return dial(addresses)
     }
 
-    /// Records that a look-up has started.
+    /// Records that a DNS look-up of the peer's host name has started.
     func asked(now: Int64) {
         isResolving = true
         askedAt = now
     }
 
-    /// Takes the result of a look-up, which may be empty, and returns the next step. `source` is the address from
-    /// which the peer last connected; it is tried along with those from DNS.
+    /// Takes the addresses that a DNS look-up found, possibly none, and returns the next step. `source` is the address
+    /// from which the peer last connected; it is tried along with those from DNS.
     func resolved(_ found: [TCPEndpoint], source: String? = nil, now: Int64) -> Step {
         isResolving = false
         askedAt = now

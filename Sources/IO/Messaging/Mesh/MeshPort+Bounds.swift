@@ -4,15 +4,16 @@ import Loops
 /// Enforces limits that libzmq lacks: it bounds neither the frames of a message nor the number of queued messages, and
 /// does not close connections whose certificate was revoked.
 extension MeshPort {
-    /// The interval between checks of what is queued in libzmq.
+    /// The interval at which `keepBounds` checks how much each connection has queued in libzmq.
     private static let boundsMilliseconds: Int64 = 100
 
-    /// Counts the message in the buffer as read. A connection's first message also identifies its peer.
+    /// Adds the message that the plane has just received to its connection's count of bytes read. A connection's first
+    /// message also identifies its peer.
     func countForItsConnection(_ plane: MeshPlane) {
         let inlet = self[plane]
         let message = inlet.buffer
         guard !inlet.connections.read(message.connection, bytes: message.wireBytes) else { return }
-        // The monitor reports a connection before its first message arrives.
+        // Read the monitor first, because its `accepted` event for this connection precedes the first message.
         readMonitor(plane)
         inlet.connections.heard(message.connection, of: message.userID, as: [], on: message.descriptor)
         noteSource(of: message)

@@ -3,12 +3,12 @@ import Loops
 
 /// Connects to peers, and reconnects when their addresses or keys change.
 extension MeshPort {
-    /// How often `maintain` looks at the connections.
+    /// The interval at which `maintain` checks each peer's links and redials unreachable ones.
     private static let lookMilliseconds: Int64 = 500
 
-    /// Sets where a peer listens. A nil endpoint means that the plane is not known yet or no longer wanted. Only a new
-    /// address or key causes a new connection, and none is made until the peer's certificate is known. `certificate` is
-    /// the name in that certificate, if it differs from `peer`.
+    /// Sets the endpoints at which `peer` listens on the control and data planes; nil drops that plane's link. Only a
+    /// new address or key causes a new connection, and none is made until the peer's certificate is known.
+    /// `certificate` is the name in that certificate, if it differs from `peer`.
     ///
     /// Returns at once. Throws if an endpoint is invalid or there are too many peers.
     public func connect(
@@ -28,14 +28,14 @@ extension MeshPort {
         for plane in MeshPlane.allCases { try update(peer, entry, plane, now) }
     }
 
-    /// Forgets a peer and drops what waits for it.
+    /// Closes the links to a peer, drops the messages queued for it, and forgets it.
     public func disconnect(_ peer: String) {
         guard let entry = peers.removeValue(forKey: peer) else { return }
         for plane in MeshPlane.allCases { drop(entry, plane) }
     }
 
     /// Redials a peer that has restarted: its host name may have a new address, and a connection to the old one looks
-    /// healthy for seconds. Does nothing for a peer with a numeric address, unless that is a load balancer's.
+    /// healthy for seconds. A numeric address is redialled only if `isBalanced` says that it is a load balancer's.
     public func dialAgain(_ peer: String, isBalanced: Bool = false, now: Int64) {
         guard let entry = peers[peer] else { return }
         for plane in MeshPlane.allCases {
@@ -95,8 +95,9 @@ extension MeshPort {
         entry[plane] = nil
     }
 
-    /// Remembers where a peer connects from, because DNS may still have its previous address. Behind NAT that address
-    /// can lead to another node, so it is used only if the peer has its own key, which the handshake checks.
+    /// Records in `sources` the IP address from which the sender of `message` connected, because DNS may still have its
+    /// previous one. Behind NAT that address can lead to another node, so it is recorded only for a peer with a key of
+    /// its own, which the handshake checks.
     func noteSource(of message: Multipart) {
         guard let name = senders.name(of: message.userID), !name.isEmpty else { return }
         sources[name] = PeerAddress(message.descriptor)?.host
@@ -125,7 +126,8 @@ extension MeshPort {
     }
 
     private func takeResponses(_ now: Int64) {
-        // The resolver may signal after its result was taken. Unless cleared, that signal would end every wait.
+        // `wakeup` is cleared even when no look-up is pending. The resolver may signal after its result was taken, and
+        // an uncleared signal would end every wait at once.
         guard hasAskedResolver else { return }
         resolver.wakeup.clear()
         resolver.take(into: &answers)
@@ -143,8 +145,8 @@ extension MeshPort {
     private func dial(_ link: MeshLink, _ way: MeshLink.Way, _ now: Int64) throws(Fault) {
         var options = Self.options(link.plane, settings)
         options.isWriteOnly = true
-        // libzmq aborts if a connection fails in the very moment in which it drops a half-sent message. Links are
-        // often closed because the peer is going away, so the two moments are kept apart.
+        // libzmq aborts if a connection fails just as it drops a half-sent message. Links are often closed because the
+        // peer is going away, so a short linger keeps those two events apart.
         options.lingerMilliseconds = 100
         if let security = settings.security, let key = way.key {
             options.security = .client(certificate: security.certificate, serverKey: key)

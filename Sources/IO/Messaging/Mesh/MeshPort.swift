@@ -26,7 +26,7 @@ public final class MeshPort {
 
     /// The result of a send.
     public enum SendResult: Sendable, Equatable {
-        /// libzmq has it; it may still be lost with the connection.
+        /// libzmq has queued the message. It may still be lost if the connection fails.
         case sent
         /// The peer's send queue is full.
         case full
@@ -40,7 +40,7 @@ public final class MeshPort {
     public struct Message: Sendable {
         /// The message's bytes, in one piece.
         public let bytes: [UInt8]
-        /// Name in the certificate of the connection; empty without encryption or with the shared key.
+        /// The name in the sender's certificate. Empty without encryption, or if all nodes share one certificate.
         public let name: String
     }
 
@@ -48,7 +48,7 @@ public final class MeshPort {
         var control: MeshLink?
         var data: MeshLink?
         var endpoints: [MeshPlane: String] = [:]
-        /// The name in its certificate.
+        /// The name in the peer's certificate, under which its public keys are looked up.
         let certificate: String
         var isHeard = false
 
@@ -60,9 +60,9 @@ public final class MeshPort {
         }
     }
 
-    /// The socket on which one plane listens.
+    /// The listening socket of one plane, with its connections and counters.
     ///
-    /// It is no ROUTER, because a ROUTER keeps a routing identity for each peer, and libzmq 4.3 mishandles two
+    /// It is a DEALER, because a ROUTER keeps a routing identity for each peer, and libzmq 4.3 mishandles two
     /// connections with the same one: it either never reads the new one, or stops reading the old one and aborts at
     /// that connection's next heartbeat. A node that wakes from a pause finds such pairs from every peer.
     final class Inlet {
@@ -73,7 +73,7 @@ public final class MeshPort {
         var statistics = MeshStatistics()
         var handshakes: HandshakeWatch
         var connections = ConnectionTable()
-        /// Messages that were read, dropped ones included.
+        /// The total number of messages read from `socket`, including those that were then dropped.
         var taken: UInt64 = 0
 
         init(_ plane: MeshPlane, context: MessagingContext, settings: MeshSettings) throws(Fault) {
@@ -105,7 +105,8 @@ public final class MeshPort {
     var looksAt: Int64 = 0
     var boundsAt: Int64 = 0
 
-    /// Binds both planes. With security an `Authenticator` must already run in `context` that lets nodes in.
+    /// Binds the listening sockets of both planes. If `settings.security` is set, an `Authenticator` that admits node
+    /// certificates must already run in `context`.
     public init(context: MessagingContext, settings: MeshSettings) throws(Fault) {
         self.context = context
         self.settings = settings
@@ -136,10 +137,10 @@ public final class MeshPort {
 
     subscript(plane: MeshPlane) -> Inlet { plane == .control ? control : data }
 
-    /// Where a plane listens, with the port that was chosen.
+    /// The endpoint on which a plane listens, with the actual port if port 0 was configured.
     public func endpoint(_ plane: MeshPlane) -> String { self[plane].endpoint }
 
-    /// What has happened on a plane so far.
+    /// The cumulative message and connection counters of a plane.
     public func statistics(_ plane: MeshPlane) -> MeshStatistics {
         readMonitor(plane)
         return self[plane].statistics
@@ -156,7 +157,7 @@ public final class MeshPort {
 
     // MARK: Sending
 
-    /// Sends a control message to a peer, now or not at all.
+    /// Sends a message to a peer on the control plane. It never blocks: a message that cannot be queued is dropped.
     @discardableResult
     public func sendControl(_ bytes: [UInt8], to peer: String) -> SendResult { send(bytes, .control, to: peer) }
 
@@ -193,13 +194,14 @@ public final class MeshPort {
 
     // MARK: Receiving
 
-    /// Hands at most `budget` control messages to `body`; returns how many were taken, dropped ones included. Fewer
-    /// than `budget` means that nothing more waits.
+    /// Reads at most `budget` messages from the control plane, and passes the valid ones to `body`. Returns how many
+    /// were read, including dropped ones; fewer than `budget` means that none is left.
     public func receiveControl(budget: Int, _ body: (Message) -> Void) -> Int {
         receive(.control, budget: budget, body)
     }
 
-    /// The same for the data plane.
+    /// Reads at most `budget` messages from the data plane, and passes the valid ones to `body`. Returns how many were
+    /// read, including dropped ones; fewer than `budget` means that none is left.
     public func receiveData(budget: Int, _ body: (Message) -> Void) -> Int { receive(.data, budget: budget, body) }
 
     private func receive(_ plane: MeshPlane, budget: Int, _ body: (Message) -> Void) -> Int {

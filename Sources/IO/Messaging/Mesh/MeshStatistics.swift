@@ -12,13 +12,13 @@ public struct MeshStatistics: Sendable, Equatable {
     public var sent: UInt64 = 0
     /// The bytes of the sent messages.
     public var sentBytes: UInt64 = 0
-    /// Messages dropped because too much waits for the peer already.
+    /// Outgoing messages dropped because the peer's send queue was full.
     public var sendsFull: UInt64 = 0
     /// Messages dropped because the peer is not connected.
     public var sendsUnreachable: UInt64 = 0
     /// Messages dropped because the peer's endpoint is unknown or its certificate is missing.
     public var sendsUnknown: UInt64 = 0
-    /// Messages dropped for another reason.
+    /// Outgoing messages dropped because libzmq returned an unexpected error.
     public var sendsFailed: UInt64 = 0
     /// TCP connections accepted.
     public var accepted: UInt64 = 0
@@ -26,15 +26,16 @@ public struct MeshStatistics: Sendable, Equatable {
     public var handshakesSucceeded: UInt64 = 0
     /// Handshakes that broke off.
     public var handshakesFailed: UInt64 = 0
-    /// Handshakes refused because of the key.
+    /// Handshakes that `Authenticator` refused, because the peer's key is not allowed or has exceeded a limit.
     public var handshakesRefused: UInt64 = 0
-    /// Incoming connections that this node cut.
+    /// Incoming connections that this node closed because they exceeded `MeshBounds` or their key was revoked.
     public var cut: UInt64 = 0
     /// Connections of peers that ended.
     public var disconnected: UInt64 = 0
-    /// Sockets made to reach a peer: the first, and one more for each change of address or key and each long silence.
+    /// Outgoing sockets created: one for each link's first dial, and one for each redial after a change of address or
+    /// key, or while the peer is unreachable.
     public var dialled: UInt64 = 0
-    /// Endpoints or sockets that could not be used.
+    /// Dials that failed locally, because the peer's endpoint was invalid or no socket could be set up.
     public var dialsFailed: UInt64 = 0
     /// DNS look-ups that failed or returned no address.
     public var resolvesFailed: UInt64 = 0

@@ -10,8 +10,8 @@ public import Loops
 ///
 /// Threads: `ask` and `take` from one owner.
 public final class NameResolver: Sendable {
-    /// Finds the addresses of a host, numeric ones in the order in which they are to be tried; none when the name is
-    /// unknown. Throws when it cannot tell. May block. Called on any thread, also on several at a time.
+    /// Returns the IP addresses of a host in the order in which to try them, or none if the name is unknown. Throws if
+    /// the look-up fails. It may block, and may be called on several threads at once.
     public typealias LookUp = @Sendable (_ host: String) throws(Fault) -> [String]
 
     /// The result of one call of `ask`.
@@ -22,9 +22,9 @@ public final class NameResolver: Sendable {
         public let result: Result<[TCPEndpoint], Fault>
     }
 
-    /// Most look-ups at a time; further hosts wait for their turn.
+    /// The most look-ups that run at once, each on its own thread. Further hosts wait in a queue.
     static let threadsMax = 64
-    /// The most pending requests. Each link of the mesh has at most one.
+    /// The most calls of `ask` that may be pending. Each link of the mesh has at most one, and a peer has two links.
     private static let questionsMax = 2 * MeshPort.peersMax
     /// Most addresses of a name that are tried.
     private static let addressesMax = 16
@@ -36,7 +36,7 @@ public final class NameResolver: Sendable {
     /// The number of requests whose result has not been taken yet.
     private let pending: Lock<Int> = Lock(0)
 
-    /// Starts no thread yet: an owner whose endpoints are addresses needs none.
+    /// Creates a resolver that uses `lookUp`. Threads are started only when `ask` needs them.
     public init(_ lookUp: @escaping LookUp, wakeup: Wakeup = Wakeup()) {
         pool = LookupPool(
             threadName: "zmq-resolver", threadsMax: Self.threadsMax, waitersPerKeyMax: Self.questionsMax, wakeup: wakeup

@@ -4,7 +4,7 @@ import Codes
 /// Where a peer listens: `tcp://HOST:PORT`, the only transport of the mesh. Endpoints come from other nodes and must be
 /// validated, because libzmq would also connect to an `inproc://` endpoint in this process.
 public struct TCPEndpoint: Hashable, Sendable {
-    /// A name or an address, without brackets.
+    /// A host name or an IP address, without the brackets around an IPv6 address.
     public let host: String
     let port: UInt16
     /// Whether `host` is an address and needs no resolver.
@@ -26,7 +26,7 @@ public struct TCPEndpoint: Hashable, Sendable {
         self.init(host: host, port: port)
     }
 
-    /// Parses an endpoint that needs a look-up; nil if `text` has an address, another transport or another form.
+    /// Parses `tcp://HOST:PORT` where `HOST` is a DNS name. Returns nil if it is an IP address, or `text` is malformed.
     public init?(named text: String) {
         guard let endpoint = try? TCPEndpoint(text), !endpoint.isNumeric else { return nil }
         self = endpoint

@@ -1,12 +1,12 @@
 /// Estimates the bytes that libzmq buffers per connection: those the kernel has received, less those we have read.
 extension ConnectionTable {
-    /// The connections whose peers have not yet acknowledged all that was sent to them.
+    /// The descriptors of the connections whose peers have not yet acknowledged, in TCP, all bytes sent to them.
     var backedUp: [Int32] {
         open.filter { $0.value.sentBytes > Descriptor.bytes($0.key)?.confirmed ?? .max }.map(\.key)
     }
 
-    /// Returns the buffered bytes of every open connection, at one or two system calls each. `isEmpty` says that the
-    /// socket has just been drained; `messages` is the total number read from it.
+    /// Returns the buffered bytes of every open connection, which costs one or two system calls per connection.
+    /// `isEmpty` says that the socket has no message waiting; `messages` is the total number read from it.
     mutating func loads(isEmpty: Bool, messages: UInt64) -> [ProducerPort.Load] {
         open.compactMap { descriptor, entry in
             guard !entry.isCut, let bytes = Descriptor.bytes(descriptor) else { return nil }
@@ -17,8 +17,8 @@ extension ConnectionTable {
                     acceptedAt: entry.acceptedAt,
                     waitingBytes: Int(clamping: bytes.received - read + max(0, entry.sentBytes - bytes.confirmed)))
             }
-            // Bytes that are still in the kernel or have only just reached libzmq may be a valid message that could not
-            // be read yet, so an earlier sample is reported.
+            // This connection has delivered no message, so an earlier sample is reported. Bytes that arrived since then
+            // may be a valid message that could not be read yet.
             let sight = Sight(takenBytes: taken(descriptor, of: bytes.received), messages: messages)
             let former = look(at: descriptor, sight, isEmpty: isEmpty)
             return ProducerPort.Load(
@@ -27,9 +27,9 @@ extension ConnectionTable {
         }
     }
 
-    /// Counts as read all bytes that libzmq had taken when the socket was last found drained, provided that a message
-    /// has been read since. Heartbeats belong to no message and would otherwise add up over months. Returns the number
-    /// of bytes read.
+    /// Returns the connection's `readBytes`, after correcting it for heartbeats, which belong to no message and would
+    /// look like a growing backlog. If a message was read since the last correction, all bytes that libzmq had taken by
+    /// then count as read. Call it only when the socket has no message waiting.
     private mutating func settle(_ descriptor: Int32, receivedBytes: Int64) -> Int64 {
         guard var entry = open[descriptor], entry.messages > entry.settled.messages else {
             return open[descriptor]?.readBytes ?? 0

@@ -11,24 +11,25 @@
 ///   reused. Unheard connections are not reported.
 struct ConnectionTable {
     struct Entry {
-        /// The connection number; 0 until the first message arrives.
+        /// The connection's unique number (`Multipart.connection`), or 0 until its first message arrives.
         var number: UInt64 = 0
         var userID = ""
         let peer: PeerAddress?
         let acceptedAt: Int64
-        /// The connection has been cut and will close soon.
+        /// Whether this node has shut the connection down, and libzmq has yet to report it closed.
         var isCut = false
         /// The ROUTER's routing identity for the connection.
         var identity: [UInt8] = []
-        /// Bytes of its messages that were read.
+        /// The wire bytes of the messages read from this connection, plus the heartbeats that `settle` has written off.
         var readBytes: Int64 = 0
-        /// Messages that were read.
+        /// The number of messages read from this connection.
         var messages: UInt64 = 0
-        /// The message count and the bytes that libzmq had taken when `settle` last ran on a drained socket.
+        /// The connection's `messages`, and the bytes that libzmq had taken from the kernel, when `settle` last updated
+        /// it.
         var settled: (messages: UInt64, bytes: Int64) = (0, 0)
-        /// Bytes that were sent to it.
+        /// The wire bytes of all messages passed to libzmq for this connection.
         var sentBytes: Int64 = 0
-        /// The latest sample, used until the first message arrives.
+        /// The latest sample of the bytes that libzmq has taken. It is used only until the first message arrives.
         var sight: Sight?
     }
 
@@ -37,7 +38,7 @@ struct ConnectionTable {
     /// turn.
     struct Sight {
         let takenBytes: Int64
-        /// Messages of all connections that had been read.
+        /// How many messages had been read from the socket, over all connections, when the sample was taken.
         let messages: UInt64
     }
 
@@ -67,7 +68,8 @@ struct ConnectionTable {
         changes.append(.ended(.init(number: entry.number, userID: entry.userID)))
     }
 
-    /// Marks a connection as cut and returns its peer; nil if it is unknown or already cut.
+    /// Marks a connection as cut, and returns its peer's address for `Descriptor.cut`. Returns nil if the connection or
+    /// its address is unknown, or if it is already cut.
     mutating func cut(_ descriptor: Int32) -> PeerAddress? {
         guard let entry = open[descriptor], !entry.isCut else { return nil }
         open[descriptor]?.isCut = true
@@ -80,7 +82,8 @@ struct ConnectionTable {
     /// The peer address of a connection that has delivered a message; nil if unknown.
     func peer(of number: UInt64) -> PeerAddress? { descriptors[number].flatMap { open[$0]?.peer } }
 
-    /// Counts a message. Returns false for the first one of a connection; the caller must then call `heard`.
+    /// Adds a received message of `bytes` bytes to the counters of connection `number`. Returns false, counting
+    /// nothing, if that number is unknown, as for a first message; the caller must then call `heard`.
     mutating func read(_ number: UInt64, bytes: Int) -> Bool {
         guard let descriptor = descriptors[number] else { return false }
         guard let index = open.index(forKey: descriptor) else { return true }
@@ -90,7 +93,7 @@ struct ConnectionTable {
         return true
     }
 
-    /// Notes what was sent; libzmq holds it until the peer reads.
+    /// Adds the wire size of `frames` to the `sentBytes` of the connection with this routing identity.
     mutating func sent(_ frames: [[UInt8]], to identity: [UInt8]) {
         guard let descriptor = byIdentity[identity], let index = open.index(forKey: descriptor) else { return }
         let isEncrypted = !open.values[index].userID.isEmpty
@@ -100,7 +103,7 @@ struct ConnectionTable {
 
     /// Records the number, user ID and routing identity of a connection when its first message arrives.
     mutating func heard(_ number: UInt64, of userID: String, as identity: [UInt8], on descriptor: Int32) {
-        // Leftover messages of a closed connection may follow the first message of the descriptor's next one.
+        // Ignore a leftover message of a closed connection, which may arrive after its descriptor has been reused.
         guard var entry = open[descriptor], entry.number < number else { return }
         if entry.number == 0 { unheardCount -= 1 } else { end(entry) }
         (entry.number, entry.userID, entry.identity) = (number, userID, identity)
@@ -110,8 +113,9 @@ struct ConnectionTable {
         changes.append(.heard(.init(number: number, userID: userID)))
     }
 
-    /// Samples a connection that has delivered no message. Returns the previous sample once every message that was
-    /// complete by then must have been read: the bytes of that sample form no complete message.
+    /// Takes a new sample of a connection that has delivered no message, and returns the previous one, whose bytes are
+    /// now known to form no complete message. Returns nil for the first sample, and while a message that was complete
+    /// at the previous one could still be unread.
     mutating func look(at descriptor: Int32, _ sight: Sight, isEmpty: Bool) -> Sight? {
         guard let former = open[descriptor]?.sight else {
             open[descriptor]?.sight = sight

@@ -1,6 +1,6 @@
 internal import Codes
 
-/// Tells the routing identities that libzmq generates from those that clients choose.
+/// Distinguishes the routing identities that libzmq generates for a ROUTER's peers from those that clients choose.
 ///
 /// A generated identity is a zero byte and a counter, which advances with each connection that chose none. libzmq does
 /// not reveal the counter, so the port reads it from the identity of a *probe*: a connection of its own process.
@@ -9,14 +9,16 @@ struct GivenIdentities {
     private let place: String
     /// The counter value of the first generated identity.
     private let first: UInt32
-    /// The probe whose message has not arrived yet, and how many handshakes had succeeded before it.
+    /// The in-process probe connection whose message has not arrived yet, and how many handshakes had succeeded when it
+    /// was sent. Nil if no probe is under way.
     private var probe: (socket: Socket, handshakes: UInt64)?
-    /// Probes since the first. Each has advanced the counter.
+    /// How many probe connections were made after the one in `init`. Each has advanced libzmq's identity counter.
     private var probes: UInt64 = 0
-    /// Connections that chose an identity and have delivered a message.
+    /// The number of connections that chose their own routing identity and have delivered a message.
     private var chosenAndHeard: UInt64 = 0
 
-    /// Probes the socket and waits for the result. Nobody else may be connected yet.
+    /// Learns the start of libzmq's identity counter by connecting to `socket` in-process and waiting for the message.
+    /// No other peer may be connected yet.
     init(of socket: Socket, _ context: MessagingContext) throws(Fault) {
         self.context = context
         place = try socket.bind("inproc://probe-\(UInt(bitPattern: socket.pointer))")
@@ -43,28 +45,31 @@ struct GivenIdentities {
         return identity[1...].reduce(0) { $0 << 8 | UInt32($1) }
     }
 
-    /// Whether libzmq could still generate `identity`, which would abort the process.
+    /// Whether a client has chosen a routing identity that libzmq could still generate for a later connection, which
+    /// would abort the process. `handshakes` is the number of successful handshakes so far.
     func isClaimed(by identity: [UInt8], handshakes: UInt64) -> Bool {
         guard let number = Self.number(in: identity) else { return false }
         return UInt64(number &- first) > handshakes + probes
     }
 
-    /// Notes the first message of a connection, and returns whether it has chosen its identity.
+    /// Records a connection's first message. Returns true if the client chose `identity`, and false if libzmq did.
     mutating func heard(_ identity: [UInt8]) -> Bool {
         guard Self.number(in: identity) == nil else { return false }
         chosenAndHeard += 1
         return true
     }
 
-    /// Sends a probe, unless one is under way or the process has no descriptor for it.
+    /// Connects to the ROUTER in-process and sends a probe message, whose routing identity reveals libzmq's counter.
+    /// Does nothing if a probe is under way or no socket can be opened.
     mutating func beginProbe(handshakes: UInt64) {
         guard probe == nil, let socket = try? Self.probe(place, context) else { return }
         probe = (socket, handshakes)
         probes += 1
     }
 
-    /// If `message` is the probe's, returns how many connections have chosen an identity and delivered nothing. The
-    /// count is too low if others connected just before the probe, and the next one makes up for that.
+    /// Returns how many connections have chosen their routing identity and delivered no message, or nil if `message` is
+    /// not the pending probe's. The count is too low if others connected just before the probe; the next probe corrects
+    /// that.
     mutating func finishProbe(with message: Multipart) -> Int? {
         guard let handshakes = probe?.handshakes, message.descriptor < 0, message.userID.isEmpty,
             let number = Self.number(in: message.identity)

@@ -36,7 +36,7 @@ struct PeerAddress: Equatable {
     }
 }
 
-/// What the kernel knows of a connection that libzmq owns.
+/// Inspects and controls, through their file descriptors, the TCP sockets that libzmq owns.
 enum Descriptor {
     /// The offset of `tcpi_bytes_acked` in the kernel's `tcp_info` since Linux 4.1; `tcpi_bytes_received` follows it.
     /// glibc's declaration of the struct lacks both fields.
@@ -73,8 +73,8 @@ enum Descriptor {
         setsockopt(listener, Int32(IPPROTO_TCP), TCP_MAXSEG, &bytes, socklen_t(MemoryLayout<Int32>.size))
     }
 
-    /// Shuts a connection down as if its peer had left; libzmq cleans up. libzmq may close and reuse the descriptor at
-    /// any moment, so the peer is verified and the connection shut down through a duplicate.
+    /// Shuts down the connection on `descriptor` if its peer is still `peer`; libzmq then cleans up. It works on a
+    /// duplicate, because libzmq may close and reuse the descriptor at any moment.
     static func cut(_ descriptor: Int32, of peer: PeerAddress) {
         let held = dup(descriptor)
         guard held >= 0 else { return }

@@ -27,21 +27,21 @@ public final class ProducerPort {
         public var handshakesSucceeded: UInt64 = 0
         /// Handshakes that broke off: garbage, other protocols, time-outs, port scans.
         public var handshakesFailed: UInt64 = 0
-        /// Handshakes refused because of the key.
+        /// Handshakes that `Authenticator` refused, because the client's key is not allowed or has exceeded a limit.
         public var handshakesRefused: UInt64 = 0
-        /// Connections that ended, among them those cut because of a frame above the limit.
+        /// Connections that ended for any reason, including a frame above `SocketOptions.frameBytesMax`.
         public var disconnected: UInt64 = 0
-        /// Connections that this node cut.
+        /// Connections that this node shut down with `ProducerPort.cut`.
         public var cut: UInt64 = 0
-        /// Connections cut for claiming a routing identity that libzmq may generate.
+        /// Connections shut down because the client chose a routing identity that libzmq might generate later.
         public var claims: UInt64 = 0
     }
 
     /// A connection that has delivered at least one message.
     public struct Connection: Sendable, Equatable {
-        /// As `Multipart.connection`.
+        /// The connection's unique number, which its messages carry in `Multipart.connection`.
         public let number: UInt64
-        /// As `Multipart.userID`.
+        /// The `Certificate.userID` with which the peer authenticated. Empty without CURVE.
         public let userID: String
     }
 
@@ -49,30 +49,32 @@ public final class ProducerPort {
     public enum Change: Sendable, Equatable {
         /// The connection's first message has arrived.
         case heard(Connection)
-        /// The connection is gone.
+        /// A connection that had delivered a message has closed.
         case ended(Connection)
-        /// The connection was cut for claiming a routing identity that libzmq may generate, which is never an accident.
+        /// The connection was shut down because its client chose a routing identity that libzmq might generate later,
+        /// which never happens by accident.
         case claimed(Connection)
-        /// The result of `countHidden`.
+        /// The result of `countHidden`: how many connections chose their routing identity and have delivered no
+        /// message.
         case hidden(count: Int)
-        /// The connection has delivered its first message after `countHidden` counted it.
+        /// A connection that `countHidden` had counted as silent has now delivered its first message.
         case wasHidden(Connection)
     }
 
     /// How many bytes libzmq buffers for a connection.
     public struct Load: Sendable {
-        /// Nil until the first message arrives.
+        /// The connection's number and user ID. Nil until its first message arrives.
         public let connection: Connection?
-        /// Names the connection for `cut`.
+        /// The connection's file descriptor, which `ProducerPort.cut` takes.
         public let descriptor: Int32
-        /// When it was accepted, in milliseconds since boot.
+        /// When the connection was accepted, in milliseconds since boot.
         public let acceptedAt: Int64
         /// Received bytes that were not read as part of a message (including heartbeats), plus responses that the peer
         /// has not acknowledged. Before the first message, it counts the bytes that form no complete message.
         public let waitingBytes: Int
     }
 
-    /// Where producers connect to, with the port that was chosen.
+    /// The endpoint on which the port listens, with the actual port number if 0 was configured.
     public let endpoint: String
     /// The socket, for `SocketPoll`.
     public let socket: Socket
@@ -84,7 +86,7 @@ public final class ProducerPort {
     /// Called for each connection refused before presenting a key; `Authenticator` reports the other refusals.
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
     private var identities: GivenIdentities
-    /// When hidden connections were last counted, in milliseconds since boot.
+    /// When `countHidden` was last called, in milliseconds since boot.
     private var countedAt = Int64.min
 
     /// Binds `endpoint`. With `Security.server` an `Authenticator` must already run in `context`.
@@ -101,26 +103,27 @@ public final class ProducerPort {
         handshakes = HandshakeWatch(self.endpoint)
     }
 
-    /// Lets `poll` wake up when messages wait or `takeChanges` has work. A refused connection closes almost at once,
-    /// and its address can only be read before that. Returns the poll entry for messages.
+    /// Makes `poll` wake up for messages and for connection events, and returns the poll entry for messages. Events
+    /// must be read promptly, because a refused connection closes almost at once and its address is then lost.
     public func add(to poll: SocketPoll) -> SocketPoll.Place {
         _ = monitor.add(to: poll)
         return poll.add(socket)
     }
 
-    /// What has happened so far.
+    /// The port's cumulative counters, including the latest connection events.
     public var statistics: Statistics {
         readMonitor()
         return counters
     }
 
-    /// Passes at most `budget` messages to `body` and returns how many were taken; fewer than `budget` means that the
-    /// socket is drained. A message with too many frames is truncated, so `framesMax` must exceed the frame count of
-    /// every valid message, or a truncated one could pass as valid.
-    /// Messages that have `bytesMax` bytes together use up the whole budget.
+    /// Passes at most `budget` messages to `body`, and returns how many were read. Fewer than `budget` means that none
+    /// is left. Once they total `bytesMax` bytes, it stops early and returns `budget`.
+    ///
+    /// A message with too many frames is truncated, so `SocketOptions.framesMax` must exceed the frame count of every
+    /// valid message, or a truncated one could pass as valid.
     public func receive(budget: Int, bytesMax: Int = .max, _ body: (Multipart) -> Void) -> Int {
         var bytes: Int = 0
-        // A stored property would be copied for every call of `body`.
+        // The buffer is moved into a local variable, because a stored property would be copied for each `body` call.
         var buffer = spare.take() ?? Multipart()
         defer { spare = buffer }
         for taken in 0..<budget {
@@ -137,7 +140,7 @@ public final class ProducerPort {
 
     /// Registers a connection at its first message. Returns false if the message must be dropped.
     private func introduce(_ buffer: Multipart) -> Bool {
-        // The monitor reports a connection before its first message arrives.
+        // Read the monitor first, because its `accepted` event for this connection precedes the first message.
         readMonitor()
         if let count = identities.finishProbe(with: buffer) {
             connections.note(.hidden(count: count))
@@ -159,16 +162,16 @@ public final class ProducerPort {
         return true
     }
 
-    /// Begins to count the *hidden* connections since the port was opened: those that chose a routing identity and have
-    /// delivered no message. The result arrives as `Change.hidden` after a later `receive`.
+    /// Starts counting the *hidden* connections: all those since the port was opened that chose their own routing
+    /// identity and delivered no message. The result arrives as `Change.hidden` after a later `receive`.
     public func countHidden() {
         readMonitor()
         countedAt = Clock.bootMilliseconds()
         identities.beginProbe(handshakes: counters.handshakesSucceeded)
     }
 
-    /// Sends frames to the connection `identity`; never waits. Whatever is not `sent` is counted and lost: producers
-    /// time out and send again.
+    /// Sends one message to the connection with routing identity `identity`, without blocking. Unless the result is
+    /// `sent`, the message is dropped and counted; the producer will time out and repeat its request.
     @discardableResult
     public func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Socket.SendResult {
         let result = socket.send(frames, to: identity)
@@ -183,7 +186,7 @@ public final class ProducerPort {
         return result
     }
 
-    /// Whether the connection that a message came on is still there.
+    /// Whether the connection with this number (`Multipart.connection`) is still open.
     public func isOpen(_ connection: UInt64) -> Bool { connections.isOpen(connection) }
 
     /// The address that a connection comes from, without a port; empty when it is not known.

@@ -26,14 +26,16 @@ struct HandshakeWatch {
 
     private let endpoint: String
     private var guests: [Int32: Guest] = [:]
-    /// Handshakes that succeeded or that the ZAP handler refused. Their disconnects may come at any later time.
+    /// The number of handshakes that succeeded or that the ZAP handler refused. Those connections may close at any
+    /// later time.
     private var verdicts: UInt64 = 0
     private var reason: Code?
 
-    /// For the socket that listens at `endpoint`.
+    /// Creates a watch for the socket that listens at `endpoint`, which is named in the faults.
     init(_ endpoint: String) { self.endpoint = endpoint }
 
-    /// Processes an event and returns the refused connection, if any. Pass the peer's `address` for `accepted`.
+    /// Takes the next monitor event. Returns a refusal if it is the disconnect of a connection that failed before
+    /// presenting a key, and otherwise nil. With an `accepted` event, pass the peer's `address`.
     mutating func note(_ event: SocketMonitor.Event, from address: String = "") -> RefusedConnection? {
         switch event {
         case .accepted(let descriptor): guests[descriptor] = Guest(address: address, verdictsBefore: verdicts)

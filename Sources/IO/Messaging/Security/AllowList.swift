@@ -8,15 +8,15 @@ internal import Loops
 /// The ZAP handler asks by key when a connection is made; the core asks by name for every message, because removing a
 /// certificate does not end the connections that it opened. Threads: any.
 public final class AllowList: Sendable {
-    /// The list at one moment.
+    /// An immutable view of the allowed certificates, as of one reading of their directories.
     public struct Snapshot: Sendable {
         /// Certificates by name.
         public fileprivate(set) var byName: [String: Certificate] = [:]
         /// The certificates from `NAME.next.key` files, by name.
         public fileprivate(set) var nextByName: [String: Certificate] = [:]
-        /// Files that could not be used, for logs and metrics.
+        /// Why certificate files were rejected, for logs and metrics. At most 100 faults are kept.
         public fileprivate(set) var faults: [Fault] = []
-        /// Counts the changes, from 1 for the first reading.
+        /// The snapshot's version: 1 for the first reading, and one more for each reload.
         public fileprivate(set) var generation: UInt64 = 0
         fileprivate var byKey: [[UInt8]: Certificate] = [:]
         fileprivate var faultsByKey: [[UInt8]: Fault] = [:]
@@ -24,8 +24,8 @@ public final class AllowList: Sendable {
         /// A readable file could not be opened, for example for lack of descriptors, so the load must be retried.
         fileprivate var isIncomplete = false
 
-        /// The role of the owner of a connection; nil when its certificate is not (or no longer) allowed, or its name
-        /// has another key by now.
+        /// The role of the certificate with this `Certificate.userID`. Nil if no allowed certificate has that name and
+        /// key.
         public func role(of userID: String) -> Certificate.Role? {
             let name = Certificate.name(ofUserID: userID)
             if let certificate = byName[name], certificate.userID == userID { return certificate.role }
@@ -33,7 +33,7 @@ public final class AllowList: Sendable {
             return next.role
         }
 
-        /// The certificates of a name: one, two while its key is changed, or none.
+        /// The allowed certificates with this name: normally one, two during a key rotation, or none.
         public func certificates(of name: String) -> [Certificate] {
             [byName[name], nextByName[name]].compactMap { $0 }
         }
@@ -68,7 +68,7 @@ public final class AllowList: Sendable {
         var unreadable: Fault?
     }
 
-    /// Most certificates of a list; more files are left out and reported.
+    /// The most certificates that an allow-list holds. Further files are ignored and reported in `Snapshot.faults`.
     public static let certificatesMax = 10_000
 
     private let directories: [(role: Certificate.Role, path: String)]
@@ -83,10 +83,11 @@ public final class AllowList: Sendable {
         try reload()
     }
 
-    /// The list as it is now. Take it once per batch of messages: it costs a lock.
+    /// The currently allowed certificates. Reading this takes a lock, so do it once per batch of messages.
     public var snapshot: Snapshot { state.withLock { $0.snapshot } }
 
-    /// Why the last reload failed. Until one succeeds, added and removed certificates have no effect.
+    /// Why the last reload failed, or nil if it succeeded. While reloads fail, added and removed certificate files have
+    /// no effect.
     public var unreadable: Fault? { state.withLock { $0.unreadable } }
 
     /// Reloads the directories if they have changed, and returns whether they had. A fault leaves the list unchanged.
@@ -114,7 +115,7 @@ public final class AllowList: Sendable {
         guard state.withLock({ $0.fingerprint != fingerprint }) else { return false }
         var snapshot = Self.read(fingerprint.files, former: self.snapshot)
         return state.withLock { state in
-            // Of two threads that read at once, the one that began later has seen more.
+            // If two threads reload at once, the result of the one that began later wins, because it is fresher.
             guard reading > state.readingStored else { return false }
             state.readingStored = reading
             snapshot.generation = state.snapshot.generation + 1

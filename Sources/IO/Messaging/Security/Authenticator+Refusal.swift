@@ -22,7 +22,7 @@ extension Authenticator {
         return refused("", Fault(.keyUnknown))
     }
 
-    /// The refusal for an allowed certificate that has exceeded a limit.
+    /// Describes the refusal of a valid certificate that has too many connections or is blocked for abuse.
     static func refusal(of certificate: Certificate, _ frames: [[UInt8]]) -> RefusedConnection {
         let code: Code = certificate.role == .node ? .nodeLimit : .producerLimit
         return RefusedConnection(

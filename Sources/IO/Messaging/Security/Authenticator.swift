@@ -31,15 +31,16 @@ public final class Authenticator: Sendable {
     public struct Statistics: Sendable, Equatable {
         /// Handshakes let in.
         public var accepted: UInt64 = 0
-        /// Handshakes with a key that is not allowed, of a role that is not, or for an unknown domain.
+        /// Handshakes refused because the key is not in the allow-list, its role is wrong, or the ZAP domain is
+        /// unknown.
         public var refused: UInt64 = 0
-        /// Handshakes with an allowed key that were refused because of a limit.
+        /// Handshakes with a valid key that `Domain.allows` refused, for example because of too many connections.
         public var tooMany: UInt64 = 0
         /// Requests that were not valid ZAP 1.0.
         public var malformed: UInt64 = 0
-        /// Times the directory was read again because it had changed.
+        /// How often an allow-list was reloaded because its certificate files had changed.
         public var reloads: UInt64 = 0
-        /// Times the directory could not be read.
+        /// How often a directory of certificates could not be read.
         public var reloadFaults: UInt64 = 0
     }
 
@@ -58,7 +59,7 @@ public final class Authenticator: Sendable {
     private let thread = LoopThread(name: "zap")
     private let state = Lock(State())
 
-    /// Binds the handler's endpoint in `context` and starts its thread; throws when the context has one already.
+    /// Starts a ZAP handler with a single domain on its own thread. Throws if `context` already has a handler.
     public convenience init(
         context: MessagingContext, allowList: AllowList, domain: String = Security.domain
     ) throws(Fault) {
@@ -102,7 +103,7 @@ public final class Authenticator: Sendable {
     /// The current counts.
     public var statistics: Statistics { state.withLock { $0.statistics } }
 
-    /// Looks at the directory now instead of within a second, for example after SIGHUP. Returns at once.
+    /// Makes the handler check its certificate directories for changes now, for example after SIGHUP. Returns at once.
     public func reloadSoon() {
         state.withLock { $0.reloadAsked = true }
         thread.wakeup.signal()
@@ -159,7 +160,8 @@ public final class Authenticator: Sendable {
         state.withLock { $0.statistics[keyPath: counter] += 1 }
     }
 
-    /// Frames after the identity: empty, version, request id, domain, address, identity, mechanism, key.
+    /// Answers one ZAP request. Its frames after the routing identity are: empty, version, request ID, domain, address,
+    /// identity, mechanism and key.
     private func respond(_ request: Multipart, _ socket: Socket) {
         let frames = request.frames
         guard frames.count >= 7, frames[0].isEmpty, frames[1] == Array("1.0".utf8) else {
@@ -208,7 +210,8 @@ public final class Authenticator: Sendable {
         return Decision(status: "200", text: "OK", user: "\(certificate.userID) \(number)", counter: \.accepted)
     }
 
-    /// Splits `Decision.user` into its parts. Neither names nor keys contain a space.
+    /// Splits a ZAP `User-Id` (`Decision.user`) at its last space into the certificate's user ID and the connection
+    /// number. The number is 0 if there is none.
     static func parse(_ text: String) -> (userID: String, connection: UInt64) {
         guard let space = text.lastIndex(of: " "), let number = UInt64(text[text.index(after: space)...]) else {
             return (text, 0)

@@ -27,7 +27,8 @@ extension Certificate {
     }
 
     /// Writes `NAME.key` and, readable by the owner only, `NAME.key_secret` into `directory`; returns both paths.
-    /// Nothing is overwritten, and no file of an unfinished key change may be left: it would count as part of this key.
+    /// Throws if either exists, or if a `NAME.next` file is left from a key rotation, which would count as this name's
+    /// second key.
     @discardableResult
     public func write(directory: String) throws(Fault) -> (publicPath: String, secretPath: String) {
         let secret = try secretBytes()
@@ -54,14 +55,14 @@ extension Certificate {
 
 /// Files of certificates: small, read and written whole.
 enum CertificateFile {
-    /// What was read.
+    /// A certificate file's bytes and permissions.
     struct Content {
         var bytes: [UInt8]
         var mode: UInt32
         var isPrivate: Bool
     }
 
-    /// The owner's name, as the file's name says it.
+    /// The certificate name that a path implies: its file name without an ending such as `.key` or `.next.key_secret`.
     static func stem(of path: String) -> String {
         let file = path.split(separator: "/").last ?? ""
         for ending in [".next.key_secret", ".next.key", ".key_secret", ".key", "_secret"] where file.hasSuffix(ending) {

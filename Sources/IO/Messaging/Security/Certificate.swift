@@ -17,15 +17,15 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
         case node
     }
 
-    /// 1…64 letters, digits, dots, dashes and underscores; what the allow-list and logs call the owner.
+    /// The owner's name in the allow-list and in logs: 1…64 letters, digits, dots, dashes and underscores.
     public let name: String
     /// What the owner may do.
     public let role: Role
-    /// The public half.
+    /// The public key of the CURVE key pair.
     public let publicKey: PublicKey
     private let secret: [UInt8]?
 
-    /// Whether the secret half is there.
+    /// Whether this value includes the secret key, and not only the public one.
     public var hasSecret: Bool { secret != nil }
 
     init(name: String, role: Role, publicKey: PublicKey, secret: [UInt8]?) {
@@ -64,7 +64,7 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
             } && name.utf8.first != UInt8(ascii: ".") && !name.hasSuffix(".next")  // NAME.next.key is NAME's second key
     }
 
-    /// The secret half for libzmq, 32 bytes.
+    /// Returns the 32 bytes of the secret key, for libzmq. Throws if this certificate has only the public key.
     func secretBytes() throws(Fault) -> [UInt8] {
         guard let secret else { throw Fault(.certificateNoSecret, "", at: name) }
         return secret
@@ -79,7 +79,7 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
         String(userID.prefix { $0 != "#" })
     }
 
-    /// The certificate without its secret half.
+    /// A copy of the certificate without its secret key.
     public var publicPart: Certificate { Certificate(name: name, role: role, publicKey: publicKey, secret: nil) }
 
     /// Name, role and public key.

@@ -12,7 +12,7 @@ enum CertificateDirectory {
         var size: Int64
         var modifiedSeconds: Int
         var modifiedNanoseconds: Int
-        /// The ctime also reveals permission changes, which may have made the file readable.
+        /// The file's ctime. Unlike the mtime it changes with the permissions, which may have made the file readable.
         var changedSeconds: Int
         var changedNanoseconds: Int
     }
@@ -21,7 +21,7 @@ enum CertificateDirectory {
         var files: [File]
     }
 
-    /// The `.key` files of `directory` in the order of their names.
+    /// Returns the metadata of the `.key` files in `directory`, sorted by name.
     static func fingerprint(of directory: String, role: Certificate.Role) throws(Fault) -> Fingerprint {
         var files: [File] = []
         for name in try names(in: directory, of: role).sorted() where name.hasSuffix(".key") {

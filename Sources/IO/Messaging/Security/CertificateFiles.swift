@@ -2,7 +2,7 @@ internal import CLinux
 public import Codes
 internal import Loops
 
-/// The certificate files of one name, and the steps that change its key without an outage. A second pair,
+/// The certificate files of one name, and the steps that rotate its key without an outage. A second pair,
 /// `NAME.next.key` and `NAME.next.key_secret`, is added next to the first. Both are accepted until the second replaces
 /// the first.
 ///
@@ -21,15 +21,15 @@ public struct CertificateFiles: Sendable {
         stem = path.hasSuffix(".key_secret") ? String(path.dropLast(".key_secret".count)) : path
     }
 
-    /// The public certificate.
+    /// The path of the public certificate, `NAME.key`.
     public var publicPath: String { stem + ".key" }
-    /// The secret certificate.
+    /// The path of the secret certificate, `NAME.key_secret`.
     public var secretPath: String { stem + ".key_secret" }
-    /// The new public certificate during a key change.
+    /// The path of the new public certificate during a key rotation, `NAME.next.key`.
     public var nextPublicPath: String { stem + Self.nextEnding }
-    /// The new secret certificate during a key change.
+    /// The path of the new secret certificate during a key rotation, `NAME.next.key_secret`.
     public var nextSecretPath: String { stem + Self.nextEnding + "_secret" }
-    /// Where the new secret is kept during a rollback, so that a restarting process does not load it.
+    /// Where the new secret key is kept while a key rotation is rolled back, so that a restarting process ignores it.
     var asidePath: String { nextSecretPath + ".aside" }
 
     /// Whether the public certificate exists.
@@ -38,7 +38,8 @@ public struct CertificateFiles: Sendable {
 
     private func has(_ path: String) -> Bool { access(KeyDirectory.locate(path), F_OK) == 0 }
 
-    /// Throws for flat and `.private_key` files, which are managed where they come from.
+    /// Throws if any of this name's files has the form `ROLE.FILE` or `NAME.private_key` (see `KeyDirectory`). Such
+    /// files come from elsewhere, as from a Kubernetes Secret, and must be rotated by hand.
     package func requireRotatable() throws(Fault) {
         for path in [publicPath, secretPath, nextPublicPath, nextSecretPath] where KeyDirectory.locate(path) != path {
             let text = "flat and .private_key files are rotated by hand; see Docs/Security.md"
@@ -46,7 +47,7 @@ public struct CertificateFiles: Sendable {
         }
     }
 
-    /// The public keys that are let in: one, or two while they are changed.
+    /// Reads the public keys that are accepted for this name: that of `NAME.key`, and that of any `NAME.next.key`.
     public func publicKeys() throws(Fault) -> [PublicKey] {
         var keys = [try Certificate.read(publicPath, secret: false).publicKey]
         if has(nextPublicPath) {
@@ -55,7 +56,8 @@ public struct CertificateFiles: Sendable {
         return keys
     }
 
-    /// Creates the second pair unless it exists. Returns whether it was created.
+    /// Begins a key rotation by creating `NAME.next.key` and `NAME.next.key_secret`. Returns false if one had already
+    /// begun.
     public func beginChange() throws(Fault) -> Bool {
         try fetchAside()
         try refuseWithdrawnSecret()
@@ -73,13 +75,13 @@ public struct CertificateFiles: Sendable {
         return true
     }
 
-    /// Replaces the first pair with the second. The old key is no longer accepted afterwards.
+    /// Completes a key rotation by renaming the `NAME.next` files over the current ones, which revokes the old key.
     public func finishChange() throws(Fault) {
         try fetchAside()
         try refuseWithdrawnSecret()
         if access(nextPublicPath, F_OK) == 0, !hasNextSecret, access(secretPath, F_OK) == 0 {
             let next = try Certificate.read(nextPublicPath, secret: false).publicKey
-            // Otherwise the owner would be left with a secret whose public key is no longer accepted.
+            // Without this check, the owner could be left with a secret key whose public key is no longer accepted.
             guard try Certificate.read(secretPath, secret: true).publicKey == next else {
                 let text = "this is the old secret key, and the new one is not in this directory"
                 throw Fault(.secretOfAnother, text, at: secretPath)
@@ -92,12 +94,12 @@ public struct CertificateFiles: Sendable {
         }
     }
 
-    /// Moves the new secret aside, so that its owner uses the old key after a restart. It is not deleted yet because
-    /// the rollback may be refused; `beginChange` and `finishChange` restore it.
+    /// Begins to roll back a key rotation: renames the new secret to `asidePath`, so that its owner uses the old key
+    /// after a restart. The rollback may yet be refused, so `beginChange` and `finishChange` restore the file.
     public func putSecretAside() throws(Fault) { try move(nextSecretPath, to: asidePath) }
 
-    /// Fails if the new secret belongs to neither public file. A secret that is kept apart from the public files, or
-    /// that only another user may read, cannot be checked.
+    /// Throws if the secret key at `path` (by default `nextSecretPath`) matches neither `NAME.key` nor `NAME.next.key`,
+    /// which means that it was revoked. Checks nothing if `NAME.key` is missing or the secret is unreadable.
     func refuseWithdrawnSecret(at path: String? = nil) throws(Fault) {
         let path = path ?? nextSecretPath
         guard exists, access(KeyDirectory.locate(path), R_OK) == 0 else { return }
@@ -117,7 +119,7 @@ public struct CertificateFiles: Sendable {
         }
     }
 
-    /// Removes the second pair, so that its key is no longer accepted.
+    /// Abandons a key rotation by deleting the `NAME.next` files, so that the new key is no longer accepted.
     public func takeBackChange() throws(Fault) {
         for path in [nextSecretPath, asidePath, nextPublicPath] { try remove(path) }
     }

@@ -6,8 +6,9 @@ enum CertificateText {
     /// Longest file that is read, in bytes.
     static let bytesMax = 16_384
 
-    /// Parses a certificate; `stem` is its default name. If `place`, the role of its directory, is given, the name and
-    /// role in the file must match `stem` and `place`: the supplier of a file must not choose its rights.
+    /// Parses a certificate file. `stem` is the name that its path implies, and the default name. `place` is the role
+    /// of its directory. If that is given, a name or role in the file must match them, so that whoever supplies a file
+    /// cannot choose its rights.
     static func parse(
         _ bytes: [UInt8], stem: String, path: String, place: Certificate.Role? = nil
     ) throws(Fault) -> Certificate {
@@ -46,7 +47,7 @@ enum CertificateText {
         return Certificate(name: name, role: role, publicKey: publicKey, secret: secret)
     }
 
-    /// The text of a secret certificate for the content of a `.private_key` file.
+    /// Derives the public key from the secret key in a `.private_key` file, and returns both as certificate text.
     static func pair(of bytes: [UInt8], path: String) throws(Fault) -> [UInt8] {
         let secret = String(trimmed(SavedText(bytes).plain[...]))
         var derived = [CChar](repeating: 0, count: 41)
@@ -94,7 +95,7 @@ enum CertificateText {
         return String(text.dropFirst().dropLast())
     }
 
-    /// The text of the public or the secret file.
+    /// Returns the text of a certificate file: the secret file if `secret` is given, and otherwise the public one.
     static func write(_ certificate: Certificate, secret: [UInt8]?) -> String {
         let note =
             secret == nil

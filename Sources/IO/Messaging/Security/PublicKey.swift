@@ -5,7 +5,7 @@ public struct PublicKey: Hashable, Sendable, CustomStringConvertible {
     /// The 32 bytes.
     public let bytes: [UInt8]
 
-    /// Takes 32 bytes; nil for another number.
+    /// Wraps a raw key. Returns nil unless it has exactly 32 bytes.
     public init?(bytes: [UInt8]) {
         guard bytes.count == 32 else { return nil }
         self.bytes = bytes

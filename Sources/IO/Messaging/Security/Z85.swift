@@ -14,7 +14,7 @@ enum Z85 {
         return bytes
     }
 
-    /// 40 characters for 32 bytes.
+    /// Encodes a 32-byte key as 40 characters. Returns an empty string for any other length.
     static func encode(_ bytes: [UInt8]) -> String {
         var text = [CChar](repeating: 0, count: 41)
         guard bytes.count == 32, zmq_z85_encode(&text, bytes, 32) != nil else { return "" }

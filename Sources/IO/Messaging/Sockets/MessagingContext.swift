@@ -9,7 +9,8 @@ internal import CZeroMQ
 public final class MessagingContext: @unchecked Sendable {  // libzmq contexts are made for use by many threads
     let pointer: UnsafeMutableRawPointer
 
-    /// Starts a context with its I/O threads; one carries about 200,000 encrypted or a million plain messages a second.
+    /// Starts a context, or traps if it cannot. One I/O thread carries about 200,000 encrypted or a million plain
+    /// messages a second.
     public convenience init(ioThreads: Int32 = 1, socketsMax: Int32 = MessagingContext.usualSocketsMax) {
         guard let context = zmq_ctx_new() else { preconditionFailure("zmq_ctx_new: \(ZMQError.last.text)") }
         self.init(context, ioThreads: ioThreads, socketsMax: socketsMax)

@@ -15,7 +15,8 @@ public struct Multipart: Sendable {
     /// The unique number that the ZAP handler gave the connection, or its descriptor without CURVE. The routing
     /// identity cannot serve this purpose, because clients may choose it.
     public private(set) var connection: UInt64 = 0
-    /// The descriptor of the sender's connection when it was made; -1 inside the process.
+    /// The file descriptor on which the sender's connection was accepted, or -1 for an in-process sender. libzmq may
+    /// have closed and reused it since.
     public private(set) var descriptor: Int32 = -1
     /// The sender's network address; empty when it is not known.
     public private(set) var peerAddress = ""

@@ -13,7 +13,7 @@ final class SendFlight: Sendable {
 
     private let state = Lock(Load())
 
-    /// What is in flight at this moment.
+    /// The bytes and frames that libzmq has been given and has not yet sent or dropped.
     var load: Load { state.withLock { $0 } }
 
     /// Counts a message as in flight, or returns false if that would exceed `bytesMax`. A message of any size is
@@ -35,7 +35,8 @@ final class SendFlight: Sendable {
     }
 }
 
-/// The memory of one frame: its size, then its bytes.
+/// Allocates and frees the buffer of an outgoing frame. The frame's size is stored in front of its bytes, because
+/// libzmq's free callback is not told it.
 private enum FlightMemory {
     static let prefix = 16
 
@@ -53,7 +54,7 @@ private enum FlightMemory {
     }
 }
 
-/// Called by libzmq, on any of its threads or within a call of ours, once for every frame.
+/// Frees a frame's buffer and subtracts it from its `SendFlight`. libzmq calls this once per frame, on any thread.
 private func letGo(_ body: UnsafeMutableRawPointer?, _ hint: UnsafeMutableRawPointer?) {
     guard let body, let hint else { return }
     let bytes = FlightMemory.free(body)
@@ -61,8 +62,8 @@ private func letGo(_ body: UnsafeMutableRawPointer?, _ hint: UnsafeMutableRawPoi
 }
 
 extension Socket {
-    /// Sends a message that counts in `flight` until libzmq is done with it, in frames of at most `partBytes`. Never
-    /// waits; it goes whole or not at all. `.full` also when `bytesMax` would be exceeded.
+    /// Sends `bytes` as one message in frames of at most `partBytes`, counted in `flight` until libzmq frees them.
+    /// Never blocks, and sends all or nothing. Returns `.full` if `flight` would exceed `bytesMax`.
     func send(_ bytes: [UInt8], partBytes: Int, in flight: SendFlight, bytesMax: Int) -> SendResult {
         guard isOpen else { return .failed("closed") }
         isSettled = false

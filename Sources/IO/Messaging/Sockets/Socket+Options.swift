@@ -3,7 +3,7 @@ import Codes
 
 /// Applies `SocketOptions` to a libzmq socket.
 extension Socket {
-    /// Sets everything of `options`; called once, before binding or connecting.
+    /// Sets all of `options` on the libzmq socket. Call it once, before binding or connecting.
     func apply(_ options: SocketOptions, kind: Kind) throws(Fault) {
         try set(ZMQ_LINGER, options.lingerMilliseconds)
         try set(ZMQ_SNDHWM, options.sendHighWater)
@@ -18,7 +18,8 @@ extension Socket {
         try set(ZMQ_CONNECT_TIMEOUT, options.connectMilliseconds)
         try set(ZMQ_TCP_KEEPALIVE, 1)
         try set(ZMQ_TCP_KEEPALIVE_IDLE, options.keepAliveIdleSeconds)
-        // With a full send buffer there are neither heartbeats nor keep-alives, and TCP would go on for minutes.
+        // Limit TCP's retransmissions. A full send buffer stops heartbeats and keep-alives, so a dead peer would
+        // otherwise go unnoticed for minutes.
         let usual = options.isWriteOnly ? options.heartbeatTimeoutMilliseconds : nil
         if let limit = options.retransmitMilliseconds ?? usual { try set(ZMQ_TCP_MAXRT, limit) }
         try set(ZMQ_RECONNECT_IVL, options.reconnectMilliseconds)
@@ -28,9 +29,9 @@ extension Socket {
         if kind == .router {
             try set(ZMQ_ROUTER_MANDATORY, options.routerMandatory ? 1 : 0)
         } else {
-            // With 1, libzmq 4.3 removes the pipe when a connection is lost, and aborts the process if that happens
-            // between two frames of an incoming message (fq.cpp, `!_more`). So only write-only sockets use 1. With 0,
-            // messages queued for the lost connection are sent on the next one.
+            // With `ZMQ_IMMEDIATE`, libzmq 4.3 removes the pipe when a connection is lost, and aborts if that happens
+            // between two frames of an incoming message (fq.cpp, `!_more`). So only write-only sockets set it. Without
+            // it, messages queued for the lost connection are sent on the next one.
             try set(ZMQ_IMMEDIATE, options.isWriteOnly ? 1 : 0)
         }
         if let routingID = options.routingID { try set(ZMQ_ROUTING_ID, bytes: routingID) }

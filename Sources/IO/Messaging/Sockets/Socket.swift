@@ -6,7 +6,7 @@ public import Codes
 /// Threads: exactly one owner, which the type enforces by not being Sendable; make it inside the actor or loop that
 /// uses it. Never blocks: waiting is `SocketPoll`'s job.
 public final class Socket {
-    /// The patterns in use here.
+    /// The ZeroMQ socket types that Carillon uses.
     public enum Kind: Sendable {
         /// Many peers, told apart by routing identity.
         case router
@@ -32,7 +32,7 @@ public final class Socket {
     public enum ReceiveResult: Sendable, Equatable {
         /// A message is in the buffer.
         case received
-        /// Nothing waits.
+        /// No message is waiting.
         case empty
         /// A message had more than `framesMax` frames. The buffer holds the first ones, and the rest were dropped.
         case tooManyFrames
@@ -45,8 +45,8 @@ public final class Socket {
     private let message: UnsafeMutablePointer<zmq_msg_t>
     private var closed = false
     var isOpen: Bool { !closed }
-    /// Whether the last call found no message, so that the next one will be signalled on `descriptor`. Any other call
-    /// may have consumed the signal of a message that waits.
+    /// Whether the last call on the socket found no incoming message, so that `descriptor` will signal the next one. If
+    /// false, a call may have consumed a waiting message's signal, so `SocketPoll` checks before it sleeps.
     var isSettled = false {
         didSet { wasFoundEmpty = false }
     }
@@ -73,7 +73,8 @@ public final class Socket {
         message.deallocate()
     }
 
-    /// Closes the socket; what was sent may still leave within its linger. Later calls do nothing.
+    /// Closes the socket. Queued messages may still be sent for `SocketOptions.lingerMilliseconds`. Later calls do
+    /// nothing.
     public func close() {
         guard !closed else { return }
         closed = true
@@ -175,7 +176,8 @@ public final class Socket {
                 buffer.setIdentity(body)
                 isIdentity = false
             } else if buffer.count < framesMax {
-                // Skip the identity frame for this: after a poll, libzmq creates it without the peer's properties.
+                // The sender's properties are read from the first frame after the routing identity, because after a
+                // poll libzmq creates the identity frame without them.
                 if buffer.count == 0 { buffer.readOrigin(of: message) }
                 buffer.append(body)
             } else {

@@ -7,11 +7,11 @@ public import Codes
 public final class SocketMonitor {
     /// A connection event.
     public enum Event: Sendable, Equatable {
-        /// The socket listens with a descriptor of this process.
+        /// The socket has begun to listen, on this file descriptor.
         case listening(descriptor: Int32)
-        /// A client's TCP connection was accepted under a descriptor of this process.
+        /// A client's TCP connection was accepted, with this file descriptor.
         case accepted(descriptor: Int32)
-        /// Our TCP connection is made; the handshake follows.
+        /// An outgoing TCP connection was established; the handshake follows.
         case connected
         /// There is no TCP connection, and another attempt follows.
         case redialling
@@ -35,7 +35,7 @@ public final class SocketMonitor {
         case brokenOff
     }
 
-    /// An upper bound on the events queued at both ends of the pair.
+    /// The most events that `stop` drains: an upper bound on what libzmq can have queued for this monitor.
     private static let queueMax = 20_000
 
     private let observed: Socket
@@ -61,13 +61,14 @@ public final class SocketMonitor {
         try pair.connect(endpoint)
     }
 
-    /// Lets `poll` end its wait when something happened.
+    /// Makes `poll` wake up when a connection event is waiting, and returns the poll entry.
     public func add(to poll: SocketPoll) -> SocketPoll.Place { poll.add(pair) }
 
     /// Whether the last poll found no event, so that a loop need not call `next` in this turn.
     var isCalm: Bool { pair.wasFoundEmpty }
 
-    /// Returns `isCalm` and resets it, so that a caller that does not poll again has to check for events.
+    /// Returns whether the last poll found no event. Until the next poll, further calls return false, so that the
+    /// caller checks `next` itself.
     func takeCalm() -> Bool {
         defer { pair.wasFoundEmpty = false }
         return isCalm

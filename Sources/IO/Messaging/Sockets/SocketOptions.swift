@@ -13,9 +13,9 @@ public struct SocketOptions: Sendable {
     public var frameBytesMax: Int64 = 65_536
     /// Most frames of a message, the routing identity not counted; longer messages are read to their end and dropped.
     public var framesMax: Int = 3
-    /// ZMTP pings on idle connections; 0: none.
+    /// The interval between ZMTP heartbeat pings, or 0 for none. A nonzero `receiveHighWater` disables them too.
     public var heartbeatMilliseconds: Int32 = 5000
-    /// How long a ping may go unanswered, and how long the peer may hear nothing from us.
+    /// How long a ping may go unanswered before the connection is closed. The peer is asked to apply the same timeout.
     public var heartbeatTimeoutMilliseconds: Int32 = 15_000
     /// How long a connection may take for greeting, CURVE and ZAP.
     public var handshakeMilliseconds: Int32 = 5000
@@ -28,29 +28,29 @@ public struct SocketOptions: Sendable {
     public var retransmitMilliseconds: Int32?
     /// First wait before connecting again.
     public var reconnectMilliseconds: Int32 = 100
-    /// Longest wait before connecting again: it doubles up to this.
+    /// The longest wait before reconnecting. The wait starts at `reconnectMilliseconds` and doubles up to this.
     public var reconnectMillisecondsMax: Int32 = 3000
     /// For a ROUTER: sending to a peer that is gone or whose queue is full fails instead of dropping the message.
     public var routerMandatory = true
     /// For a DEALER that never receives: messages are queued only for a connected peer, and are dropped if its
     /// connection is lost.
     public var isWriteOnly = false
-    /// Which of the context's I/O threads carries the socket's connections, from 0; nil: whichever has least to do.
+    /// The index, from 0, of the context's I/O thread that serves this socket. If nil, libzmq picks the least busy one.
     public var ioThread: Int?
-    /// The socket's own routing identity, 1…255 bytes; nil: the peer makes one.
+    /// The socket's own routing identity, 1…255 bytes. If nil, the ROUTER at the other end generates one.
     public var routingID: [UInt8]?
     /// The length of the listening socket's queue of unaccepted connections.
     public var backlog: Int32 = 256
     /// How peers are authenticated.
     public var security: Security = .insecure
 
-    /// The defaults above.
+    /// Creates options with the default values.
     public init() {}
 }
 
 /// How a socket authenticates.
 public enum Security: Sendable {
-    /// ZMTP NULL: no encryption, anybody gets in. Only when the configuration says so.
+    /// No encryption and no authentication (ZMTP NULL). It is used only if the configuration asks for it.
     case insecure
     /// Encrypts, and asks the ZAP handler of the context about every client. `certificate` needs its secret key.
     case server(certificate: Certificate, domain: String = Security.domain)

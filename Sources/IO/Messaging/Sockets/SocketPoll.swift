@@ -15,7 +15,7 @@ public final class SocketPoll {
     }
 
     private struct Entry {
-        /// Nil for a plain descriptor.
+        /// The ZeroMQ socket to watch, or nil if the entry is a plain file descriptor.
         let socket: Socket?
         let descriptor: Int32
         var isReadable = false
@@ -68,7 +68,7 @@ public final class SocketPoll {
         return isAnyReadable
     }
 
-    /// Notes what the kernel has reported; returns whether that made anything readable.
+    /// Updates the entries from the last `poll` call's results, and returns whether any has newly become readable.
     private func takeSignals() -> Bool {
         var isAnyReadable = false
         for index in items.indices where items[index].fd >= 0 && !entries[index].isReadable {
@@ -81,6 +81,6 @@ public final class SocketPoll {
         return isAnyReadable
     }
 
-    /// Whether the last wait found it readable.
+    /// Whether the last `wait` found this entry readable.
     public func isReadable(_ place: Place) -> Bool { entries[place.index].isReadable }
 }

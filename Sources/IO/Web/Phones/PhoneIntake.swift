@@ -29,7 +29,8 @@ final class PhoneIntake: Sendable {
         self.core = core
     }
 
-    /// Queues a request until the next `flush`; false if the core has stopped taking them.
+    /// Queues a request for the core until the next `flush`. Returns false, and drops the request, if the core's
+    /// mailbox was full at the last `flush`.
     func add(_ request: ListenerRequest) -> Bool {
         queue.withLock { queue in
             if !queue.isBlocked { queue.requests.append(request) }
@@ -37,12 +38,12 @@ final class PhoneIntake: Sendable {
         }
     }
 
-    /// Passes the queue to the core, unless requests are being batched. Returns when the next batch is due, in
-    /// milliseconds since boot. Call it after every turn, and again at that time.
+    /// Posts the queued requests to the core, unless their batching window is still open. Returns when the next batch
+    /// is due, in milliseconds since boot. Call it after every turn, and again at that time.
     func flush(now: Int64) -> Int64 {
         queue.withLock { queue in
             guard !queue.requests.isEmpty, now >= queue.gathering.until else { return queue.gathering.until }
-            // Posting never waits. Under the lock, batches keep their order.
+            // Posting under the lock keeps the batches in order, and is safe because it never waits for room.
             queue.isBlocked = !core.post(queue.requests)
             guard !queue.isBlocked else { return now }
             queue.gathering.took(queue.requests.count, isAll: true, now: now)

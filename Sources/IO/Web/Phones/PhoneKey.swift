@@ -5,7 +5,8 @@ package import Codes
 /// A key that verifies the JWTs of phones, with the one algorithm that the configuration gives it.
 package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads share a key that none of them changes
     private enum Material {
-        /// An HMAC with its key. Copying it costs far less than looking the algorithms up for each JWT.
+        /// An OpenSSL HMAC context that holds the HS256 secret. Copying it for each JWT is far cheaper than creating
+        /// one.
         case secret(OpaquePointer)
         case publicKey(OpaquePointer)
     }
@@ -15,7 +16,8 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
     private let algorithm: String
     private let material: Material
 
-    /// Faults name `place` instead of the path, because a secret may have been written where the path belongs.
+    /// Reads the key for `algorithm` from the file at `path`. Faults name `place` instead of the path, because a user
+    /// may have put the secret itself where the path belongs.
     package init(algorithm: String, path: String, place: String) throws(Fault) {
         self.algorithm = algorithm
         material = try Self.read(algorithm, path).mapError { Fault($0.code, $0.detail, at: place) }.get()
@@ -67,7 +69,8 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         throw Fault(.phoneKeyUnusable, found.map { "the key is for \($0), not \(algorithm)" } ?? other)
     }
 
-    /// The certificate only carries the key: its dates and issuer are not checked.
+    /// Returns the public key of the PEM certificate in `file`, or nil if it has none; throws if it has several. The
+    /// certificate's dates and issuer are not checked.
     private static func certificateKey(_ file: [UInt8]) throws(Fault) -> OpaquePointer? {
         guard let pem = try? PEMContent.certificates.normalized(file, code: .phoneKeyUnusable, at: "") else {
             return nil
@@ -98,7 +101,7 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
     }
 
     func verifies(_ token: PhoneToken) -> Bool {
-        // RFC 9864 gives EdDSA with this curve a name of its own.
+        // RFC 9864 names EdDSA with this curve "Ed25519", so a JWT may use either name.
         guard token.algorithm == algorithm || token.algorithm == "Ed25519" && algorithm == "EdDSA" else { return false }
         defer { ERR_clear_error() }
         let signed: [UInt8] = token.signedBytes
@@ -121,7 +124,8 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         }
     }
 
-    /// A JWT has the two numbers of an ECDSA signature side by side, and OpenSSL reads them as DER.
+    /// Converts a JWT's ES256 signature, two 32-byte numbers back to back, to the DER that OpenSSL expects. Returns nil
+    /// if it is not 64 bytes long.
     private static func der(_ raw: [UInt8]) -> [UInt8]? {
         guard raw.count == 64, let signature = ECDSA_SIG_new() else { return nil }
         defer { ECDSA_SIG_free(signature) }
@@ -135,13 +139,14 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
     }
 }
 
-/// The phone keys of all apps.
+/// The keys that verify phones' JWTs, by app.
 package struct PhoneKeys: Sendable {
     private let byApp: [String: [PhoneKey]]
 
     package init(byApp: [String: [PhoneKey]]) { self.byApp = byApp }
 
-    /// Returns the claims of a request's JWT. An unknown app gets the same error as a wrong key.
+    /// Verifies the request's bearer JWT with the keys of `app`, and returns its claims. An unknown app gets the same
+    /// error as a wrong key.
     func authenticate(_ request: HTTPRequest, app: String, nowMilliseconds: Int64) throws(Fault) -> PhoneClaims {
         guard let text = AccessTokens.token(in: request) else {
             throw Fault(.phoneTokenInvalid, "The request has no `Authorization: Bearer JWT` header")

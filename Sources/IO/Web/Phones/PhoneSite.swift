@@ -14,14 +14,15 @@ final class PhoneSite: HTTPHandler {
         let deadline: Int64
     }
 
-    /// Requests are spread over gateway sessions, because each takes only 256 at a time.
+    /// How many gateway sessions the phone threads share out, with at least two for each thread. Several are needed
+    /// because a session allows only 256 outstanding requests.
     private static let sessions: Int = 8
 
     let intake: PhoneIntake
     private let node: ListenerNode
-    /// The number of this site's thread.
+    /// The index of the phone listener's thread that runs this site.
     private let thread: Int
-    /// One for each session of this thread.
+    /// The caller identities that this thread's requests use in turn. Each gets its own gateway session.
     private let owners: [AccessTokens.Owner]
     private var pending: [Int64: Pending] = [:]
     private var lastNumber: Int64 = 0
@@ -33,10 +34,12 @@ final class PhoneSite: HTTPHandler {
         }
     }
 
-    /// The JWT is checked when the request is complete, so a slow body cannot outlast its expiry or its key.
+    /// Accepts every request's body, up to the size limit. The JWT is checked only in `take`, so that a slow body
+    /// cannot outlast the JWT's expiry or its key.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening { .read(bytesMax: PhoneRequest.bodyBytesMax) }
 
-    /// Under overload a request is refused before its JWT is verified, and costs its phone no allowance.
+    /// Handles a complete request: returns a refusal, or nil if it was passed to the core. Under overload it is refused
+    /// before its JWT is verified, and does not count against the phone's quota.
     func take(_ exchange: HTTPExchange) -> HTTPResponse? {
         let call: PhoneRequest
         do { call = try PhoneRequest(exchange.request) } catch { return error.response }
@@ -94,7 +97,8 @@ final class PhoneSite: HTTPHandler {
         return intake.load.withLock { $0.refusal(now: Clock.bootMilliseconds(), using: &random) }
     }
 
-    /// A request stays pending after its client has gone, so that its charge can be refunded.
+    /// Does nothing: a request stays in `pending` after its client has gone, so that the core's response can still
+    /// refund what it took from the phone's quota.
     func end(_ exchange: HTTPExchange) {}
 
     /// Handles the core's response to a pending request.

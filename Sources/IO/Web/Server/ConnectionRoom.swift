@@ -25,7 +25,7 @@ struct ConnectionRoom {
     enum Welcome: Equatable {
         /// There is room.
         case free
-        /// The connection replaces the guest at this index.
+        /// The new connection is accepted, and the open one at this index of `guests` is evicted.
         case insteadOf(Int)
         /// The connection is rejected, because every candidate for eviction is serving an authenticated caller.
         case none
@@ -37,7 +37,8 @@ struct ConnectionRoom {
     /// connections cannot close a backend's whole pool.
     let protectsIdle: Bool
 
-    /// Decides for a connection from `address` that is not among `guests` yet.
+    /// Decides whether a new connection from `address` fits, evicts one of the open connections in `guests`, or is
+    /// rejected. `guests` must not include the new one.
     func welcome(from address: String, _ guests: [Guest]) -> Welcome {
         let neighbours = guests.indices.filter { guests[$0].address == address }
         if neighbours.count >= perAddressMax { return place(among: neighbours, guests) }

@@ -2,7 +2,7 @@ internal import CarillonAPI
 internal import Codes
 internal import Wire
 
-/// Decides which peers are reverse proxies, and for which client they speak.
+/// Decides which peers are trusted reverse proxies, and finds the client's address in their requests.
 package protocol ProxyTrust: Sendable {
     /// Whether `peer` is the address of a trusted proxy.
     func trusts(_ peer: String) -> Bool
@@ -22,7 +22,8 @@ struct ForwardedClients {
         self.limit = limit
     }
 
-    /// Counts the current request of a proxy's connection. Call `end` for it, even if it is refused.
+    /// Counts a request from the proxy `peer` against its client. Returns the client's address, and a refusal if it has
+    /// too many requests in progress. Call `end` with that address even after a refusal.
     mutating func begin(_ connection: OpaquePointer, peer: String) -> (client: String, refusal: HTTPResponse?) {
         // Some proxies add a second header line instead of extending the existing one.
         let client: String = trust.client(forwardedFor: listField("x-forwarded-for", of: connection)) ?? peer

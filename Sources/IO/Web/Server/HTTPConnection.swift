@@ -4,7 +4,8 @@ internal import Loops
 /// A client's connection, with the deadline for the client's next step.
 final class HTTPConnection {
     let descriptor: Int32
-    /// In milliseconds since boot; `.max` while the client is waiting for the server.
+    /// When the connection is closed unless the client makes progress, in milliseconds since boot. It is `.max` while
+    /// the client is waiting for the server.
     var deadline: Int64
     /// The request in progress.
     weak var exchange: HTTPExchange? { didSet { reportState() } }
@@ -22,8 +23,8 @@ final class HTTPConnection {
     init(_ descriptor: Int32) {
         self.descriptor = descriptor
         deadline = Clock.bootMilliseconds() + HTTPServer.firstHeaderMilliseconds
-        // Otherwise a stream whose client has vanished would count against the limits while the kernel retransmits a
-        // keep-alive, which it does for a quarter of an hour.
+        // Limit how long sent data may go unacknowledged. Otherwise a stream whose client has vanished would count
+        // against the limits for the quarter of an hour that the kernel retransmits.
         var limit = UInt32(clamping: HTTPServer.transferMilliseconds)
         setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, socklen_t(MemoryLayout<UInt32>.size))
     }
@@ -47,7 +48,8 @@ final class HTTPConnection {
 
     func wait(_ milliseconds: Int64) { deadline = Clock.bootMilliseconds() + milliseconds }
 
-    /// Ends the connection as if its client had gone; the library does the rest.
+    /// Shuts the socket down and stops counting it against the limits. libmicrohttpd then closes it as if the client
+    /// had left.
     func cut() {
         isCut = true
         leave()

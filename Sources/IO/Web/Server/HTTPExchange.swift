@@ -13,9 +13,9 @@ public final class HTTPExchange {
         case reading
         /// The connection is suspended until there is a response.
         case waiting
-        /// The response is ready and is sent in the library's next callback.
+        /// The response is ready, and is sent in libmicrohttpd's next callback.
         case responding(HTTPResponse)
-        /// A stream is ready and is opened in the library's next callback.
+        /// A streaming response is ready, and is opened in libmicrohttpd's next callback.
         case opening(HTTPStream, contentType: String)
         case answered
     }
@@ -29,7 +29,8 @@ public final class HTTPExchange {
     /// Whether the request counts against its caller's limits. Only such a request protects its connection from
     /// eviction; otherwise one caller could occupy every connection with requests that it never finishes.
     var isCharged = false { didSet { connection?.reportState() } }
-    /// Called with the size that a body is about to reach. It returns a refusal if there is no room.
+    /// A hook called with the size that the body is about to reach, before each piece is stored. It returns a refusal
+    /// if there is no room, and otherwise nil.
     var reserve: ((Int) -> HTTPResponse?)?
     private unowned let server: HTTPServer
     private let pointer: OpaquePointer
@@ -39,7 +40,7 @@ public final class HTTPExchange {
     /// The refusal to send once the body has been read and discarded.
     private var refusal: HTTPResponse?
     private var unwantedBytes = 0
-    /// The client, if the request came through a trusted proxy.
+    /// The client's address from `X-Forwarded-For` if the request came through a trusted proxy, and otherwise nil.
     private var forwardedClient: String?
     private(set) var stream: HTTPStream?
 
@@ -70,9 +71,10 @@ public final class HTTPExchange {
         return value
     }
 
-    // MARK: From the library
+    // MARK: From libmicrohttpd
 
-    /// Takes the header, a piece of the body, or the end; false when the connection is to be cut.
+    /// Handles a libmicrohttpd callback for this request: its header, a piece of its body in `bytes`, or its end.
+    /// Returns false if the connection must be closed.
     func handle(_ method: UnsafePointer<CChar>, _ bytes: UnsafeRawBufferPointer) -> Bool {
         switch phase {
         case .begun: return begin(String(cString: method))
@@ -119,7 +121,7 @@ public final class HTTPExchange {
         }
         // A client that sends `Expect` waits before sending its body, so it can be refused at once.
         if let refusal, field("expect") != nil { return send(refusal) }
-        // A body of this length would not be read to its end.
+        // Refuse at once if the body is too long to be read and discarded first.
         if let refusal, case .bytes(let count) = length, count > Self.unwantedBytesMax + bytesMax {
             return send(refusal)
         }
@@ -144,8 +146,8 @@ public final class HTTPExchange {
         request.body = []
     }
 
-    /// Reads a piece of the body. A refused body is still read, up to a limit, because a client that is disconnected
-    /// while sending would not see the refusal.
+    /// Stores a piece of the body, or discards it if the request is refused. Returns false, which closes the
+    /// connection, once too much was discarded. Reading on lets a client that is still sending see the refusal.
     private func read(_ bytes: UnsafeRawBufferPointer) -> Bool {
         if refusal == nil, request.body.count + bytes.count > bytesMax { refuseLength() }
         if refusal == nil, let response = reserve?(request.body.count + bytes.count) {
@@ -184,7 +186,7 @@ public final class HTTPExchange {
 
     // MARK: From the handler
 
-    /// Replaces the complete body with its decoded form.
+    /// Decompresses the complete request body in place and, if `isText`, converts it to plain UTF-8.
     func decodeBody(isText: Bool = true) throws(Fault) {
         request.body = try RequestBody.decode(request, bytesMax: bytesMax, isText: isText)
     }
@@ -194,7 +196,8 @@ public final class HTTPExchange {
         server.shared.counts.withLock { $0.noteTurnedAway(reason, now: Clock.bootMilliseconds()) }
     }
 
-    /// Responds to a suspended request. It does nothing in any other phase.
+    /// Sends the response to a request for which `HTTPHandler.take` returned nil. Does nothing if the request is not
+    /// waiting for one, as when its client has gone.
     public func respond(_ response: HTTPResponse) {
         guard case .waiting = phase else { return }
         phase = .responding(response)
@@ -231,7 +234,8 @@ public final class HTTPExchange {
         }
     }
 
-    /// Ends a suspended request or stream, which must happen before the library is stopped.
+    /// Answers a waiting request with `draining`, or ends its stream. libmicrohttpd must not be stopped while a
+    /// connection is suspended.
     func abandon() {
         if case .waiting = phase { respond(HTTPResponse(refusing: .draining)) }
         stream?.end()

@@ -5,7 +5,8 @@
 final class HTTPFeed {
     /// How far a stream may fall behind before it is cut, in bytes.
     private let room: Int
-    /// It is a slice so that taking bytes from its front does not move the rest.
+    /// The most recently written bytes, which some stream has yet to read. As a slice, its front is dropped without
+    /// moving the rest.
     private var kept: ArraySlice<UInt8> = []
     /// The position of the next byte that is written.
     private(set) var end = 0

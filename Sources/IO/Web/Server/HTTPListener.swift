@@ -9,7 +9,7 @@ final class HTTPListener: @unchecked Sendable {  // `socket` never changes, and 
     let limits: HTTPServer.Limits
     let counts: Lock<ListenerCounts>
     let connections: OpenConnections
-    /// Nil without trusted proxies.
+    /// Counts the requests of each client behind a trusted proxy. Nil if no proxy is trusted.
     let forwarded: Lock<ForwardedClients>?
 
     init(_ socket: Listener, _ limits: HTTPServer.Limits) {

@@ -31,13 +31,14 @@ public enum HTTPOpening {
 public final class HTTPServer {
     /// Limits on clients' connections.
     public struct Limits: Sendable {
-        /// Most connections.
+        /// The most connections that may be open at once on the listener.
         public var connections = 1000
-        /// Most connections from one address.
+        /// The most connections that may be open at once from one IP address.
         public var connectionsPerAddress = 250
-        /// Memory of each connection, in bytes: its header has to fit in.
+        /// The memory that libmicrohttpd gives each connection, in bytes. A request's header must fit in it.
         public var connectionBytes = 32_768
-        /// See `ConnectionRoom.protectsIdle`.
+        /// Whether eviction at a limit spares idle keep-alive connections, as long as they do not outnumber those still
+        /// sending a request (`ConnectionRoom.protectsIdle`).
         var protectsIdle: Bool = true
         /// Reverse proxies, for which `connectionsPerAddress` applies to each of their clients.
         package var proxies: (any ProxyTrust)?
@@ -65,20 +66,21 @@ public final class HTTPServer {
     static let headerMilliseconds: Int64 = 60_000
     /// Longest time that a client may take to send a body or to read a response.
     static let transferMilliseconds: Int64 = 30_000
-    /// Extra connections that the library may hold, to allow for evicted ones that have not closed yet.
+    /// How many connections libmicrohttpd may hold beyond `Limits.connections`, for evicted ones that have not closed
+    /// yet.
     private static let leavingMax = 64
 
     let handler: any HTTPHandler
     let shared: HTTPListener
     private var listener: Listener { shared.socket }
     private var limits: Limits { shared.limits }
-    /// Nil without TLS.
+    /// Suspends TLS connections while their handshake waits for the client. Nil without TLS.
     private let handshakes: TLSHandshakes?
     private let poller: Poller
     private let tag: UInt64
     private let callbacks: UnsafeMutablePointer<crl_http_callbacks>
     private var server: OpaquePointer
-    /// The TLS identity in use, and the last one that could not be used.
+    /// The TLS certificate and key in use, or nil without TLS. `refused` is the last pair that could not be used.
     private var identity: Identity?
     private var refused: (identity: Identity, fault: Fault)?
     /// When the certificate in use is valid, in milliseconds since 1970.
@@ -87,14 +89,14 @@ public final class HTTPServer {
     private var isListening: Bool = true
     /// When false, each response closes its connection, so that clients move to another node.
     var keepsAlive: Bool = true
-    /// Server instances with an earlier certificate. They run until their last connection closes.
+    /// The libmicrohttpd instances that use an earlier TLS certificate. Each runs until its last connection closes.
     private var former: [OpaquePointer] = []
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
     /// How many calls of `look` in a row have found a client waiting, with none accepted in between.
     private var deafLooks = 0
     /// Whether `run` must be called even if no descriptor is ready, as after a connection was resumed.
     var isDue = true
-    /// Called for each client that speaks ZeroMQ.
+    /// Called for each client that connects with ZeroMQ instead of HTTP, so that the mistake can be logged.
     var whenRefused: @Sendable (_ fault: Fault, _ address: String) -> Void = { _, _ in }
 
     /// Serves a listener, with TLS when there is an identity; `poller` wakes the loop with `tag`.
@@ -125,8 +127,8 @@ public final class HTTPServer {
         _ listener: Listener, _ limits: Limits, _ identity: Identity?,
         _ callbacks: UnsafeMutablePointer<crl_http_callbacks>
     ) throws(Fault) -> OpaquePointer {
-        // The kernel holds a connection back until its first bytes are there, so that `connected` can look at them
-        // before the library reads them. A silent connection is handed over after a second.
+        // With `TCP_DEFER_ACCEPT`, a connection is accepted only once its first bytes have arrived, so `connected` can
+        // peek at them before libmicrohttpd reads them. A silent connection is accepted after a second.
         var seconds: Int32 = 1
         let size = socklen_t(MemoryLayout<Int32>.size)
         setsockopt(listener.descriptor, Int32(IPPROTO_TCP), TCP_DEFER_ACCEPT, &seconds, size)
@@ -154,7 +156,8 @@ public final class HTTPServer {
         return server
     }
 
-    /// Takes another certificate for the connections that come from now on.
+    /// Switches new connections to another TLS certificate and key; open ones keep the old pair. If it throws, the old
+    /// pair stays in use.
     public func change(_ identity: Identity) throws(Fault) {
         guard isListening, identity != self.identity else { return }
         if let refused, refused.identity == identity { throw refused.fault }
@@ -162,7 +165,8 @@ public final class HTTPServer {
         if let offered, let validity, offered.upperBound < now, validity.upperBound >= now {
             throw Fault(.tlsSettings, "the new certificate has expired", at: listener.address.description)
         }
-        // The library does not say why it fails, and a lack of descriptors must not be held against the certificate.
+        // Check for free descriptors first. libmicrohttpd does not say why it fails to start, and a lack of them must
+        // not get the certificate remembered as unusable.
         guard (0..<8).compactMap({ _ in Wakeup.ifPossible() }).count == 8 else {
             throw Fault(
                 .listenFailed, "no descriptors are left for the new certificate", at: listener.address.description)
@@ -199,10 +203,11 @@ public final class HTTPServer {
         return isDue || crl_http_is_busy(server) != 0 || former.contains { crl_http_is_busy($0) != 0 }
     }
 
-    /// Cuts connections past their deadline and stops unused former servers. Call it about once a second.
+    /// Closes connections that are past their deadline, and stops the instances in `former` that have no connection
+    /// left. Call it about once a second.
     public func look(now bootMilliseconds: Int64) {
         for connection in connections.values where connection.deadline < bootMilliseconds { connection.cut() }
-        // The library does not watch suspended connections, so it would not notice that a stream's client has left.
+        // libmicrohttpd does not watch suspended connections, so it would not notice that a stream's client has left.
         for connection in connections.values {
             if let stream = connection.exchange?.stream, connection.hasHungUp { stream.end() }
         }
@@ -216,10 +221,10 @@ public final class HTTPServer {
         isDue = true
     }
 
-    /// Cuts one connection if clients are waiting and none is being accepted.
+    /// Closes one connection if clients are waiting and none is being accepted, so that accepting resumes.
     ///
-    /// After an accept has failed for lack of descriptors, the library accepts no more until a connection closes, which
-    /// a stream or a metrics scraper may never do.
+    /// After an accept has failed for lack of descriptors, libmicrohttpd accepts no more until a connection closes,
+    /// which a stream or a metrics scraper may never do.
     private func resumeAccepting() {
         var waiting = pollfd(fd: listener.descriptor, events: Int16(POLLIN), revents: 0)
         deafLooks = poll(&waiting, 1, 0) > 0 ? deafLooks + 1 : 0
@@ -242,21 +247,22 @@ public final class HTTPServer {
         isDue = true
     }
 
-    /// Whether a request other than a stream is in progress, or a connection was used after this time since boot.
+    /// Whether a request other than a stream is in progress, or an idle connection was opened or used after `time`, in
+    /// milliseconds since boot.
     func isInUse(after time: Int64) -> Bool {
         connections.values.contains { $0.exchange.map { $0.stream == nil } ?? ($0.idleSince > time) }
     }
 
-    /// A server that never ran has no connections to drain, so it can simply be stopped.
+    /// Stops the server if `stop` was never called, which happens only when it never ran and so has no connections.
     deinit { if !isStopped { stop() } }
 
-    /// Responds to all suspended requests and ends all streams, as the library requires before it is stopped. Call
-    /// `run` afterwards to send the responses.
+    /// Answers all waiting requests with `draining` and ends all streams, as libmicrohttpd requires before it is
+    /// stopped. Call `run` afterwards to send the responses.
     public func drain() {
         for connection in connections.values { connection.exchange?.abandon() }
     }
 
-    /// Ends every connection; nothing may be called any more.
+    /// Closes every connection and frees the server. No other method may be called afterwards.
     public func stop() {
         isStopped = true
         drain()
@@ -269,11 +275,12 @@ public final class HTTPServer {
         callbacks.deallocate()
     }
 
-    // MARK: From the library
+    // MARK: From libmicrohttpd
 
     fileprivate func connected(_ connection: OpaquePointer) -> HTTPConnection {
         deafLooks = 0
-        // The library reads a new connection only in its next run, and more may wait to be accepted.
+        // Run again at once: libmicrohttpd reads a new connection only in its next run, and more may wait to be
+        // accepted.
         isDue = true
         let made = HTTPConnection(crl_http_descriptor(connection))
         if made.beginsLikeZeroMQ { whenRefused(Fault(.notHTTP, at: listener.address.description), made.address) }
@@ -285,7 +292,7 @@ public final class HTTPServer {
         return made
     }
 
-    /// The library closes the descriptor after this.
+    /// Forgets a connection that has ended. libmicrohttpd closes its descriptor after this call.
     fileprivate func disconnected(_ connection: HTTPConnection) {
         connection.leave()
         handshakes?.remove(connection.descriptor)

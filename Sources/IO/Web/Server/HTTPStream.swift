@@ -12,9 +12,10 @@ public final class HTTPStream {
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?
     let feed: HTTPFeed
-    /// What is left of the initial backlog. It does not count towards the limit for slow readers.
+    /// The unsent rest of the bytes with which the stream was started. They do not count towards the feed's limit on
+    /// unread bytes.
     private var beginning: ArraySlice<UInt8>
-    /// The positions in the feed that wait for the reader.
+    /// The positions in `feed` of the bytes that this stream has yet to send to its client.
     private(set) var unread: Range<Int>
     private var isSuspended = false
     private var hasEnded = false
@@ -34,17 +35,18 @@ public final class HTTPStream {
         if !beginning.isEmpty { connection?.wait(HTTPServer.transferMilliseconds) }
     }
 
-    /// Sends some bytes on a stream that has its feed to itself.
+    /// Sends `bytes` to the client. Use it only if no other stream shares this stream's `feed`.
     func write(_ bytes: [UInt8]) { feed.write(bytes, to: [self]) }
 
-    /// Lets the reader have the feed up to `position`, or cuts it if that leaves it more than `room` bytes behind.
+    /// Makes the feed's bytes up to `position` available to this stream. Disconnects the client if that leaves more
+    /// than `room` bytes unread.
     func extend(to position: Int, room: Int) {
         if !isOver, !hasEnded {
             if beginning.isEmpty, unread.isEmpty { connection?.wait(HTTPServer.transferMilliseconds) }
             unread = unread.lowerBound..<position
             resume()
         }
-        // A stream that has ended is cut too, because the feed keeps everything from its position on.
+        // This also applies to a stream that has ended, because the feed must keep every byte from its position on.
         guard !unread.isEmpty, position - unread.lowerBound > room else { return }
         unread = position..<position
         connection?.cut()
@@ -63,7 +65,8 @@ public final class HTTPStream {
         exchange?.resume()
     }
 
-    /// Gives the library the next bytes.
+    /// Copies the stream's next bytes into libmicrohttpd's `buffer`, and returns their count. If there are none, it
+    /// returns -1 once the stream has ended, and otherwise suspends the connection and returns 0.
     fileprivate func read(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
         let waiting = beginning.isEmpty ? feed.bytes(at: unread) : beginning
         guard !waiting.isEmpty else {
@@ -86,7 +89,7 @@ public final class HTTPStream {
     }
 }
 
-/// Called by the library for the next bytes of a stream.
+/// libmicrohttpd's callback for the next bytes of a streaming response. `context` is the `HTTPStream`.
 func httpStreamRead(
     _ context: UnsafeMutableRawPointer?, _ position: UInt64, _ buffer: UnsafeMutablePointer<CChar>?, _ count: Int
 ) -> Int {

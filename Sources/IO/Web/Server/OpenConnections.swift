@@ -1,20 +1,19 @@
 internal import CLinux
 import Loops
 
-/// The connections of one listener, by descriptor. At a limit it evicts one, whichever thread serves it. The library
+/// The connections of one listener, by descriptor. At a limit it evicts one, whichever thread serves it. libmicrohttpd
 /// itself would reject new connections, so idle ones could lock everybody out.
 ///
 /// Invariants:
 /// - `guests` and `descriptors` are parallel arrays, and `places` maps each descriptor to its index in them.
-/// - After `add`, the table has no more connections than the listener's limit, because an evicted connection leaves it
-///   at once.
+/// - After `add`, the table is within the listener's connection limit, because an evicted connection leaves it at once.
 /// - Every descriptor in the table is open. Callers must remove it before closing it, because its number is reused.
 ///
 /// Threads: any.
 final class OpenConnections: Sendable {
     private struct Table {
         var guests: [ConnectionRoom.Guest] = []
-        /// In the order of `guests`.
+        /// The socket descriptor of each connection in `guests`, at the same index.
         var descriptors: [Int32] = []
         var places: [Int32: Int] = [:]
 

@@ -5,11 +5,12 @@ internal import Wire
 
 /// Decompresses a request body, and turns text into plain UTF-8.
 enum RequestBody {
-    /// Other values are ignored, because some clients put a charset into `Content-Encoding`.
+    /// The `Content-Encoding` values that are refused. Unknown values are ignored, because some clients put a charset
+    /// there.
     private static let unsupported: Set<String> = ["br", "compress", "lz4", "snappy", "zstd"]
     private static let supported: Set<String> = ["gzip", "x-gzip", "deflate"]
 
-    /// A body that is not text keeps its exact bytes.
+    /// Returns the request's body, decompressed to at most `bytesMax` bytes and, if `isText`, converted to plain UTF-8.
     static func decode(_ request: HTTPRequest, bytesMax: Int, isText: Bool = true) throws(Fault) -> [UInt8] {
         let bytes: [UInt8] = try decompress(request, bytesMax: bytesMax)
         return isText ? SavedJSON.utf8(bytes) : bytes
@@ -22,7 +23,7 @@ enum RequestBody {
         guard !unsupported.contains(encoding) else {
             throw Fault(.unsupportedEncoding, "Content-Encoding \(encoding) is not supported")
         }
-        // A proxy may decompress the body and leave the header.
+        // A body that begins like JSON counts as uncompressed, because a proxy may decompress it and leave the header.
         let isJSON = request.body.first == UInt8(ascii: "{") || request.body.first == UInt8(ascii: "[")
         let isCompressed = supported.contains(encoding) && !isJSON || request.body.starts(with: [0x1F, 0x8B])
         guard isCompressed else { return request.body }

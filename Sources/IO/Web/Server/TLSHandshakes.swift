@@ -12,16 +12,16 @@ import Loops
 final class TLSHandshakes {
     /// Watches the suspended connections.
     let poller: Poller = Poller()
-    /// The library's connections that have not begun a request, by descriptor.
+    /// The libmicrohttpd connections that have not begun a request and are not suspended, by descriptor.
     private var running: [Int32: OpaquePointer] = [:]
     private var suspended: [Int32: OpaquePointer] = [:]
 
     func add(_ descriptor: Int32, _ connection: OpaquePointer) { running[descriptor] = connection }
 
-    /// Call it when a request begins or the connection closes. Neither happens to a suspended one.
+    /// Stops tracking a connection. Call it when its first request begins or it closes, which a suspended one cannot.
     func remove(_ descriptor: Int32) { running[descriptor] = nil }
 
-    /// Suspends those that have nothing to read and nothing left to write.
+    /// Suspends the tracked connections that have nothing to read and nothing left to write.
     func suspendWaiting() {
         guard !running.isEmpty else { return }
         var sockets: [pollfd] = running.keys.map { pollfd(fd: $0, events: Int16(POLLIN | POLLOUT), revents: 0) }
@@ -36,13 +36,13 @@ final class TLSHandshakes {
         }
     }
 
-    /// Resumes those that have input or were shut down.
+    /// Resumes the suspended connections that have input or were shut down.
     func resumeReady() {
         guard !suspended.isEmpty else { return }
         poller.wait(milliseconds: 0) { resume(Int32($0.tag)) }
     }
 
-    /// The library must not be stopped with suspended connections.
+    /// Resumes every suspended connection, as libmicrohttpd requires before it is stopped.
     func resumeAll() { for descriptor in suspended.keys { resume(descriptor) } }
 
     private func resume(_ descriptor: Int32) {

@@ -6,29 +6,30 @@ internal import Wire
 /// An API request in progress, with its caller and the responses collected so far.
 final class APICall {
     let call: APIRequest
-    /// Nil for routes that need no token.
+    /// The owner of the request's bearer token. Nil for routes that need no token.
     let owner: AccessTokens.Owner?
-    /// The bytes charged to the caller's account for the body.
+    /// The body bytes that this request has added to its caller's `APISite.Account`.
     var bytes: Int
     var deadline: Int64
     /// Used instead of `items` for a bulk upload of devices or update tokens.
     var upload: BulkUpload?
     var items: [APIRequest.Item] = []
-    /// See `BatchBody.isWrapped`.
+    /// Whether the batch's body has the form `{"events":[…]}`, which gets one JSON object as its response.
     var isWrapped: Bool = false
     var responses: [HTTPResponse?] = []
     /// How many responses are still missing.
     var left = 0
     /// The sequence number of the first item. The others follow consecutively.
     var first: Int64 = 0
-    /// The caller that sent `items`, and when they were passed to the core.
+    /// The caller that sent `items`. `askedAt` is when they were passed to the core, in milliseconds since boot.
     var caller: HTTPCaller?
     var askedAt: Int64 = 0
-    /// Set if the caller waits for outcomes.
+    /// The request's `Prefer: wait` header, which asks to hold the response until the outcomes are final; nil if
+    /// absent.
     var preference: WaitPreference?
     private(set) var outcomeQueries: [(item: Int, query: OutcomeQuery)] = []
 
-    /// The timeout for all responses, in milliseconds. It allows for channels to be created at APNs.
+    /// How long a request may wait for all of the core's responses. It is long enough to create a channel at APNs.
     static let timeoutMilliseconds: Int64 = 20_000
 
     init(_ call: APIRequest, _ owner: AccessTokens.Owner?, bytes: Int) {
@@ -38,10 +39,11 @@ final class APICall {
         deadline = Clock.bootMilliseconds() + HTTPServer.transferMilliseconds + Self.timeoutMilliseconds
     }
 
-    /// The item with this number; nil for a part of an upload.
+    /// The message of the item with sequence number `number`. Nil if that item was invalid, or this is a bulk upload.
     func request(_ number: Int64) -> ProducerMessage? { upload == nil ? try? items[Int(number - first)].get() : nil }
 
-    /// Records the core's response to the item with this number.
+    /// Stores the core's response to the item with sequence number `number`. With `Prefer: wait`, the ack of a publish
+    /// also adds to `outcomeQueries`.
     func record(_ message: GatewayMessage, _ number: Int64) {
         let item: Int = Int(number - first)
         responses[item] = call.response(message)

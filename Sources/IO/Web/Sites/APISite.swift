@@ -28,12 +28,13 @@ final class APISite: HTTPHandler {
         let owner: AccessTokens.Owner?
     }
 
-    /// Most bytes of all bodies together.
+    /// The most bytes that the bodies of all API requests in progress may have together.
     private static let bytesMax = 256 << 20
-    /// A caller with more requests in progress gets refusals at once instead of having them held for a retry
-    /// (`HeldRequests`). That leaves it room for requests to shards that are available.
+    /// The most requests that a caller may have in progress and still have refused ones held for a retry
+    /// (`HeldRequests`). Beyond it, refusals are returned at once, so that held requests do not use up the caller's
+    /// limit.
     private static let heldRequestsMax: Int = 128
-    /// Most callers whose receipts are kept.
+    /// The most callers whose recent receipts are kept in `memories`, for replay when a receipt stream reconnects.
     private static let memoriesMax = 1000
     /// Most bytes that wait in one caller's streams of receipts, which share one feed. Thousands of receipts may
     /// come before the server can send the first, and that must not cut a prompt reader.
@@ -47,12 +48,12 @@ final class APISite: HTTPHandler {
     let schemas: SchemaSite
     let outcomes: OutcomeSite
     var arrivals = ArrivalClock()
-    /// Nil without authentication, in which case every caller is an admin.
+    /// The accepted bearer tokens. Nil without authentication, in which case every caller is an admin.
     private var tokens: TokenDirectory?
     /// The earliest time at which an unknown token may trigger another reload, in milliseconds since boot.
     private var lookAgainAt = Int64.min
     private static let lookAgainMilliseconds: Int64 = 100
-    /// When to check next for tokens that expire soon, and the result of the last check.
+    /// When to check next for bearer tokens that expire soon. `endingTokens` is the list last reported to the core.
     private var endsLookAt: Int64 = 0
     private var endingTokens: [AccessTokens.End] = []
     private static let endsLookMilliseconds: Int64 = 60_000
@@ -113,7 +114,7 @@ final class APISite: HTTPHandler {
 
     private func owner(of exchange: HTTPExchange, _ token: String?) -> Result<AccessTokens.Owner, Fault> {
         guard let tokens else {
-            // Without tokens any page that a browser on this machine shows could publish.
+            // Refuse requests from web pages: without tokens, any page open in a browser on this machine could publish.
             if exchange.request.header["origin"] != nil {
                 return .failure(Fault(.notAllowed, "An insecure node refuses requests from web pages"))
             }
@@ -146,7 +147,7 @@ final class APISite: HTTPHandler {
         if let refusal = overspent(owner.name) { return .refuse(refusal) }
         var size = call.bodyBytesMax
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
-        // An upload of unknown size is charged as it arrives: most are far below the limit.
+        // A bulk upload of unknown size is charged as it arrives, because most are far below the route's body limit.
         if call.takesRecords, exchange.bodyLength == .untold || size == call.bodyBytesMax { size = 0 }
         let usual: Int? = exchange.bodyLength == .untold ? call.usualBodyBytes : nil
         size = usual ?? size
@@ -160,7 +161,7 @@ final class APISite: HTTPHandler {
         return .read(bytesMax: call.bodyBytesMax)
     }
 
-    /// Raises the charge for a body to `size`, or returns the refusal.
+    /// Raises the body bytes charged to the caller for `work` to `size`. Returns a refusal if that exceeds a limit.
     private func reserve(_ size: Int, for work: APICall) -> HTTPResponse? {
         guard size > work.bytes, let name = work.owner?.name else { return nil }
         if let refusal = charge(name, requests: 0, bytes: size - work.bytes) { return refusal }
@@ -191,7 +192,7 @@ final class APISite: HTTPHandler {
         return nil
     }
 
-    /// Returns the refusal for a caller that has used up its `WorkBudget`, and counts it.
+    /// Returns a refusal, and counts it in the metrics, if the caller has used up its `WorkBudget`. Otherwise nil.
     private func overspent(_ name: String) -> HTTPResponse? {
         guard let refusal = budget.refusal(for: name, now: arrivals.turnBegan) else { return nil }
         node.workRefused(name)
@@ -209,7 +210,7 @@ final class APISite: HTTPHandler {
         if let owner = work.owner, let fault = recheck(AccessTokens.token(in: exchange.request), of: owner, exchange) {
             return HTTPResponse(unauthorised: fault)
         }
-        // Many requests may have begun while the budget still had room.
+        // Check the `WorkBudget` again, because many requests may have begun while it still had room.
         if let name = work.owner?.name, let refusal = overspent(name) { return refusal }
         if work.call.hasLines, let name = work.owner?.name, let refusal = batches.refusal(for: name) {
             if refusal.status == Code.producerLimit.httpStatus { node.batchRefused(name) }
@@ -223,7 +224,7 @@ final class APISite: HTTPHandler {
         }
         let now = Clock.wallMilliseconds()
         let order = work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now)
-        // The budget would throttle the bulk uploads of admin commands.
+        // An admin's `POST /v1/requests` is exempt from the `WorkBudget`, which would throttle the CLI's bulk uploads.
         if let name = work.owner?.name, !(work.call.hasEnvelope && work.owner?.role == "admin") {
             budget.charge(order, of: work.call, bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
         }
@@ -252,7 +253,7 @@ final class APISite: HTTPHandler {
         }
     }
 
-    /// Hands the request to the console, which queries all nodes and has limits of its own.
+    /// Serves `GET /v1/budget` through `ConsoleSite`, which queries all nodes and has limits of its own.
     private func collectBudgets(_ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         end(exchange)
@@ -296,7 +297,8 @@ final class APISite: HTTPHandler {
         return fault
     }
 
-    /// Passes requests to the core. Returns a response only if there is nothing to wait for.
+    /// Passes a request's valid items to the core. Returns nil if the response follows later, or the response itself if
+    /// no item is valid or the core's mailbox is full.
     private func ask(_ items: [APIRequest.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         let caller = HTTPCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
@@ -325,7 +327,8 @@ final class APISite: HTTPHandler {
         return nil
     }
 
-    /// Passes the next batches of an upload to the core. Returns the response once it is finished.
+    /// Passes the next batches of a bulk upload to the core. Returns the HTTP response once it is finished, or else
+    /// nil.
     private func advanceUpload(_ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         let caller = HTTPCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
@@ -372,7 +375,8 @@ final class APISite: HTTPHandler {
 
     // MARK: Responses
 
-    /// Handles a message from the core for the caller `name`. With `isFinal`, a refused request is not held again.
+    /// Routes a message from the core for the caller `name` to the request or receipt stream that awaits it. With
+    /// `isFinal`, a refusal goes to the client instead of being held for a retry.
     func take(_ message: GatewayMessage, for name: String, isFinal: Bool = false) {
         guard let number = message.sequence else {
             if case .receipt = message { keep(message, for: name) }
@@ -405,7 +409,7 @@ final class APISite: HTTPHandler {
 
     private func mayHold(_ name: String) -> Bool { accounts[name]?.connections ?? 0 <= Self.heldRequestsMax }
 
-    /// Resubmits or refuses held requests when that is due.
+    /// Sends the requests in `held` whose retry is due to the core again, and refuses those that can wait no longer.
     func releaseHeld(now: Int64) {
         guard now >= held.nextDeadline ?? .max else { return }
         func call(_ number: Int64?) -> APICall? { number.flatMap { waiting[$0]?.note as? APICall } }

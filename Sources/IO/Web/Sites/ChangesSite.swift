@@ -3,8 +3,8 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// Streams the newest state of a key to callers. The key's owner is polled once a second per token, however many
-/// streams use that token. So the core keeps no stream state, and streams survive a change of owner.
+/// Streams the newest state of a key to HTTP callers. The key's owner is polled once a second per bearer token, however
+/// many streams use that token. So the core keeps no stream state, and streams survive a change of owner.
 ///
 /// Threads: the web loop's.
 final class ChangesSite {
@@ -18,7 +18,7 @@ final class ChangesSite {
         let exchange: HTTPExchange
         /// The ID of the state that the client already has.
         let after: String
-        /// Nil until the first poll shows that the caller may watch the key.
+        /// The event stream to the client. Nil until the first poll shows that the caller may watch the key.
         var stream: HTTPStream?
     }
 
@@ -41,14 +41,14 @@ final class ChangesSite {
 
     private let node: ListenerNode
     private var all: [Subject: Watched] = [:]
-    /// What each request watches.
+    /// The key and caller that each request watches, by the identity of its `HTTPExchange`.
     private var subjects: [ObjectIdentifier: Subject] = [:]
     private var questions: [Int64: Subject] = [:]
     private var lastNumber = numbers.lowerBound
 
     init(_ node: ListenerNode) { self.node = node }
 
-    /// Whether a sequence number belongs to this site.
+    /// Whether `number` is in the range of sequence numbers that this site uses for its polls.
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 
     /// Adds a watcher of a key. `after` is the ID of the last state that the client received.
@@ -76,7 +76,7 @@ final class ChangesSite {
         all[subject]?.askedAt = now
     }
 
-    /// Handles the response to a poll.
+    /// Handles the core's response to the poll with sequence number `number`: streams a new state, or refuses watchers.
     func take(_ message: GatewayMessage, _ number: Int64) {
         guard let subject = questions.removeValue(forKey: number), all[subject] != nil else { return }
         all[subject]?.askedAt = nil
@@ -142,7 +142,7 @@ final class ChangesSite {
         for watcher in all[subject]?.watchers ?? [] where watcher.stream == nil {
             watcher.exchange.respond(response)
         }
-        // A state that comes before the refusal has left must not begin a stream.
+        // Remove the refused watchers now, so that a state arriving before their refusal is sent starts no stream.
         all[subject]?.watchers.removeAll { $0.stream == nil }
     }
 }

@@ -12,7 +12,7 @@ internal import Wire
 final class ConsoleSite {
     /// One request for a page.
     final class Visit {
-        /// Nil for `GET /v1/budget`, which needs only the status of each node.
+        /// The console page to render. Nil for `GET /v1/budget`, which needs only the status of each node.
         let page: Page?
         let owner: AccessTokens.Owner
         let deadline: Int64
@@ -21,7 +21,7 @@ final class ConsoleSite {
         var names: [String] = []
         var phones: SimulatedPhones?
         var responses: [Question: Knowledge.Response] = [:]
-        /// Numbers of the questions under way.
+        /// The queries to nodes that have no response yet, by sequence number.
         var waiting: [Int64: Question] = [:]
 
         init(_ page: Page?, _ owner: AccessTokens.Owner, deadline: Int64) {
@@ -44,7 +44,7 @@ final class ConsoleSite {
     /// The console's sequence numbers start here; those of API requests never get this high.
     private static let firstNumber: Int64 = 1 << 52
 
-    /// The cache key. It includes the role, because roles may see different things.
+    /// The key of the `shared` cache of nodes' responses. It includes the role, because roles may see different things.
     private struct Asked: Hashable {
         let question: Question
         let role: String
@@ -60,13 +60,13 @@ final class ConsoleSite {
     private var traffic: Traffic = Traffic()
     private var ownName = ""
 
-    /// `wakeup` is the web loop's.
+    /// `wakeup` wakes the web loop when the APNs simulator has responded.
     init(_ node: ListenerNode, wakeup: Wakeup) {
         self.node = node
         simulator = node.simulator.map { SimulatorSite($0, wakeup: wakeup) }
     }
 
-    /// Whether a sequence number belongs to this site.
+    /// Whether `number` is in the range of sequence numbers that the console uses for its queries.
     static func asked(_ number: Int64) -> Bool { number >= firstNumber }
 
     // MARK: Requests
@@ -134,7 +134,8 @@ final class ConsoleSite {
         }
     }
 
-    /// Begins with the serving node's status. Returns the response if there is no node to wait for.
+    /// Starts a page's queries with this node's own status, which lists the other nodes. Returns the response if
+    /// nothing has to be awaited, and otherwise nil.
     private func askStatus(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPResponse? {
         let question = Question(.status)
         if let own = recent(question, for: visit) {
@@ -164,7 +165,8 @@ final class ConsoleSite {
         for question in questions {
             lastNumber += 1
             let message = question.message(sequence: lastNumber)
-            // The question is built from an untrusted URL, and the core relies on the decoder's limits.
+            // Encode and decode the message to validate it: it comes from an untrusted URL, and the core relies on the
+            // decoder's limits.
             guard case .success = ProducerMessage.decode(message.frames()) else {
                 visit.responses[question] = .failure(Fault(.malformed))
                 continue

@@ -13,7 +13,7 @@ final class OutcomeSite {
         let work: APICall
         let caller: HTTPCaller
         let preference: WaitPreference
-        /// Queries without a result; 0 once the response is sent.
+        /// How many of the request's outcome queries have no final result yet. It is 0 once the response is sent.
         var remaining: Int
 
         init(_ exchange: HTTPExchange, _ work: APICall, _ caller: HTTPCaller, _ preference: WaitPreference) {
@@ -34,7 +34,7 @@ final class OutcomeSite {
 
     private struct Poll {
         let wait: Wait
-        /// The event's position in its request.
+        /// The index of the polled event among its request's items (`APICall.items`).
         let item: Int
         let query: OutcomeQuery
         var dueAt: Int64
@@ -43,7 +43,8 @@ final class OutcomeSite {
     /// The sequence numbers of polls, between those of API requests and those of `ChangesSite`.
     private static let numbers: Range<Int64> = 1 << 50..<1 << 51
     private static let pauseMilliseconds: ClosedRange<Int64> = 10...500
-    /// Leaves most of a session's limit on outstanding requests for the caller's other work.
+    /// The most outcome polls in flight per caller. It leaves most of a session's limit on outstanding requests for the
+    /// caller's other work.
     private static let pollsPerCallerMax: Int = 64
 
     private let node: ListenerNode
@@ -51,7 +52,7 @@ final class OutcomeSite {
     private var inFlight: [Int64: Poll] = [:]
     private var lastNumber: Int64 = numbers.lowerBound
     private var isStopped: Bool = false
-    /// When `poll` has work, in milliseconds since boot.
+    /// When `poll(now:)` must next be called, in milliseconds since boot; `.max` if nothing waits.
     private(set) var nextDeadline: Int64 = .max
 
     init(_ node: ListenerNode) { self.node = node }
@@ -79,7 +80,7 @@ final class OutcomeSite {
         case .outcome: return schedule(poll, after: pause, now: now)
         case .nack(let nack) where nack.retryMilliseconds != nil || nack.known?.retryable == true:
             return schedule(poll, after: max(pause, nack.retryMilliseconds ?? 0), now: now)
-        // The owner has forgotten the event, so it keeps the plain ack.
+        // Polling again cannot help, as when the owner has forgotten the event, so the response keeps its plain ack.
         default: break
         }
         poll.wait.remaining -= 1
@@ -106,7 +107,7 @@ final class OutcomeSite {
         nextDeadline = max(times.min() ?? .max, now + Self.pauseMilliseconds.lowerBound)
     }
 
-    /// Responds with what is known, and waits no more from now on.
+    /// Responds to all waiting requests with the outcomes known so far. From now on, `Prefer: wait` is ignored.
     func stop() {
         isStopped = true
         endWaits(dueBy: .max)

@@ -20,11 +20,11 @@ final class ProbeSite: HTTPHandler {
     private let node: ListenerNode
     private var questions: [Int64: [Question]] = [:]
     private var lastNumber: Int64 = 0
-    /// The number of the outstanding status request, which concurrent probes share.
+    /// The number of the outstanding `ListenerRequest.status`, which concurrent probes share. Nil if there is none.
     private var statusNumber: Int64?
     private var status: (document: JSONValue, at: Int64)?
 
-    /// Makes `/ready` fail, although the core still serves.
+    /// Whether the node is stopping, which makes `/ready` fail although the core still serves requests.
     var isStopping: Bool = false
 
     init(_ node: ListenerNode) { self.node = node }
@@ -82,7 +82,7 @@ final class ProbeSite: HTTPHandler {
     /// Caches the core's status document, and responds to the probes that waited for it.
     func take(_ number: Int64, _ bytes: [UInt8]) {
         if statusNumber == number { statusNumber = nil }
-        // If the document cannot be read the probes stay, and `look` fails them.
+        // If the document cannot be parsed, the probes keep waiting until `look` times them out.
         guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 16 << 20)) else { return }
         let waiting = questions.removeValue(forKey: number) ?? []
         status = (document, Clock.bootMilliseconds())

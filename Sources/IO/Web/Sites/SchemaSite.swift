@@ -10,10 +10,11 @@ final class SchemaSite {
     private let made: Mailbox<HTTPResponse>
     private var work: (exchange: HTTPExchange, thread: LoopThread)?
 
-    /// `wakeup` is the web loop's.
+    /// `wakeup` wakes the web loop when a schema is ready.
     init(_ wakeup: Wakeup) { made = Mailbox(capacity: 1, wakeup: wakeup) }
 
-    /// Starts parsing the request's body. Returns a refusal if another source is being parsed.
+    /// Starts parsing the request's body and returns nil; `finish` responds later. Returns a refusal if another source
+    /// is being parsed or no thread can be started.
     func take(_ exchange: HTTPExchange) -> HTTPResponse? {
         guard work == nil else {
             return HTTPResponse(refusing: .overloaded, "Another schema request is in progress", retryMilliseconds: 1000)

@@ -21,7 +21,7 @@ package struct SimulatorAccess: Sendable {
 
     let apps: [SimulatedPhones.App]
     let control: Control
-    /// Whether a visitor may see every payload of these apps, which their phones show.
+    /// Whether a visitor may use the simulated phones, which requires the right to see every payload of `apps`.
     let admits: @Sendable (AccessTokens.Owner) -> Bool
 
     package init(
@@ -50,7 +50,7 @@ final class SimulatorSite {
     private var work: [Int: Work] = [:]
     private var lastNumber: Int = 0
 
-    /// `wakeup` is the web loop's.
+    /// `wakeup` wakes the web loop when the simulator has responded.
     init(_ access: SimulatorAccess, wakeup: Wakeup) {
         self.access = access
         results = Mailbox(capacity: Self.threadsMax, wakeup: wakeup)
@@ -63,7 +63,8 @@ final class SimulatorSite {
         return SimulatedPhones(apps: access.apps, formKey: formKey)
     }
 
-    /// Carries out the form, if the request has one, and lists the phones. `finish` passes the result to `then`.
+    /// Sends the command of a posted `PhoneForm`, if any, to the simulator, and then fetches its list of phones. This
+    /// runs on a new thread, and a later call of `finish` passes the result to `then`.
     func ask(_ request: HTTPRequest, of owner: AccessTokens.Owner, then: @escaping (SimulatedPhones) -> Void)
         throws(Fault)
     {

@@ -13,7 +13,7 @@ public struct AccessToken: Sendable {
     public let text: String
     /// The file that holds its hash.
     public let path: String
-    /// The file of the token that this one is to replace; nil when it is the name's only one.
+    /// The file of the existing token that this one is to replace in a rotation. Nil if its owner has no other token.
     public let formerPath: String?
 
     /// Creates a token for `name` and writes its file into the role's directory.
@@ -36,13 +36,13 @@ public struct AccessToken: Sendable {
         return AccessToken(text: text, path: path, formerPath: path == next ? first : nil)
     }
 
-    /// What is known of a token that was made earlier.
+    /// The name and expiry of an existing token, read from its file. The token itself is not stored.
     public struct Known: Sendable, Hashable {
         /// The name of the token's owner.
         public let name: String
         /// Whether this is the name's second token, `NAME.next.token`.
         public let isNext: Bool
-        /// In milliseconds since 1970.
+        /// When the token expires, in milliseconds since 1970.
         public let expiresAtMilliseconds: Int64
     }
 
@@ -57,13 +57,13 @@ public struct AccessToken: Sendable {
         }
     }
 
-    /// Why files in a role's directory are missing from `list`.
+    /// The faults of the token files in a role's directory that `list` leaves out, or of the directory itself.
     public static func faults(directory: String) -> [Fault] {
         var tokens = TokenDirectory([("", directory)])
         return tokens.reload()
     }
 
-    /// SHA-256.
+    /// The SHA-256 hash of a token's text, as its file stores it. Empty if OpenSSL fails.
     static func hash(_ token: String) -> [UInt8] {
         var hash = [UInt8](repeating: 0, count: 32)
         let bytes = Array(token.utf8)

@@ -4,7 +4,7 @@ internal import Loops
 
 /// Files of tokens and certificates: small, read and written whole.
 enum SmallFile {
-    /// Reads a regular file; the fault has `code`.
+    /// Reads a whole regular file. Throws a fault with `code` if that fails or the file exceeds `bytesMax`.
     static func read(_ path: String, bytesMax: Int, _ code: Code) throws(Fault) -> [UInt8] {
         let file = try FileContents(path, bytesMax: bytesMax, regularOnly: true, code: code)
         guard !file.isTruncated else { throw Fault(code, "the file exceeds \(bytesMax) bytes", at: path) }

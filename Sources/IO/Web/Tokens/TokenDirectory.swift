@@ -20,17 +20,17 @@ struct TokenDirectory {
         let changed: [Int]
     }
 
-    /// Most tokens; more files are left out.
+    /// The most token files that are loaded. Further ones are ignored.
     private static let tokensMax = 10_000
 
     private let places: [(role: String, path: String)]
     private var files: [File] = []
-    /// Whether the next reload reads the files even if none has changed.
+    /// Whether a token file could not be opened for a passing reason, so the next reload must read all files again.
     private var isIncomplete = false
     /// The directories that could not be listed the last time.
     private var unreadable: Set<String> = []
     private(set) var table = AccessTokens()
-    /// What was in each file.
+    /// The parsed content of each token file at the last reload, used if it is briefly unreadable.
     private var contents: [File: TokenFile] = [:]
 
     init(_ places: [(role: String, path: String)]) { self.places = places }
@@ -56,8 +56,8 @@ struct TokenDirectory {
         return faults
     }
 
-    /// The files of a directory. If it cannot be listed, for example for lack of descriptors, its tokens stay as they
-    /// were, and one fault says so.
+    /// Lists the token files of one role's directory. If that fails, for example for lack of descriptors, it returns
+    /// the previous list, and adds a fault to `faults` the first time.
     private mutating func list(_ place: (role: String, path: String), _ faults: inout [Fault]) -> [File] {
         do throws(Fault) {
             let found = try Self.list(place.path, role: place.role)
@@ -84,7 +84,7 @@ struct TokenDirectory {
         return try Self.parse(bytes, path: file.path)
     }
 
-    /// Parses a token file, however an editor saved it.
+    /// Parses a token file, tolerating comments, tabs, single quotes and the encodings that editors save in.
     static func parse(_ bytes: [UInt8], path: String) throws(Fault) -> TokenFile {
         let text: String = SavedText(bytes).plain
         let settings: String = text.split(separator: "\n").map { $0.prefix { $0 != "#" } }.joined(separator: "\n")
