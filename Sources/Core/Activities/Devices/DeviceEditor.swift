@@ -172,8 +172,9 @@ final class DeviceEditor {
         return hasRemoved || !missing.isEmpty
     }
 
-    /// Returns the token with the APNs environment that it has after the update. A known token keeps its environment
-    /// unless the update gives one, even if it moves to another device.
+    /// Returns the token with its APNs environment after the update. The update's environment applies to the tokens
+    /// that it lists, or to all of the device's if it lists none. Otherwise a known token keeps its own, even if it
+    /// moves to another device.
     private func withEnvironment(_ token: DeviceUpdate.Token, after update: DeviceUpdate) -> DeviceUpdate.Token {
         guard update.tokens.isEmpty || update.names(token.destination) else {
             return token

@@ -33,7 +33,8 @@ final class ClusterLog {
     /// When another node's log replaced this node's because `cluster recover` was run on both, in milliseconds since
     /// boot; nil if that has not happened.
     private(set) var gaveWayAt: Int64?
-    /// For each feature level, the index of the first entry that needs it in the log that was stored at startup.
+    /// The log indexes of the entries, found on disk at startup, that first need a higher feature level.
+    /// `featureLevel` counts them before they are applied again.
     private var storedUpgrades: [UInt64] = []
 
     init(entriesKept: Int) {

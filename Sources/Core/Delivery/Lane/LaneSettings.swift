@@ -24,8 +24,8 @@ public struct LaneSettings: Hashable, Sendable {
     public var serverError: BackOff
     /// The backoff after a refusal that only an operator can fix.
     public var configuration: BackOff
-    /// While lanes of an outlet back off after a 5xx, one of them retries early at this interval. If it succeeds, the
-    /// others retry too.
+    /// While lanes that share a connection pool (an `Outlet`) back off after a 5xx, one of them retries early at this
+    /// interval. If it succeeds, the others retry too.
     public var trialMilliseconds: Int64
     /// The interval between early retries of one lane per outlet after a refusal, such as of the credentials or topic.
     /// It is longer than `trialMilliseconds`, so as not to look like an attack.

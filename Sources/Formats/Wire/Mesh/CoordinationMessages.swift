@@ -62,7 +62,8 @@ public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
     case confirmed = 1
     /// The node is still checking the directory with its peers.
     case unconfirmed = 2
-    /// The directory was restored from a backup, and those of all other nodes may have been too.
+    /// The node was started with `--restored`: an operator has declared that all nodes' directories come from backups.
+    /// Restored nodes do not reject each other's directories as old.
     case restored = 3
     /// The node has kept using a directory that is older than the one in the requester's log, so the two nodes'
     /// histories differ.

@@ -11,8 +11,8 @@ package struct Adoption: Sendable {
     /// The shard's rows in any order, without deleted rows and without the tokens that `ShardLoader.readAhead` has
     /// already loaded.
     package var rows: [RowContent]
-    /// Whether another node, or an earlier run of this one, owned the shard. Records sent within the last minute are
-    /// then resent without their alerts, because the former owner may have sent an older message after them.
+    /// Whether this node took the shard over from another node. Settled states of the last minute are then resent
+    /// without their alerts, because that node may have sent an older state after them.
     package var isReassertion: Bool
     /// Whether the shard may have lost its latest writes. Devices may show those lost states, so the surviving records
     /// are not sent again, unless they are not due yet.
