@@ -23,7 +23,7 @@ struct NodeClock: Sendable {
     private(set) var right: Int64?
     /// The machine's wall clock minus the boot clock, in milliseconds.
     private var shown: Int64 = 0
-    /// Whether a lease was granted since startup, the last clock jump and the last refusal because of this clock.
+    /// Whether a lease was granted since the latest of: startup, a clock jump, and a refusal for a wrong clock.
     private(set) var isProven = false
     /// The jump of the wall clock that the coordinator has not accepted yet; nil if there is none.
     private(set) var step: ClockStep?

@@ -61,7 +61,8 @@ extension NodeCore {
     /// Why peers refuse to accept this node; nil if it is accepted or was not refused recently.
     package func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? { run?.duplicates.refusal(now: now) }
 
-    /// Whether the shard is active here, but not served until its rows have been read ahead.
+    /// Whether this node owns the shard but does not serve it yet, because it is loading its many rows over several
+    /// turns.
     package func isReadingAhead(_ shard: UInt16) -> Bool { run?.loader.isReadingAhead(shard) ?? false }
 
     /// The shards that no node can serve at the moment; empty on a node that does not coordinate.
@@ -73,7 +74,7 @@ extension NodeCore {
     /// This node's ID; nil until `finishRestore`.
     package var id: NodeID? { identity?.id }
 
-    /// The generation that identifies this run of the process; 0 until `finishRestore`.
+    /// The number that identifies this run of the process, and grows with every start; 0 until `finishRestore`.
     package var generation: UInt64 { identity?.generation ?? 0 }
 
     /// This node's failure domain.
@@ -190,7 +191,7 @@ extension NodeCore {
     /// This node's role for a shard.
     package func role(of shard: UInt16) -> ShardRole { shards?.role(shard) ?? .none }
 
-    /// Whether this node's replica of a shard counts towards a new owner's read quorum.
+    /// Whether this node's replica of a shard is intact, and so counts among the replicas that a new owner must read.
     package func isValid(_ shard: UInt16) -> Bool { shards?.isValid(shard) ?? false }
 
     /// Whether another member is in sync for a shard that is owned here.

@@ -39,7 +39,7 @@ extension NodeCore {
 
     // MARK: Placement
 
-    /// The members that the plan may place replicas on; empty on a node that does not coordinate.
+    /// The members on which the coordinator may place replicas; empty on a node that does not coordinate.
     package var placementCandidates: [NodeID] { coordinator?.candidates.map(\.id) ?? [] }
 
     /// Whether this node coordinates and found nothing to do when it last looked at all shards.
@@ -50,13 +50,14 @@ extension NodeCore {
     /// The version up to which this node's replica of a shard is complete.
     package func watermark(of shard: UInt16) -> ShardVersion { shards?.watermark(shard) ?? .zero }
 
-    /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
+    /// The epoch (placement number) in which this node writes to the shard as its owner, and the last version before
+    /// that epoch. Nil until this node has made the epoch's first change, and on other nodes.
     package func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? { shards?.opened(shard) }
 
-    /// The epoch below which this node refuses a shard's changes.
+    /// The epoch (`ShardEntry.epoch`) below which this node refuses a shard's changes, to fence off earlier owners.
     package func promised(of shard: UInt16) -> UInt64 { shards?.promised(shard) ?? 0 }
 
-    /// Whether this owner keeps serving the shard while it opens the shard's next epoch.
+    /// Whether this node stays the shard's owner across a change of placement, and holds its writes until that is done.
     package func isRenewing(_ shard: UInt16) -> Bool { shards?.isRenewing(shard) ?? false }
 
     /// The version up to which this node has dropped a shard's tombstones.

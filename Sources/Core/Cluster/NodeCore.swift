@@ -16,7 +16,7 @@ package import Wire
 /// `finishRestore`. Docs/Internals/Cluster.md says how the parts work together.
 ///
 /// Invariants:
-/// - No message goes to a peer before this run's generation is durable.
+/// - No message goes to a peer before the generation, the number of this run of the process, is durable.
 /// - The node takes no part in consensus or replication, and asks for no lease, until its data directory is confirmed.
 /// - A request for a key is routed to this node only while it owns the shard, has finished the failover, is not handing
 ///   the shard off and holds a lease.
@@ -28,7 +28,8 @@ package final class NodeCore {
         /// The node must not start, and has written nothing.
         case refused
         case running(NodeRun)
-        /// The directory is an old copy, or a later run superseded this one. Input is ignored; status can be read.
+        /// The data directory is an old copy, or peers know a later run (process start) of this node. Input is ignored,
+        /// but the status can still be read.
         case ended(NodeRun)
     }
 
@@ -81,8 +82,8 @@ package final class NodeCore {
     }
 
     /// Ends the restore. `randomBytes` (at least 64) supply the identity of a new node, and of the cluster if this node
-    /// creates one. The generation always grows and is durable before the first packet leaves. Corrupt rows are
-    /// skipped, and a fault is returned for each.
+    /// creates one. The node's generation, which numbers the runs of its process, always grows and is durable before
+    /// the first packet leaves. Corrupt rows are skipped, and a fault is returned for each.
     ///
     /// If `id` is nil afterwards, the node must not start: the returned fault says why, and nothing is written.
     package func finishRestore(randomBytes: [UInt8], now: Moment) -> [Fault] {
@@ -101,7 +102,8 @@ package final class NodeCore {
         }
     }
 
-    /// Sets the callers' rights. Until the first call, everything is allowed.
+    /// Sets the permissions that `OwnerCore` checks callers' requests against. Until the first call, everything is
+    /// allowed.
     package func use(_ rights: any CallerRights, now: Moment) { owner.use(rights, now: now) }
 
     /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. `new.apps` must
@@ -209,8 +211,8 @@ package final class NodeCore {
         run?.router.unserved(detail, now: now) ?? Fault(.shardMoves, detail)
     }
 
-    /// Whether a forwarded request may have been delayed for so long that its caller has since continued through
-    /// another node. It would then undo a later request.
+    /// Whether the request that a peer forwarded with `header` may be so old that its producer has since retried
+    /// through another node. Carrying it out could then undo a later request.
     package func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
         run?.links.mayBeOutdated(header, now: now) ?? true
     }

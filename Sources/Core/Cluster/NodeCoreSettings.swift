@@ -9,7 +9,7 @@ import Wire
 
 /// The settings of a node's core, fixed at startup.
 package struct NodeCoreSettings: Sendable {
-    /// How keys are served.
+    /// The settings of `OwnerCore`, which serves the keys that this node owns.
     package var core: OwnerSettings
     /// Budgets and pacing.
     package var admission = AdmissionSettings()
@@ -21,13 +21,13 @@ package struct NodeCoreSettings: Sendable {
     package var voters: [String]
     /// The addresses of the other configured nodes, through which this node finds its cluster.
     package var seeds: [Seed]
-    /// How members watch each other.
+    /// The settings of gossip and failure detection.
     package var membership = GossipSettings()
     /// Election and heartbeat of the coordinator.
     package var consensus = ConsensusSettings()
     /// Leases and placement.
     package var coordinator = CoordinatorSettings()
-    /// The node's side of leases.
+    /// How this node renews its lease.
     package var lease = LeaseSettings()
     /// Replication and catch-up.
     package var shards = ShardSettings()
@@ -60,8 +60,9 @@ package struct NodeCoreSettings: Sendable {
     /// The interval at which a counter in the data directory (its *mark*) is advanced, so that older copies of the
     /// directory can be detected, in milliseconds.
     package var markMilliseconds: Int64 = 60_000
-    /// Whether an operator has declared all nodes' data directories to be restored from backups (`--restored`). Another
-    /// restored node then cannot reject this directory as old, and the restored events are not sent again.
+    /// Whether an operator has declared all nodes' data directories to be restored from backups (`--restored`). A peer
+    /// that was also started with `--restored` then cannot reject this directory as old, and the restored events are
+    /// not sent again.
     package var isRestored = false
     /// How long writes must fail before the node reports its disk as degraded, in milliseconds.
     package var degradedAfterMilliseconds: Int64 = 2_000

@@ -5,7 +5,8 @@ package struct NodeCounters: Hashable, Sendable {
     package var misaddressed: UInt64 = 0
     /// Messages with an implausibly high term, index, epoch or generation.
     package var leaps: UInt64 = 0
-    /// Consensus messages, directory reports and refusals that were ignored because their sender could not be a leader.
+    /// Messages that were ignored because their sender could not be a Raft leader: Raft messages, reports on this
+    /// node's data directory, and refusals to accept this node.
     package var unheard: UInt64 = 0
     /// Outgoing messages that were dropped because membership does not know their target.
     package var unaddressable: UInt64 = 0

@@ -46,8 +46,8 @@ package enum NodeEffect: Hashable, Sendable {
     /// The data directory is older than the one that the cluster has seen of this node. The core has stopped: move the
     /// directory's files aside and restart empty, as after a lost disk.
     case directoryIsOld
-    /// Peers ignore this run because they have seen a later generation of this node. The core has stopped: restart with
-    /// the same directory.
+    /// Peers ignore this process because they have seen a later start (a higher generation) of this node. The core has
+    /// stopped: restart with the same directory.
     case runIsOver
     /// The drain is over: all shards are handed off, no node could take them, or it timed out. The node may stop.
     case drained

@@ -5,7 +5,7 @@ package import Wire
 
 /// An input to `NodeCore`.
 package enum NodeInput: Sendable {
-    /// A request of a producer or admin that `route` said is to be handled here.
+    /// A request of a producer or admin for which `NodeCore.route` returned `Routing.here`.
     case request(OwnerInput)
     /// A message on the control plane, whose sender has been authenticated.
     indirect case control(ControlMessage, MeshHeader)
@@ -13,7 +13,7 @@ package enum NodeInput: Sendable {
     indirect case replication(ReplicationMessage, MeshHeader)
     /// The lists of their current cards that phones send routinely, received by this node or forwarded by another.
     case cardLists([CardList])
-    /// All batches up to this one are durable.
+    /// All batches of disk writes up to this number are durable.
     case stored(batch: UInt64)
     /// This batch could not be written, and why.
     case storeFailed(batch: UInt64, DiskState = .failing)

@@ -9,12 +9,12 @@ struct BallotPace: Hashable, Sendable {
     private var waitsSince: Int64?
     private var lastMilliseconds: Int64 = 0
 
-    /// Records that a ballot is being saved.
+    /// Records that a save of the term and vote has begun.
     mutating func wait(now: Int64) { waitsSince = waitsSince ?? now }
 
-    /// Records that the ballot is durable, and returns how many milliseconds to add to the election time-out. That is
-    /// twice the save time, since the other node's disk may have to finish another write first. It takes two slow saves
-    /// in a row, because a single stall does not predict the next.
+    /// Records that the term and vote are durable, and returns how many milliseconds to add to the election time-out.
+    /// That is twice the save time, since the other node's disk may have to finish another write first. It takes two
+    /// slow saves in a row, because a single stall does not predict the next.
     mutating func saved(now: Int64) -> Int64 {
         let milliseconds = now - (waitsSince ?? now)
         let usual = min(milliseconds, lastMilliseconds)

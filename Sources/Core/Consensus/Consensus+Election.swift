@@ -29,7 +29,7 @@ extension Consensus {
     /// term. `isTransfer` means that the leader has asked this node to take over.
     func campaign(isTrial: Bool, isTransfer: Bool, _ now: Int64) {
         electionDeadline = now + drawElection()
-        // Start no new trial while this node's vote is still being saved: that election has not failed yet.
+        // Start no new pre-vote while this node's vote is still being saved: that election has not failed yet.
         guard isEligible, !(isTrial && isBallotUnsaved && ballot.vote != nil) else { return }
         role = .candidate
         leader = nil
@@ -54,7 +54,8 @@ extension Consensus {
         if isTrial { count(voteOf: me, isTrial: true, now) }
     }
 
-    /// Extends the election time-out once the ballot is durable, because the vote or vote request is only sent then.
+    /// Extends the election time-out once this node's term and vote are durable, because the vote or vote request is
+    /// only sent then.
     func beginToWaitForVotes(_ now: Int64) {
         let extraDelay = ballotPace.saved(now: now)
         guard leader == nil, ballot.vote != nil, configuration.voters != [me] else { return }
@@ -95,7 +96,8 @@ extension Consensus {
 
     // MARK: Voting
 
-    /// Whether this node must refuse votes because a leader's lease may still rely on it not voting.
+    /// Whether this node must refuse votes because it leads, or has heard from a leader (or started) within the
+    /// shortest election time-out. A leader's `hasQuorum` relies on that refusal.
     private func isBound(_ now: Int64) -> Bool {
         role == .leader || now - leaderHeardAt < settings.electionMilliseconds.lowerBound
     }
@@ -138,7 +140,7 @@ extension Consensus {
         sendSaved(.vote(term: ballot.term, isGranted: isGranted, isTrial: false), to: from)
     }
 
-    /// Responds to a trial vote request, without changing this node's term or vote.
+    /// Responds to a pre-vote request, without changing this node's term or vote.
     private func respondToTrial(_ request: VoteRequest, _ from: NodeID) {
         let isFree = request.term > ballot.term || (request.term == ballot.term && isFree(for: from))
         let isGranted = isFree && !isDamaged && isFresh(request)

@@ -1,7 +1,7 @@
 import CarillonCoreTypes
 import Wire
 
-/// Saves the ballot and the log, and tracks how much of them is durable.
+/// Saves the term, the vote and the log, and tracks how much of them is durable.
 extension Consensus {
     /// Emits all pending writes as one `save` effect, whose mark (sequence number) is the new `lastMark`.
     func flush() {
@@ -17,7 +17,7 @@ extension Consensus {
         effects.append(.send(message, to: target, isAfterSave: true))
     }
 
-    /// Sends a message that depends only on the term, so it waits for the disk only if the ballot is unsaved.
+    /// Sends a message that depends only on the term, so it waits for the disk only if the term or vote is unsaved.
     func sendInTerm(_ message: ConsensusMessage, to target: NodeID) {
         flush()
         effects.append(.send(message, to: target, isAfterSave: isBallotUnsaved))

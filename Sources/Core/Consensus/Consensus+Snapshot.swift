@@ -92,7 +92,7 @@ extension Consensus {
         }
         let isProgress = offset > peer.snapshotOffset
         peers[from]?.snapshotOffset = offset
-        // A lower offset means a stale response or a receiver that started over. The next heartbeat resends.
+        // A lower offset means a stale response or a receiver that started over. The next heartbeat resends from it.
         if isProgress, offset < snapshot.state.count { sendPiece(to: from, now) }
     }
 

@@ -71,9 +71,10 @@ package final class Consensus {
     var isTrial = false
     /// Whether this node may ask for votes. False while its disk rejects writes, since it could not save its own vote.
     package var mayStand = true
-    /// The voters that would vote for this node in the next term.
+    /// The voters that have granted this node a pre-vote, and so would vote for it in the next term.
     var trialVotes: Set<NodeID> = []
-    /// The votes for this node in this term. Late ones from slow disks still count during the trial for the next term.
+    /// The votes for this node in this term. Late ones from slow disks still count during the pre-vote for the next
+    /// term.
     var votes: Set<NodeID> = []
     var voteMark: UInt64 = 0
     var ballotPace = BallotPace()
@@ -173,7 +174,7 @@ package final class Consensus {
         finish(before)
     }
 
-    /// Reports that all saves up to `mark` are durable.
+    /// Reports that all `save` effects up to the sequence number `mark` are durable.
     package func saved(mark: UInt64, now: Int64) {
         precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
         let before = standing

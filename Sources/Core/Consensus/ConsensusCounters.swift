@@ -1,6 +1,6 @@
 /// What consensus counts, from the start of the process.
 package struct ConsensusCounters: Hashable, Sendable {
-    /// Elections in which this node was a candidate; trials are not counted.
+    /// Elections in which this node was a candidate; pre-votes are not counted.
     package var elections: UInt64 = 0
     /// Elections that this node won.
     package var electionsWon: UInt64 = 0

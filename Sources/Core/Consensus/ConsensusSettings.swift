@@ -3,7 +3,7 @@ package import CarillonCoreTypes
 /// The settings of consensus. Durations are in milliseconds on the node's boot clock.
 package struct ConsensusSettings: Hashable, Sendable {
     /// The range from which each election time-out is drawn. The lower bound is also how long a voter refuses votes
-    /// after hearing from a coordinator, and so limits the coordinator's own lease.
+    /// after hearing from a coordinator, and so limits how long the coordinator can be sure that it alone leads.
     package var electionMilliseconds: ClosedRange<Int64> = 600...1200
     /// Time between two heartbeats of the coordinator; well below the shortest election time-out.
     package var heartbeatMilliseconds: Int64 = 150

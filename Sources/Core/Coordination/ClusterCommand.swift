@@ -14,7 +14,8 @@ package enum ClusterCommand: Hashable, Sendable {
     case describe(Member)
     /// Replaces placement entries. Those whose epoch does not increase are ignored.
     case place([PlacedShard])
-    /// Clears `former` for these shards, because their owners serve these epochs.
+    /// Clears the former replicas (`ShardEntry.former`) of these shards, because their owners have finished taking them
+    /// over in these epochs.
     case confirm([Progress.ShardEpoch])
     /// Sets a row of the channel catalogue, or deletes it if `value` is nil.
     case channel(key: [UInt8], value: [UInt8]?)

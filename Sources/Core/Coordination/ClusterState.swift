@@ -11,7 +11,7 @@ package import Wire
 package struct ClusterState: Hashable, Sendable {
     /// Most members at a time.
     package static let membersMax = 1024
-    /// Most removed members that are remembered; the earliest are forgotten first.
+    /// Most removed members that are remembered; those with the lowest member numbers are forgotten first.
     package static let removedMax = 1024
     /// The most rows in the channel catalogue.
     package static let channelsMax = 200_000

@@ -51,7 +51,7 @@ extension Coordinator {
                 to: member.id))
     }
 
-    /// Records the clock of a member whose lease request gets no response.
+    /// Records the wall time in a lease request that is otherwise ignored, because its sender counts as dead.
     package func noteClock(of node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Moment) {
         guard isActive else { return }
         clocks.note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)

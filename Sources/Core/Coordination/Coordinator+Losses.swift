@@ -18,7 +18,7 @@ extension Coordinator {
     static let acceptedMilliseconds: Int64 = 60_000
 
     /// The shards that no node can serve now, in ascending order. Many are stuck for a few seconds while nodes start or
-    /// take over. Empty while this node is not the coordinator or has no placement plan yet.
+    /// take over. Empty while this node is not the coordinator or has not computed a `PlacementPlan` yet.
     ///
     /// If `shards` is not nil, only those are examined.
     package func stuckShards(

@@ -8,7 +8,8 @@ extension Coordinator {
     /// How long a lease request is remembered, in milliseconds.
     private static let askMilliseconds: Int64 = 10_000
 
-    /// Enrols nodes that ask for a lease, records new generations and descriptions, and removes members that have left.
+    /// Enrols nodes that ask for a lease, records members' restarts and changed descriptions, and removes members that
+    /// have left.
     func reconcileMembers(_ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]) {
         let now = situation.now
         asks = asks.filter { now - $0.value.received < Self.askMilliseconds }

@@ -65,7 +65,8 @@ extension Coordinator {
 
     // MARK: Progress
 
-    /// Reports how far the placement in `state` is from its plan. For a dry run, `state` may be uncommitted.
+    /// Reports how far the placement in `state` is from the target placement (`PlacementPlan`). For a dry run, `state`
+    /// may be uncommitted.
     package func report(state: ClusterState, view: [MemberRow], voters: [NodeID], now: Moment) -> PlacementReport {
         let situation = situation(state, view, now.bootMilliseconds)
         let (next, replicas) = (nextCandidates(situation), replicaCount(situation))

@@ -1,7 +1,7 @@
 import CarillonCoreTypes
 import Wire
 
-/// Moves the placement towards the plan, one step per shard at a time.
+/// Moves the placement towards its target (`PlacementPlan`), one step per shard at a time.
 extension Coordinator {
     /// Whether shards may be placed. The first placement waits until all of the bootstrap configuration's voters are
     /// enrolled and alive.
@@ -165,7 +165,7 @@ extension Coordinator {
 
     // MARK: The plan
 
-    /// Recomputes the plan when the candidates or the number of replicas have changed.
+    /// Recomputes the target placement (`plan`) when the eligible members or the number of replicas have changed.
     private func replan(_ situation: Situation) {
         let next = nextCandidates(situation)
         let replicas = replicaCount(situation)

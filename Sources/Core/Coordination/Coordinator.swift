@@ -4,7 +4,7 @@ package import Wire
 
 /// The consensus leader's duties: enrols members, grants leases and decides the placement.
 ///
-/// Exists on every voter and acts only while its node leads with a quorum. Every decision is recomputed periodically
+/// Exists on every member and acts only while its node leads with a quorum. Every decision is recomputed periodically
 /// from the applied state, the granted leases and the members' reports, so a new leader needs nothing from the old
 /// one's memory.
 ///
@@ -54,7 +54,8 @@ package final class Coordinator {
     var clocks: ClockWatch
     /// When this coordinator first saw that each member cannot serve, in milliseconds since boot.
     var hindered: [NodeID: Int64] = [:]
-    /// Members that cannot serve and ignore handoff requests. They get no lease until other members own their shards.
+    /// Members that cannot serve and have ignored a handoff request for `deafMilliseconds`. They get no lease until
+    /// other members own their shards.
     var withheld: Set<NodeID> = []
     /// The operators' acceptances of data loss that are still in effect, by shard.
     var accepted: [UInt16: AcceptedLoss] = [:]
@@ -75,7 +76,7 @@ package final class Coordinator {
     package internal(set) var effects: [CoordinatorEffect] = []
 
     /// Creates a coordinator that does nothing until `begin`. `shardSeed` comes from the bootstrap configuration, and
-    /// breaks ties between members in the placement plan.
+    /// breaks ties between members when shards are placed.
     package init(settings: CoordinatorSettings, me: NodeID, shardSeed: (UInt64, UInt64)) {
         self.settings = settings
         self.me = me

@@ -4,7 +4,8 @@ package import CarillonCoreTypes
 package struct CoordinatorSettings: Hashable, Sendable {
     /// How long a lease lasts, from the sending of its request.
     package var leaseMilliseconds: Int64
-    /// How long a new coordinator waits on top of a full lease, since its predecessor may have granted one that late.
+    /// How long a new coordinator waits, beyond a full lease period, before it treats its predecessor's leases as
+    /// expired. The predecessor may have granted one that long after the election.
     package var electionMarginMilliseconds: Int64 = 200
     /// How far a member's clock may be from the median before it is refused a lease.
     package var clockOffMaxMilliseconds: Int64 = 2000
@@ -28,7 +29,8 @@ package struct CoordinatorSettings: Hashable, Sendable {
     /// How long a new owner gets to finish its failover undisturbed. After that the shard's learners may be changed,
     /// which restarts the failover, and the shard may be reported as stuck.
     package var failoverMilliseconds: Int64 = 5000
-    /// How long an owner's report that it is waiting for a read quorum is valid. The owner repeats it every second.
+    /// How long the coordinator believes a new owner's report that too few of the shard's replicas have responded. The
+    /// owner repeats the report every second.
     package var waitingMilliseconds: Int64 = 3000
     /// How long a member may be unable to serve before its shards go to members that can.
     package var hinderedGraceMilliseconds: Int64 = 1000

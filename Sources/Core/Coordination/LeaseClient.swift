@@ -65,7 +65,8 @@ package final class LeaseClient {
 
     /// The length of the latest lease that was granted, in milliseconds.
     private var length: Int64 = 0
-    /// When any longer leases that were granted before `length` last shrank have expired, in milliseconds since boot.
+    /// After the coordinator has shortened its leases, when the earlier, longer ones have all expired, in milliseconds
+    /// since boot.
     private var longerUntil = Int64.min
 
     /// The wait before asking again after a `notEnrolled` or `tooEarly` refusal, in milliseconds. It doubles each time,

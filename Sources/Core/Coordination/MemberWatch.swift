@@ -3,7 +3,7 @@ import Wire
 
 /// The coordinator's history of each member's liveness and leases, used to detect flapping and mass failures.
 struct MemberWatch: Sendable {
-    /// What is true of a member now.
+    /// A member's current liveness and lease, as passed to `observe`.
     struct Sighting: Sendable {
         let node: NodeID
         let isAlive: Bool

@@ -1,7 +1,8 @@
 import CarillonCoreTypes
 import Wire
 
-/// Remembers recent proposals, so that they are not repeated while they wait to be applied.
+/// Remembers the coordinator's recent proposals to the Raft log, so that they are not repeated while they wait to be
+/// applied.
 struct PendingProposals: Sendable {
     /// What a proposal is about, other than the entry of a shard.
     enum Subject: Hashable {
@@ -36,12 +37,13 @@ struct PendingProposals: Sendable {
         Self.start(&places[Int(shard)], epoch, now, timeout)
     }
 
-    /// Returns true and marks the confirmation of the shard's `epoch` as pending, unless it was proposed recently.
+    /// Returns true and marks a `ClusterCommand.confirm` for the shard's `epoch` as pending, unless it was proposed
+    /// recently.
     mutating func startConfirm(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
         Self.start(&confirms[Int(shard)], epoch, now, timeout)
     }
 
-    /// Whether a confirmation of this epoch was proposed, however long ago.
+    /// Whether a `ClusterCommand.confirm` for the shard's `epoch` was proposed, however long ago.
     func hasProposedConfirm(_ shard: UInt16, epoch: UInt64) -> Bool { confirms[Int(shard)].epoch == epoch }
 
     /// Returns true and marks a handoff request for the shard's `epoch` as pending, unless one was sent recently.

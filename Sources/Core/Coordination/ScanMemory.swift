@@ -1,6 +1,7 @@
 import Wire
 
-/// The inputs of a scan of all shards. After a scan that found nothing to do, scans are skipped until these change.
+/// The inputs of the coordinator's scan of all shards for placement changes. After a scan that found nothing to do,
+/// scans are skipped until these change.
 struct ScanKey: Hashable {
     var placement: UInt64
     var facts: UInt64
@@ -16,9 +17,10 @@ struct ScanMemory: Sendable {
     private var candidates: [PlacementPlan.Candidate] = []
     private var replicas = 0
     private var isPaused: Bool = false
-    /// For each shard, the epoch at which it needed no change; 0 if unknown.
+    /// By shard number, the `ShardEntry.epoch` at which the shard's placement needed no change; 0 if unknown.
     private var calm = [UInt64](repeating: 0, count: Placement.entryCount)
-    /// For each shard, the epoch at which it needed new replicas while no more moves were allowed; 0 if unknown.
+    /// By shard number, the `ShardEntry.epoch` at which the shard needed new replicas while no more moves were allowed;
+    /// 0 if unknown.
     private var deferred = [UInt64](repeating: 0, count: Placement.entryCount)
 
     /// Clears the cache if the members or the number of replicas have changed, or rebalancing was paused or resumed.

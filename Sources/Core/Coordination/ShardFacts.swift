@@ -1,7 +1,7 @@
 import CarillonCoreTypes
 import Wire
 
-/// What owners have reported about the current epochs of their shards.
+/// What owners have reported to the coordinator about each shard since its placement (its epoch) last changed.
 struct ShardFacts: Sendable {
     struct Row: Hashable, Sendable {
         var epoch: UInt64 = 0
@@ -10,7 +10,7 @@ struct ShardFacts: Sendable {
         var isActive = false
         var isReleased = false
         var synced: [NodeID] = []
-        /// When the owner last reported that it is waiting for a read quorum, in milliseconds since boot.
+        /// When the new owner last reported that too few replicas have responded, in milliseconds since boot.
         var waitingAt = Int64.min
         /// When the owner was first asked for a handoff, in milliseconds since boot; nil if never.
         var askedAt: Int64?

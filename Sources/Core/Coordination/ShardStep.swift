@@ -15,7 +15,8 @@ enum ShardStep: Hashable {
     case confirm
     /// The owner should release the shard.
     case handoff
-    /// The owner should not wait for survivors that do not respond to it: an operator has accepted their loss too.
+    /// A new owner should stop waiting for the surviving replicas that do not respond, because an operator has accepted
+    /// their loss too.
     case acceptLoss
 }
 
@@ -66,8 +67,8 @@ struct ShardJudge {
         situation.present.map(\.member.id).filter { !replicas.contains($0) }.sorted()
     }
 
-    /// The replicas that the shard should have: `goal`, topped up with current ones if the plan has too few. Those may
-    /// be dead, but could return.
+    /// The replicas that the shard should have: `goal`, topped up with current ones if `goal` has too few. Those may be
+    /// dead, but could return.
     private func wanted(_ entry: ShardEntry, _ goal: [NodeID]) -> [NodeID] {
         guard goal.count < replicas else { return goal }
         let kept = entry.replicas.filter { !goal.contains($0) && situation.has($0, .takesShards) }
@@ -109,8 +110,9 @@ struct ShardJudge {
     private func successor(
         _ able: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> NodeID? {
-        // The planned owner wins, unless it has just released the shard, or is draining or unable to serve while
-        // another replica is not. Otherwise prefer a healthy node, then any node over the previous owner.
+        // The target owner, the first of `wanted`, wins, unless it has just released the shard, or is draining or
+        // unable to serve while another replica is not. Otherwise prefer a healthy node, then any node over the
+        // previous owner.
         if let planned = wanted.first, able.contains(planned), !givesUp(planned) || able.allSatisfy(givesUp),
             !facts.isReleased || planned != entry.owner
         {
@@ -176,7 +178,8 @@ struct ShardJudge {
             isMove: true)
     }
 
-    /// Moves a shard with a working owner towards the plan: replicas first, then ownership.
+    /// Moves a shard with a working owner towards its target replicas, `wanted`. The replicas change first, and then
+    /// ownership passes to `wanted.first`.
     private func improve(
         _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> ShardStep {

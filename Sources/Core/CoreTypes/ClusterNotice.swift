@@ -17,12 +17,13 @@ package enum ClusterNotice: Hashable, Sendable {
     case coordinator(name: String?, term: UInt64)
     /// This node's lease began or ended.
     case lease(isHeld: Bool)
-    /// This node has taken over this many shards. `milliseconds` is the longest time that one of them took from being
-    /// assigned to being served.
+    /// This node has begun to serve this many shards, after a failover, a handoff or its own restart. `milliseconds` is
+    /// the longest time that one of them took from being assigned to being served.
     case failoverCompleted(shards: Int, milliseconds: Int64)
     /// This node has stopped serving this many shards.
     case letGo(shards: Int)
-    /// The replica on `member` differs from this owner's at the same watermark, so it is sent the whole shard again.
+    /// The replica on `member` differs from this owner's although both are at the same version, so it is sent the whole
+    /// shard again.
     case digestsDiffer(shard: UInt16, member: NodeID)
     /// The number of shards that no node can serve, because too few of their replicas are alive, is now `count`.
     case shardsClosed(count: Int)
@@ -44,7 +45,7 @@ package enum ClusterNotice: Hashable, Sendable {
     case stranded(Bool)
     /// This node's disk has started failing or has recovered.
     case disk(DiskState)
-    /// The named node's clock is off by this many milliseconds.
+    /// The named node's clock is this many milliseconds ahead of the members' median clock, or behind if negative.
     case clockOff(name: String, milliseconds: Int64)
     /// This machine's wall clock has jumped relative to the boot clock. The node waits for a new lease.
     case clockStepped(milliseconds: Int64)

@@ -37,7 +37,7 @@ extension FeatureLevel {
         case android
         /// Starts with topics, several recipients or localized alerts, and the rows of start requests.
         case audiences
-        /// Keeping a record of each card on a device, and renewing cards before the eight-hour limit.
+        /// Keeping a `CardRecord` for each card on a device, and renewing cards before the eight-hour limit.
         case cards
         /// Statuses in a phone's list of its cards; muting, ending or restarting a single card; a device's former
         /// names.

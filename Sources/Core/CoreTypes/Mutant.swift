@@ -33,7 +33,7 @@ package enum Mutant: String, CaseIterable, Sendable {
 
     /// A new coordinator reassigns shards without waiting for its predecessor's leases to expire.
     case noLeaseWaitAfterElection
-    /// A lease is not bound to the node's generation.
+    /// A lease is not bound to one run of the node's process, so a restart goes unnoticed.
     case leaseNotBoundToGeneration
     /// Shards are reassigned before their owner's lease has expired.
     case reassignWithoutLeaseEnd
@@ -66,15 +66,16 @@ package enum Mutant: String, CaseIterable, Sendable {
     case twoCopiesAreEnough
     /// A new owner does not read the other replicas.
     case noQuorumRead
-    /// A replica accepts changes from an epoch below the one that it has promised.
+    /// A replica accepts changes from an earlier owner, although it has promised a later one to refuse them.
     case noEpochFence
-    /// A replica does not write the epoch that it has promised to disk.
+    /// A replica does not store its promise to refuse changes from earlier owners, and so forgets it in a restart.
     case promiseNotPersisted
-    /// A replica answers an outdated promise request with the shard's current epoch, without having promised it.
+    /// A replica answers an outdated `PromiseRequest` with the shard's current epoch, but does not raise
+    /// `HeldShard.promised` to it, and so still accepts changes from earlier epochs.
     case epochNamedUnpromised
     /// A new owner continues from the least advanced replica that it has read, instead of the most advanced.
     case lowestWatermarkWins
-    /// A new owner acts before the first change of its epoch is on a write quorum.
+    /// A new owner serves the shard before its first change as the owner is on a write quorum.
     case epochNotOpened
     /// Replicas acknowledge changes before they are durable.
     case copiedBeforeStored

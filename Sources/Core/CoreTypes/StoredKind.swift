@@ -49,8 +49,8 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case logEntry = 35
     /// The snapshot of the cluster state from which the log continues.
     case logSnapshot = 36
-    /// The promised epoch, watermark and validity of this node's replica of a shard. Row key: the shard's number,
-    /// big-endian.
+    /// The state of this node's replica of a shard: the highest epoch that it has accepted, the version up to which it
+    /// is complete, and whether it is intact. Row key: the shard's number, big-endian.
     case shardState = 37
 
     /// Whether rows of this kind belong to a shard's table, and are therefore replicated.

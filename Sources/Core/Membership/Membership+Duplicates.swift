@@ -6,7 +6,7 @@ package import Wire
 // a member wins, because only its directory has the changes made since the copy. A later run of a recently living
 // member is therefore accepted only when the earlier run no longer responds.
 extension Membership {
-    /// How long the member has to respond before its later run is accepted, in milliseconds.
+    /// How long a member has to respond to a ping before a newer process with its ID replaces it, in milliseconds.
     private static var responseMilliseconds: Int64 { 500 }
     /// The interval between pings to a member whose name a duplicate claims, in milliseconds. `tellMilliseconds` is the
     /// interval between refusals sent to a proven duplicate.
@@ -171,14 +171,14 @@ extension Membership {
         duplicates.reduce(.max) { min($0, $1.due, $1.heardAt + Self.forgetMilliseconds) }
     }
 
-    /// Whether that run of `node` is a possible or proven duplicate. Its consensus, coordination and replication
-    /// messages are then ignored.
+    /// Whether the process of `node` that has this `generation` is a possible or proven duplicate. Its consensus,
+    /// coordination and replication messages are then ignored.
     package func isWaiting(_ node: NodeID, generation: UInt64) -> Bool {
         duplicates.contains { $0.member.id == node && $0.member.incarnation.generation == generation }
     }
 
-    /// Postpones the verdict on each unproven duplicate, because this node was stalled and may not have read the real
-    /// member's response yet.
+    /// Postpones the decision whether each unproven duplicate replaces its member, because this node was stalled and
+    /// may not have read the real member's response yet.
     func prolongDuplicates(by milliseconds: Int64) {
         for place in duplicates.indices where !duplicates[place].isProven {
             let duplicate = duplicates[place]

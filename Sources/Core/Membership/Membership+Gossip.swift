@@ -7,8 +7,8 @@ extension Membership {
     /// without one, so that it cannot leak the members of one cluster into another.
     func mayTell(of peer: Peer) -> Bool { cluster != .none || peer.cluster == .none }
 
-    /// The gossip to attach to a message: first any verdict against `receiver` itself (Lifeguard's buddy system), then
-    /// the updates that were sent least often. `ownFirst` puts this node's own update ahead of those.
+    /// The gossip to attach to a message: first any claim that `receiver` itself is not alive (Lifeguard's buddy
+    /// system), then the updates that were sent least often. `ownFirst` puts this node's own update ahead of those.
     func gossip(for receiver: NodeID, now: Moment, ownFirst: Bool = false) -> Gossip {
         var updates: [MemberUpdate] = []
         if let index = table.index(of: receiver) {
@@ -80,7 +80,7 @@ extension Membership {
         effects.append(.send(.exchange(rows: exchangeRows, isReply: isReply, gossip), to: member))
     }
 
-    /// Applies a message's gossip. Returns true when this node had to refute a verdict about itself.
+    /// Applies a message's gossip. Returns true if it calls this node suspect, dead or left, which must be refuted.
     func absorb(_ gossip: Gossip, _ header: MeshHeader, now: Moment) -> Bool {
         var hasRefuted = false
         for update in gossip.updates.prefix(Gossip.updatesMax) {
@@ -98,7 +98,8 @@ extension Membership {
         return hasRefuted
     }
 
-    /// Applies another node's full table. Returns true when this node had to refute a verdict about itself.
+    /// Applies another node's full membership table. Returns true if it calls this node suspect, dead or left, which
+    /// must be refuted.
     func absorb(rows: [MemberRow], _ header: MeshHeader, now: Moment) -> Bool {
         var hasRefuted = false
         if rows.count > settings.membersMax { counters.overflow += UInt64(rows.count - settings.membersMax) }

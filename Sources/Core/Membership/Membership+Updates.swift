@@ -38,7 +38,8 @@ extension Membership {
         setState(.alive, at: index, by: member.id, now: now)
     }
 
-    /// Applies a verdict. Returns true when it was about this node and has to be refuted.
+    /// Applies a claim that a node is suspect, dead or has left. Returns true when it was about this node and has to be
+    /// refuted.
     func take(_ verdict: Accusation, now: Moment) -> Bool {
         guard verdict.state != .alive, verdict.incarnation.counter != .max else {
             counters.malformed += 1

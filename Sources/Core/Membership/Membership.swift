@@ -3,8 +3,8 @@ import CarillonRandomness
 package import Wire
 
 /// Tracks which nodes are alive, using SWIM (Das, Gupta, Motivala 2002) with suspicion, and Lifeguard (arXiv
-/// 1707.00788). A pure value without clock, randomness or sockets. Its verdicts are hints and never decide shard
-/// ownership. Docs/Internals/Cluster.md defines the terms.
+/// 1707.00788). It is a pure state machine, without clock or sockets. Its *verdicts* (suspect, dead or left) are hints
+/// and never decide shard ownership. Docs/Internals/Cluster.md defines the terms.
 ///
 /// Call `tick` at `nextDeadline` and `handle` for each message; both may send. A call more than `timeoutMilliseconds`
 /// after the deadline means that this node was stalled. All waits are then extended, so that peers are not blamed for
@@ -38,7 +38,7 @@ package final class Membership {
     var removed: Set<NodeID> = []
     /// The members that the coordinator's log has enrolled; nil until they are known.
     var enrolled: Set<NodeID>?
-    /// Removed members, the latest last. Their addresses are kept to tell them of their removal.
+    /// The last `goneMax` removed members, the latest last. Their addresses are kept to tell them of their removal.
     var gone: [Member] = []
     var stateIndex: UInt64 = 0
 

@@ -14,17 +14,17 @@ package struct MembershipCounters: Hashable, Sendable {
     package var suspicions: UInt64 = 0
     /// Suspected members that refuted the suspicion.
     package var refuted: UInt64 = 0
-    /// Verdicts about this node that it refuted.
+    /// Claims that this node is suspect, dead or has left, which it refuted by raising its incarnation.
     package var refutations: UInt64 = 0
     /// Members marked dead here, by this node's verdict or another's.
     package var deaths: UInt64 = 0
     /// Dead members and seeds that were probed.
     package var deadProbes: UInt64 = 0
-    /// Joins that were refused here.
+    /// Refusals sent in response to a join, or to any message from a removed node.
     package var refusedJoins: UInt64 = 0
     /// Members that were rejected because a living one has their name.
     package var nameConflicts: UInt64 = 0
-    /// Messages about or to another generation of this node.
+    /// Messages that were about, or addressed to, an earlier or later run of a node than the one that is running.
     package var wrongGenerations: UInt64 = 0
     /// Messages of an earlier run of a member.
     package var oldRuns: UInt64 = 0

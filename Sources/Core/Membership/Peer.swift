@@ -9,7 +9,7 @@ struct Peer: Hashable, Sendable {
     var state: MemberState
     /// The ID of the cluster that the peer was seen in; `.none` while it was seen in none.
     var cluster: NodeID
-    /// The node that issued the latest verdict about the peer.
+    /// The node that last declared the peer's `state`; `.none` if that is unknown.
     var accuser: NodeID
     /// The timer after which a suspect peer is declared dead; nil unless `state` is suspect.
     var suspicion: Suspicion?

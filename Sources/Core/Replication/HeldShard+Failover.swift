@@ -1,7 +1,7 @@
 import CarillonCoreTypes
 import Wire
 
-/// Which tables a new owner may rely on, and when it may open its epoch.
+/// Which replicas a new owner may rely on, and when it may begin to write to the shard.
 extension HeldShard {
     /// Marks this node's never-used table as valid, if the node is a replica and the shard has no former replicas. That
     /// is safe: either the shard never had a change, or a write quorum of these same replicas has its changes.
@@ -21,8 +21,9 @@ extension HeldShard {
         }
     }
 
-    /// Whether this owner may open the epoch before its own promise is durable. After a crash the epoch could then be
-    /// used twice, so there must be no other member, not even a learner, that could have received its first versions.
+    /// Whether this owner may make the epoch's first change before it has stored the epoch (`promised`) durably. After
+    /// a crash the epoch could then be used twice, so there must be no other member, not even a learner, that could
+    /// have received its first versions.
     func mayOpenAtOnce(mutant: Mutant?) -> Bool {
         table.isValid && (mutant == .noQuorumRead || members.isEmpty)
     }

@@ -1,7 +1,8 @@
 import CarillonCoreTypes
 import Wire
 
-/// This node's state for one shard: its table, its promise and, on the owner, the progress of replication.
+/// This node's state for one shard: its rows, its *promise* to refuse changes from epochs below `promised` and, on the
+/// owner, the progress of replication.
 ///
 /// Invariants:
 /// - `promised` never decreases, and rows from other nodes are accepted only in exactly that epoch.
@@ -12,7 +13,8 @@ import Wire
 ///   quorum need not include the owner.
 /// - The stage becomes `active` only when the first change of the epoch is committed.
 final class HeldShard {
-    /// The state of an owner that keeps serving while it opens its next epoch (see ShardSet+Renewal.swift).
+    /// The state of an owner that keeps serving the shard across a change of its placement (see
+    /// ShardSet+Renewal.swift).
     struct Renewal: Sendable {
         /// When the renewal times out, in milliseconds since boot.
         let until: Int64
@@ -53,7 +55,8 @@ final class HeldShard {
     /// The estimated memory needed to serve this shard, as last added to `sizes`. The device registry has no `sizes`.
     private var servedBytes: Int = 0
     private let sizes: ReplicaSizes?
-    /// The highest epoch that this node has promised to an owner. Changes from lower epochs are refused.
+    /// The epoch (`ShardEntry.epoch`) below which this node has promised to refuse changes, to fence off earlier
+    /// owners.
     var promised: UInt64 = 0
     /// The peer that sent rows of a kind unknown to this release, and the epoch in which it did.
     var unknownRows: (peer: ShardPeer, epoch: UInt64)?
@@ -73,8 +76,8 @@ final class HeldShard {
     /// The peer that a failover fetches rows from, and when the fetch last made progress.
     var source: ShardPeer?
     var sourceSince: Int64 = 0
-    /// A past watermark and when it was noted. While a member is away, the tombstones up to that version are dropped
-    /// once the time is older than `tombstoneMilliseconds`. Nil until a sweep needs it.
+    /// An earlier version of the shard, and when it was current. While a member is away, the tombstones up to that
+    /// version are dropped `tombstoneMilliseconds` after that time. Nil until a sweep needs it.
     var tombstonesSince: (version: ShardVersion, time: Int64)?
     /// Whether a failover after an accepted loss may skip survivors that do not respond, as an operator has allowed.
     var acceptsLoss = false
@@ -111,7 +114,8 @@ final class HeldShard {
     /// The shard's number and current epoch, as used in reports to the coordinator.
     var placed: Progress.ShardEpoch { Progress.ShardEpoch(shard: number, epoch: epoch) }
 
-    /// Whether this node has opened `epoch` as the shard's owner, and so assigns the versions in it.
+    /// Whether this node owns the shard in `epoch` and has made that epoch's first change, and so assigns the versions
+    /// in it.
     func isOpen(in epoch: UInt64) -> Bool { isOpen && self.epoch == epoch }
 
     /// Whether `peer` may act as the shard's owner in `epoch`. It may not if the placement gave that epoch to another
@@ -131,7 +135,7 @@ final class HeldShard {
 
     func member(_ peer: ShardPeer) -> ShardMember? { members.first { $0.peer === peer } }
 
-    /// Queues a promise request for every member whose watermark is unknown.
+    /// Queues a `PromiseRequest` for every member that must report how far its replica has got.
     func askMembers() {
         for member in members where member.state == .unknown {
             member.peer.toAsk.append(number)

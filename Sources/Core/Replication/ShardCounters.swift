@@ -18,11 +18,11 @@ package struct ShardCounters: Hashable, Sendable {
     package var piecesDropped: UInt64 = 0
     /// Row transfers that sent a whole shard instead of only its newer rows.
     package var wholeTransfers: UInt64 = 0
-    /// Epochs that this node began to serve as owner, after a failover or a change of a shard's replicas.
+    /// Times that this node began to serve a shard as its owner, after a failover or a change of a shard's replicas.
     package var activations: UInt64 = 0
-    /// Times that this node closed a shard because it learned of a higher epoch.
+    /// Times that this node gave up a shard because a peer knew a later placement (a higher epoch) of it.
     package var fenced: UInt64 = 0
-    /// Times that a replica's digest of a shard differed from the owner's at the same watermark.
+    /// Times that a replica's digest of a shard differed from the owner's at the same version.
     package var digestsDiffered: UInt64 = 0
     /// Tombstones that were removed from the shards' tables.
     package var tombstonesDropped: UInt64 = 0

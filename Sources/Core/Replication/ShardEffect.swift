@@ -13,9 +13,9 @@ package enum ShardEffect: Hashable, Sendable {
     case committed(shard: UInt16, upTo: UInt64)
     /// The failover is complete: the shard's rows may be handed to `OwnerCore`.
     case activated(shard: UInt16, epoch: UInt64)
-    /// The owner has kept the shard into a new epoch, and need not load its rows again.
+    /// This node has stayed the shard's owner across a change of placement, and need not load its rows again.
     case renewed(shard: UInt16)
-    /// This node must stop serving the shard: it was released, its placement changed, or a higher epoch was promised.
+    /// This node must stop serving the shard: it was released, its placement changed, or a later owner is known.
     case deactivated(shard: UInt16)
     /// These rows of the device registry changed in this node's replica, other than by its own writes. Rows without a
     /// value are deletions. With `isWhole`, they replace all of the registry's rows.

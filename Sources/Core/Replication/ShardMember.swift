@@ -8,7 +8,7 @@ import Wire
 /// each epoch begins with new members.
 final class ShardMember {
     enum State: Sendable {
-        /// The member must be asked for its watermark.
+        /// The member must be asked for its watermark, the version up to which its replica is complete.
         case unknown
         /// The member has reported its watermark; nothing is sent to it yet.
         case answered
@@ -23,9 +23,9 @@ final class ShardMember {
     var isLearner = false
     var isFormer = false
     var state = State.unknown
-    /// Whether the member has promised this epoch.
+    /// Whether the member has promised this owner to refuse the shard's changes from earlier epochs.
     var hasPromised = false
-    /// The watermark that the member reported.
+    /// The version up to which the member's replica was complete when it last reported or finished a transfer.
     var watermark = ShardVersion.zero
     var isValid = false
     /// Whether the member must be sent the whole shard whatever its watermark is, because its digest differed.

@@ -40,10 +40,10 @@ final class ShardPeer {
     var bytesUnderWay = 0
     var probedAt: Int64 = 0
     private var usualWait: Int64 = 0
-    /// Whether the peer refused a section of this stream. It repeats the refusal until it catches up or a new stream
-    /// begins.
+    /// Whether the peer refused a shard's change in the current stream of messages. It repeats the refusal until it
+    /// catches up or a new stream begins.
     var isRefused = false
-    /// The sections that have not been sent yet, and when they must be, in milliseconds since boot.
+    /// The shards' changes that have not been sent to the peer yet, and when they must be, in milliseconds since boot.
     private(set) var sections: [ReplicationSection] = []
     private(set) var sectionsDue = Int64.max
 
@@ -56,7 +56,7 @@ final class ShardPeer {
     /// acknowledgements are cumulative, so if the first refusal were lost, a later one would confirm the section.
     var refused: [UInt16: ShardVersion] = [:]
 
-    // Outgoing requests for promises and rows.
+    // Outgoing requests of a new owner: `PromiseRequest`s and `RowsRequest`s.
 
     var toAsk: [UInt16] = []
     var mayBeUnknown = false
@@ -113,7 +113,8 @@ final class ShardPeer {
         return sections
     }
 
-    /// Whether the sections must be sent now: they are due, or a request or a transfer would overtake them.
+    /// Whether the queued changes (`sections`) must be sent now: they are due, or a request or a transfer would
+    /// overtake them.
     func mustSendSections(now: Int64) -> Bool {
         now >= sectionsDue || !toAsk.isEmpty || !wanted.isEmpty || !jobs.isEmpty || !transfers.isEmpty
     }

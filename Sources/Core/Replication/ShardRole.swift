@@ -12,16 +12,16 @@ package enum ShardRole: Hashable, Sendable {
 
 /// The stages through which a new owner goes before it serves a shard.
 package enum ShardStage: UInt8, Hashable, Sendable {
-    /// The owner may not serve this epoch: it has released the shard, a higher epoch was promised, or an earlier run of
-    /// this node may have used this one.
+    /// The owner may not serve the shard until its placement changes: it has released the shard, has learnt of a later
+    /// epoch (placement number), or may have used the current epoch before a restart.
     case closed
-    /// The owner is writing its own promise for the new epoch to disk.
+    /// The owner is storing its own *promise*: that it will refuse the shard's changes from earlier epochs.
     case promising
-    /// The owner is collecting promises and watermarks from a read quorum.
+    /// The owner waits until enough replicas have promised to refuse earlier owners, and have reported their versions.
     case asking
-    /// The owner fetches the rows that it lacks from a member with a higher watermark.
+    /// The owner fetches the rows that it lacks from the most advanced replica.
     case fetching
-    /// The empty change that opens the epoch is not on a write quorum yet.
+    /// The owner has made its first change, which has no rows, and waits until a write quorum has stored it.
     case opening
     /// The owner serves the shard.
     case active

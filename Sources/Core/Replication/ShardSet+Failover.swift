@@ -2,7 +2,8 @@ import CarillonCoreTypes
 import CarillonPrimitives
 import Wire
 
-/// Failover: a new owner collects promises, fetches the most advanced table and opens its epoch.
+/// Takes a shard over, after any change of its placement. The new owner collects the replicas' *promises* to refuse
+/// earlier owners, fetches the most advanced replica's rows, and *opens* its epoch by writing an empty change.
 extension ShardSet {
     /// Reports that all batches up to this one are durable on this node.
     package func stored(upTo batch: UInt64, now: Int64) {
@@ -47,7 +48,8 @@ extension ShardSet {
 
     // MARK: On the replica
 
-    /// Responds to an owner's promise requests with this node's watermarks, once the promises are durable.
+    /// Promises a new owner to refuse these shards' changes from earlier epochs. Once that is durable, responds with
+    /// the version up to which each local replica is complete.
     func promise(_ requests: [PromiseRequest], from peer: ShardPeer) {
         var writes: [StoreWrite] = []
         var responses: [PromiseResponse] = []
@@ -87,7 +89,8 @@ extension ShardSet {
 
     // MARK: On the new owner
 
-    /// Records a member's promises and watermarks, and closes shards for which it knows a higher epoch.
+    /// Records that `peer` now refuses these shards' earlier owners, and how far its replicas have got. Gives up a
+    /// shard for which `peer` knows a higher epoch.
     func promised(_ responses: [PromiseResponse], from peer: ShardPeer) {
         for response in responses {
             guard response.shard <= Shard.registry else {
@@ -146,7 +149,7 @@ extension ShardSet {
     }
 
     /// Continues a failover after a loss without the survivors that have not responded, because an operator accepts the
-    /// loss of their replicas too. Does nothing unless the shard is asking or fetching.
+    /// loss of their replicas too. Does nothing unless the shard's `ShardStage` is `asking` or `fetching`.
     package func acceptLoss(_ number: UInt16) {
         guard isAfterLoss(number) else { return }
         let shard = shards[Int(number)]
@@ -177,7 +180,7 @@ extension ShardSet {
     /// How long a transfer may go without progress before it is abandoned, in milliseconds.
     var fetchMilliseconds: Int64 { settings.promiseRetryMilliseconds * 5 }
 
-    /// Writes the first change of the epoch. From here on this node's table is authoritative.
+    /// Writes the new owner's first change, which has no rows. From here on this node's replica is authoritative.
     private func open(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
         let epoch = shard.epoch
         shard.openEpoch(batch: batch, uncommittedMax: settings.uncommittedMax)

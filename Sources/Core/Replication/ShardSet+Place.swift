@@ -4,11 +4,12 @@ import Wire
 
 /// Applies changes of the placement: this node becomes, or stops being, a shard's owner, replica or learner.
 extension ShardSet {
-    /// Applies a shard's placement entry, unless its epoch is below the known one. It is also called for every shard at
-    /// startup.
+    /// Applies a shard's placement entry, unless its epoch is below the known one. At startup it is also called for the
+    /// entries replayed from the Raft log.
     ///
     /// `batch` is the open batch. `keepsServing` says that `OwnerCore` is serving the shard and can continue into the
-    /// new epoch without reloading it. `isReplayed` says that the entry is older than this run of the node.
+    /// new epoch without reloading it. `isReplayed` says that the Raft log has not recorded this node's latest start
+    /// yet, so the entry may be outdated.
     package func place(
         _ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, isReplayed: Bool = false, batch: UInt64,
         now: Int64
@@ -40,7 +41,7 @@ extension ShardSet {
         entry.owner == me && shard.stage != .closed ? stateRow(shard) : nil
     }
 
-    /// Applies a change within the same epoch: the learners changed, or the former replicas were cleared.
+    /// Applies a placement entry whose epoch is unchanged, as when its former replicas have been cleared.
     private func amend(_ shard: HeldShard, _ entry: ShardEntry, now: Int64) {
         guard entry.replicas == shard.entry.replicas else { return }
         shard.entry = entry
@@ -95,7 +96,7 @@ extension ShardSet {
         shard.members = members(of: shard.entry)
         shard.stage = .promising
         promises.append(PromiseUnderWay(batch: batch, shard: shard.number, epoch: epoch))
-        // An owner without other members opens the epoch in the same batch as its promise.
+        // An owner without other members makes its first change in the same batch that stores `promised`.
         evaluate(shard)
     }
 
@@ -125,7 +126,7 @@ extension ShardSet {
         for peer in peers { peer.hurrySections() }
     }
 
-    /// Closes a shard that this node leads, because a higher epoch was promised.
+    /// Stops serving or taking over the shard, because a peer knows a later placement (a higher epoch) of it.
     func fence(_ shard: HeldShard) {
         guard shard.isLeading else { return }
         counters.fenced += 1
@@ -134,15 +135,15 @@ extension ShardSet {
     }
 
     /// Tells the coordinator that this node cannot serve the shard in this epoch, so that it places the shard anew.
-    /// Otherwise one forged promise would close the shard for good.
+    /// Otherwise one forged `PromiseRequest` would close the shard for good.
     func giveUp(_ shard: HeldShard) {
         shard.isGivenUp = true
         openProgress.released.append(
             shard.placed)
     }
 
-    /// Drops a shard's rows once this node is neither replica nor learner and no former replicas need to be read. The
-    /// promise is kept.
+    /// Drops a shard's rows once this node is neither replica nor learner and no former replicas need to be read.
+    /// `HeldShard.promised` is kept, so that earlier owners stay fenced off.
     private func forgetIfUnneeded(_ shard: HeldShard) {
         let entry = shard.entry
         guard !entry.replicas.isEmpty, entry.former.isEmpty, !entry.replicas.contains(me),

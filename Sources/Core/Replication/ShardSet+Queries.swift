@@ -15,7 +15,7 @@ extension ShardSet {
     /// The shard's epoch in the placement; 0 if it was never placed.
     package func epoch(_ shard: UInt16) -> UInt64 { shard <= Shard.registry ? shards[Int(shard)].epoch : 0 }
 
-    /// The highest epoch that this node has promised for a shard.
+    /// The epoch (`ShardEntry.epoch`) below which this node refuses a shard's changes, to fence off earlier owners.
     package func promised(_ shard: UInt16) -> UInt64 { shard <= Shard.registry ? shards[Int(shard)].promised : 0 }
 
     /// Whether this node serves a shard.
@@ -23,7 +23,7 @@ extension ShardSet {
         shard <= Shard.registry && shards[Int(shard)].stage == .active
     }
 
-    /// Whether the shard is still being recovered from an accepted loss.
+    /// Whether the shard is still being recovered after an operator accepted the loss of its missing replicas.
     package func isAfterLoss(_ shard: UInt16) -> Bool {
         shard <= Shard.registry && shards[Int(shard)].entry.isAfterLoss
     }
@@ -33,10 +33,11 @@ extension ShardSet {
         shard <= Shard.registry ? shards[Int(shard)].table.watermark : .zero
     }
 
-    /// Whether this owner keeps serving the shard while it opens the shard's next epoch.
+    /// Whether this node stays the shard's owner across a change of placement, and holds its writes until that is done.
     package func isRenewing(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].renewal != nil }
 
-    /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
+    /// The epoch (placement number) in which this node writes to the shard as its owner, and the last version before
+    /// that epoch. Nil until this node has made the epoch's first change, and on other nodes.
     package func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? {
         guard shard <= Shard.registry, shards[Int(shard)].isOpen else { return nil }
         return (shards[Int(shard)].epoch, shards[Int(shard)].table.base)
@@ -47,13 +48,14 @@ extension ShardSet {
         shard <= Shard.registry ? shards[Int(shard)].table.purge : .zero
     }
 
-    /// The newest version of the shard that is on a write quorum; zero if there is none or the shard is not open here.
+    /// The newest version of the shard that is on a write quorum; zero if there is none or this node is not writing to
+    /// the shard as its owner.
     package func committed(_ shard: UInt16) -> ShardVersion {
         guard shard <= Shard.registry, shards[Int(shard)].isOpen, shards[Int(shard)].committed > 0 else { return .zero }
         return ShardVersion(epoch: shards[Int(shard)].epoch, count: shards[Int(shard)].committed)
     }
 
-    /// Whether the table of a shard counts towards a new owner's read quorum.
+    /// Whether this node's replica of a shard is intact, and so counts among the replicas that a new owner must read.
     package func isValid(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].table.isValid }
 
     /// Whether `node` is in sync for a shard that this node owns: it is sent every change, and has stored at least one
@@ -62,7 +64,7 @@ extension ShardSet {
         shard <= Shard.registry && shards[Int(shard)].members.contains { $0.peer.node == node && $0.isInStep }
     }
 
-    /// Count and hash of a shard's rows at its watermark.
+    /// The count and hash of this node's rows of a shard, with the version up to which they are complete.
     package func digest(_ shard: UInt16) -> ShardDigest {
         let table = shards[Int(min(shard, Shard.registry))].table
         return ShardDigest(

@@ -3,10 +3,10 @@ import Wire
 
 /// Renewal: the owner of a shard goes from one epoch into the next without restarting the shard.
 ///
-/// Every change of a shard's replicas or learners opens a new epoch. If the owner stays the same, no other node can
-/// have changed the table, so the owner's in-memory state is still valid: starts and alerts in flight, what each
-/// subscriber lacks, and pending receipts. A restart would lose those. The failover steps run as usual, and the owner's
-/// writes wait until they finish.
+/// Every change of a shard's replicas or learners raises its *epoch*, the number of its placement. If the owner stays
+/// the same, no other node can have changed the table, so the owner's in-memory state is still valid: starts and alerts
+/// in flight, what each subscriber lacks, and pending receipts. A restart would lose those. The failover steps run as
+/// usual, and the owner's writes wait until they finish.
 extension ShardSet {
     /// Whether the owner may keep serving the shard into the epoch of `entry`. The write quorum must not shrink,
     /// because the acks that are waiting already tell producers how many replicas have their events.
@@ -46,7 +46,7 @@ extension ShardSet {
             if shard.stage == .active {
                 shard.renewal = nil
                 writes += renewal.writes
-                // The change that opened the epoch has committed all earlier ones.
+                // The new epoch's first change is committed, and with it all earlier ones.
                 if renewal.writes.isEmpty { effects.append(.committed(shard: shard.number, upTo: batch - 1)) }
             } else if now >= renewal.until || renewal.byteCount > settings.renewalBytesMax {
                 abandonRenewal(shard)

@@ -134,7 +134,7 @@ extension ShardSet {
         }
     }
 
-    /// Tells the coordinator which shards cannot be opened until more of their replicas respond.
+    /// Tells the coordinator which shards this node cannot take over until more of their replicas respond.
     private func reportWaiting() {
         let waiting = led.filter { $0.stage == .asking }.map(\.placed)
         if !waiting.isEmpty { effects.append(.waiting(waiting)) }

@@ -72,7 +72,8 @@ extension ShardSet {
         }
     }
 
-    /// Puts a section's rows into the table and on disk, on the owner and on each replica alike.
+    /// Puts the rows of one change (`section`) into the shard's table and on disk, on the owner and on each replica
+    /// alike.
     func apply(_ section: ReplicationSection, rows: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
         for row in section.rows {

@@ -17,7 +17,8 @@ package import Wire
 /// - Before a new owner opens its epoch, it reads enough replicas to overlap every write quorum, and takes the table
 ///   with the highest watermark. It therefore has every committed change, unless an operator has accepted a loss.
 package final class ShardSet {
-    /// This node's promise for an epoch that it owns, while the batch that stores the promise is not durable yet.
+    /// A pending write of `HeldShard.promised` for a shard that this node is taking over. The other replicas are
+    /// contacted once `batch` is durable.
     struct PromiseUnderWay: Sendable {
         var batch: UInt64
         var shard: UInt16
@@ -35,8 +36,8 @@ package final class ShardSet {
 
     let settings: ShardSettings
     let me: NodeID
-    /// The initial stream number. It is derived from the generation, so that acknowledgements meant for an earlier run
-    /// do not match.
+    /// The number from which the replication messages to each peer are counted (`ShardPeer.stream`). It is derived from
+    /// the generation, so that acknowledgements meant for an earlier run do not match.
     private let firstStream: UInt64
     let shards: [HeldShard]
     let sizes: ReplicaSizes
@@ -44,7 +45,7 @@ package final class ShardSet {
     var sharingSweep: SharingSweep = SharingSweep()
     /// The shards that this run has ever owned, sorted by number. Periodic work for owners looks only at these.
     var led: [HeldShard] = []
-    /// The owned shards that stay in service while they open their next epoch (see ShardSet+Renewal.swift).
+    /// The owned shards that stay in service across a change of their placement (see ShardSet+Renewal.swift).
     var renewing: [HeldShard] = []
     var peers: [ShardPeer] = []
     private var peersByNode: [NodeID: ShardPeer] = [:]
@@ -96,7 +97,7 @@ package final class ShardSet {
         }
         var writes: [StoreWrite] = []
         for (shard, kind, key) in spoilt {
-            // A corrupt state row means that the shard's promise is lost as well.
+            // With a corrupt state row, `promised` is lost too, so this node no longer knows which owners to refuse.
             let isWorse = kind == .shardState || shard.table.validity == .distrusted
             shard.table.validity = isWorse ? .distrusted : .spoilt
             writes.append(StoreWrite(kind: kind, key: key, value: nil))
@@ -163,7 +164,7 @@ package final class ShardSet {
 
     // MARK: State rows
 
-    /// The write that stores a shard's promise, watermark and validity.
+    /// The write that stores a shard's state row: `HeldShard.promised`, and its table's versions and validity.
     func stateRow(_ shard: HeldShard) -> StoreWrite {
         let promised = settings.mutant == .promiseNotPersisted ? 0 : shard.promised
         let key = StoredShard.key(shard: shard.number)
@@ -174,8 +175,8 @@ package final class ShardSet {
 
     // MARK: End of a turn
 
-    /// Opens epochs and sends each peer the messages that are due. Must be called at the end of each turn, with the
-    /// batch that the turn's rows belong to.
+    /// Advances the failovers and sends each peer the messages that are due. Must be called at the end of each turn,
+    /// with the batch that the turn's rows belong to.
     package func endTurn(batch: UInt64, now: Int64) {
         evaluateAll(batch: batch, now: now)
         checkAll()

@@ -3,14 +3,14 @@ import Wire
 
 /// The limits and timeouts of replication.
 package struct ShardSettings: Sendable {
-    /// How long an owner first waits before it asks for missing promises again, in milliseconds. The wait doubles while
-    /// a peer stays silent, up to ten times this value.
+    /// How long a new owner first waits before it repeats a `PromiseRequest` that a replica has not answered, in
+    /// milliseconds. The wait doubles while a peer stays silent, up to ten times this value.
     package var promiseRetryMilliseconds: Int64 = 200
-    /// The longest that an owner keeps serving a shard while it opens the next epoch, in milliseconds. The shard's
-    /// writes wait meanwhile.
+    /// The longest that an owner keeps serving a shard while it switches to a new set of replicas or learners, in
+    /// milliseconds. The shard's writes wait meanwhile.
     package var renewalMilliseconds: Int64 = 2_000
-    /// The most bytes of writes that may wait while an owner opens a shard's next epoch. They become one change, which
-    /// has to fit into a message.
+    /// The most bytes of writes that may wait while a shard's owner switches to a new set of replicas or learners. They
+    /// become one change, which has to fit into a message.
     package var renewalBytesMax = 1_048_576
     /// The target size of one piece (message) of a row transfer, in bytes.
     package var pieceBytes = 65_536

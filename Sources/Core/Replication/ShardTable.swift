@@ -13,13 +13,14 @@ import Wire
 struct ShardTable: Sendable {
     /// Whether the table counts towards a new owner's read quorum. Only a `valid` one does.
     enum Validity: UInt8, Sendable {
-        /// The table holds only part of a transfer.
+        /// The table holds only part of a transfer from another node, or its rows were found on disk without a state
+        /// row.
         case invalid = 0
         /// The table has every change up to the watermark.
         case valid = 1
         /// The table has never been used.
         case fresh = 2
-        /// The stored state was corrupt, so a promise may have been lost.
+        /// The stored state row was corrupt, so this node may have forgotten which owners it must refuse.
         case distrusted = 3
         /// Some stored rows were corrupt.
         case spoilt = 4
@@ -52,7 +53,7 @@ struct ShardTable: Sendable {
     private(set) var byteCount = 0
     /// The version up to which the rows are complete.
     var watermark = ShardVersion.zero
-    /// The last version before the watermark's epoch began.
+    /// The last version that the table had before the epoch of `watermark` began.
     var base = ShardVersion.zero
     /// The version up to which tombstones have been dropped.
     var purge = ShardVersion.zero

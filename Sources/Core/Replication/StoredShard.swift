@@ -73,7 +73,8 @@ package enum StoredShard {
         return Coder.encode(sealedWith: key) { state.code(&$0) }
     }
 
-    /// Reads a `.shardState` row into a table and returns the promised epoch; nil if the row is malformed or corrupt.
+    /// Reads a `.shardState` row into a table and returns the stored `HeldShard.promised`; nil if the row is malformed
+    /// or corrupt.
     static func readState(_ bytes: [UInt8], key: [UInt8], into table: inout ShardTable) -> UInt64? {
         var state = State()
         guard Coder.decode(bytes, sealedWith: key, { state.code(&$0) }) else { return nil }

@@ -72,9 +72,9 @@ struct ChannelDesk {
         resumesAt = nil
     }
 
-    /// Discards the catalogue after the log rejected one of its rows. The held effects and `rest` may depend on that
-    /// row, so they are dropped and their callers told to retry. The catalogue is rebuilt once the log is applied up to
-    /// `index`; doing so earlier would miss rows that are proposed but not yet applied.
+    /// Discards the `ChannelCatalogue`, as when the Raft log has rejected one of its rows. The held effects and `rest`
+    /// may depend on that row, so they are dropped and their callers told to retry. The catalogue is rebuilt once the
+    /// log is applied up to `index`; doing so earlier would miss rows that are proposed but not yet applied.
     mutating func pause(
         untilApplied index: UInt64, dropping rest: some Sequence<ChannelCatalogue.Effect>,
         into effects: inout [NodeEffect]
@@ -93,8 +93,8 @@ struct ChannelDesk {
             .refused(Fault(.shardMoves, "the coordinator has changed"), retryMilliseconds: 500))
     }
 
-    /// Handles a request. Returns false if there is no catalogue, because this node does not coordinate or has paused
-    /// it.
+    /// Passes a request about channels, or APNs' response to one, to the catalogue. Returns false if there is no
+    /// catalogue, because this node does not coordinate or has paused it.
     func handle(_ input: ChannelInput, now: Moment) -> Bool {
         guard catalogue != nil else { return false }
         catalogue?.wallMilliseconds = now.wallMilliseconds

@@ -108,7 +108,7 @@ final class ChannelService {
         return index != nil
     }
 
-    /// Rebuilds the catalogue from the log after one of its rows was rejected.
+    /// Rebuilds a paused `ChannelCatalogue` from the Raft log, once the entries proposed before the pause are applied.
     private func resumeChannels() {
         // The log rejects proposals during a leadership transfer, so a channel created now could not be recorded.
         guard isLeading, log.consensus?.isTransferring != true, desk.resumes(applied: log.stateIndex) else {

@@ -18,13 +18,13 @@ final class DataDirectory {
     private(set) var identity: NodeIdentity
     /// The check of whether the data directory is the newest that the cluster has seen of this node.
     private var check: DirectoryCheck = DirectoryCheck()
-    /// The number of the batch that stores this run's generation as the directory's mark.
+    /// The number of the write batch in which `keepDirectory` records that this run has accepted the data directory.
     private var keptBatch: UInt64 = 0
     /// When the directory's mark is next advanced, in milliseconds since boot; `.max` until the check is done.
     private(set) var markAt: Int64 = .max
     /// The new counter of the directory's mark, and the batch that stores it. Peers are told once that is durable.
     private var marked: (batch: UInt64, mark: UInt32)?
-    /// The highest generation above its own by which peers have addressed this node; 0 if none.
+    /// The highest generation (run number) that peers have addressed to this node, if above this run's; otherwise 0.
     private(set) var laterRun: UInt64 = 0
     /// The run has ended and ignores all input: its directory is an old copy, or a later run superseded it.
     private(set) var isOver: Bool = false
@@ -56,7 +56,8 @@ final class DataDirectory {
     /// is a copy of one that another process is using.
     var isKeptWaiting: Bool { log.isContradicted || !isConfirmed && identity.kept.generation == 0 }
 
-    /// Whether the node may ask for a lease: it has joined a cluster, and the mark from `keepDirectory` is durable.
+    /// Whether the node may ask for a lease: it has joined a cluster, and the write by which this run accepted its data
+    /// directory (`keepDirectory`) is durable.
     var mayAskForLease: Bool { log.bootstrapConfig != nil && outbox.disk.durableBatch >= keptBatch }
 
     /// The peers that know a newer mark for this node than its data directory has. They stay out of the cluster,
@@ -114,7 +115,7 @@ final class DataDirectory {
         marked = (outbox.disk.openBatch, identity.kept.counter)
     }
 
-    /// Records, also on disk, that this data directory is an old copy. Only a recovery undoes that.
+    /// Records that this data directory is an old copy, also on disk for later runs.
     func distrustDirectory() {
         check.distrust()
         guard identity.kept.generation != 0 else { return }
@@ -122,8 +123,8 @@ final class DataDirectory {
         writeIdentity()
     }
 
-    /// Tells a starting node the mark that the local log has for its data directory. If that node knows this node's own
-    /// directory to be an old copy, it is told `diverged` instead.
+    /// Tells the starting peer `node` the newest mark of that peer's data directory in the local Raft log. If the peer
+    /// has shown this node's own directory to be an old copy, it is sent `diverged` instead.
     func respondToDirectoryQuery(_ node: NodeID, now: Moment) {
         guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node) }
         peers.send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node)
@@ -131,7 +132,7 @@ final class DataDirectory {
 
     /// Handles a peer's report of the mark (`known`) that its log has for this node's data directory. Returns
     /// `outdated` if the directory is an old copy, and the run must then end and restart empty. With an old directory
-    /// the node could vote twice, break promises and count as a replica of rows that it lacks.
+    /// the node could vote twice, accept changes from a replaced owner and count as a replica of rows that it lacks.
     func hearOfDirectory(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment) -> Verdict
     {
         guard !check.isDone else {

@@ -30,7 +30,8 @@ struct DirectoryCheck: Sendable {
     private var responses: [NodeID: DirectoryStanding] = [:]
     private var firstResponseAt: Int64?
     private var askAt = Int64.min
-    /// The directory is accepted: it is the newest, or no peer is available to check it.
+    /// Whether the data directory is accepted: it is new, peers have confirmed it, or this node is the sole voter and
+    /// no peer has reported in time.
     private(set) var isDone: Bool
 
     /// Makes a finished check, for a new directory.
@@ -93,12 +94,13 @@ struct DirectoryCheck: Sendable {
     /// Whether `known`, the mark that a peer's log has for this node, proves that this directory is an old copy,
     /// whatever other peers may report.
     func isOutdated(by known: Incarnation, _ standing: DirectoryStanding) -> Bool {
-        // Backups are taken at different times, so a restored peer may know a newer mark than this node's backup has.
+        // Backups are taken at different times, so a peer that was also started with `--restored` may know a newer mark
+        // than this node's backup has.
         known > kept && (isRestored ? standing != .restored : kept.generation != 0)
     }
 
-    /// Handles the mark that a peer's log has for this node, and sets `isDone` once enough peers confirm the directory.
-    /// Returns true if the directory is an old copy and must be discarded.
+    /// Handles `known`, the newest mark (write counter) of this data directory in a peer's Raft log, and sets `isDone`
+    /// once enough peers confirm the directory. Returns true if the directory is an old copy and must be discarded.
     mutating func hear(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID) -> Bool {
         guard !isDone else { return false }
         // A distrusted directory is discarded, whatever the mark, as soon as a peer belongs to a running cluster. Peers
@@ -110,8 +112,9 @@ struct DirectoryCheck: Sendable {
         return false
     }
 
-    /// Handles a peer's mark for this node that arrives after this run (`generation`) finished the check. If the peer
-    /// is still starting and knows a newer mark from an earlier run, it is recorded as a witness that this copy is old.
+    /// Handles a peer's report of this data directory's mark (`known`) that arrives after this run (`generation`) has
+    /// finished the check. If the peer is still starting and knows a newer mark from an earlier run, it is recorded as
+    /// a witness that this copy is old.
     mutating func hearLate(
         _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, generation: UInt64, now: Int64
     ) {

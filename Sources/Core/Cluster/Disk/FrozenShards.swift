@@ -7,8 +7,9 @@ import Wire
 
 /// The shards that can neither change nor move, because too many disks fail. They can still be exported from memory.
 ///
-/// An owner that has opened its shard has every committed change. Otherwise the export's cursor visits the running
-/// replicas in turn and returns to the one with the highest watermark, as a failover would choose it.
+/// An owner that has finished reading the other replicas has every committed change. Otherwise the export's cursor
+/// visits the running replicas in turn and returns to the one with the highest watermark, as a failover would choose
+/// it.
 final class FrozenShards: UnservedReplicas {
     private let me: NodeID
     private let membership: Membership

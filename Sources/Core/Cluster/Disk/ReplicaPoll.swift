@@ -1,7 +1,7 @@
 import Wire
 
-/// The state of the search for a frozen shard's most advanced replica. It is packed into the position of an export's
-/// cursor, which carries it from node to node.
+/// The state of the search for the most advanced replica of a shard whose disks fail (see `FrozenShards`). It is packed
+/// into the position of an export's cursor, which carries it from node to node.
 ///
 /// A *holder* is a replica or former replica, numbered in the order of the placement entry. The top byte of the
 /// position's epoch has two flags, which no real epoch sets, and the number of the holder to send the cursor to.

@@ -74,8 +74,8 @@ final class Drain {
         membership.describe({ $0.drain(forGood: isFinal) }, now: now)
     }
 
-    /// Returns whether shards may be released in this round of handoffs. A draining node first gives the coordinator
-    /// time to learn of the drain. Ends the drain if no other node can take over.
+    /// Returns whether `Handoff` may release shards now. A draining node first gives the coordinator time to learn of
+    /// the drain. Ends the drain if no other node can take over.
     func beginRound(now: Moment) -> Bool {
         guard let plan else { return true }
         guard hasSomeoneElse else {

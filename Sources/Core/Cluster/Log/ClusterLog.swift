@@ -33,8 +33,8 @@ final class ClusterLog {
     /// When another node's log replaced this node's because `cluster recover` was run on both, in milliseconds since
     /// boot; nil if that has not happened.
     private(set) var gaveWayAt: Int64?
-    /// The log indexes of the entries, found on disk at startup, that first need a higher feature level.
-    /// `featureLevel` counts them before they are applied again.
+    /// The Raft log indexes at which the log found on disk at startup first needs each feature level above the oldest.
+    /// With these, `featureLevel` is right even before those entries are applied again.
     private var storedUpgrades: [UInt64] = []
 
     init(entriesKept: Int) {
@@ -118,8 +118,9 @@ final class ClusterLog {
         state.members[node]?.mark ?? Incarnation(generation: 0)
     }
 
-    /// The newest mark of a node's data directory (see `DirectoryCheck`) in the log entries that are not applied yet.
-    /// Uncommitted entries count too, because a node announces a mark only once it is durable in its directory.
+    /// The newest mark of `node`'s data directory in the log entries that are not applied yet. A *mark* is a counter
+    /// that exposes old copies of the directory (see `DirectoryCheck`). Uncommitted entries count too, because a node
+    /// announces only marks that it has stored durably.
     func laterMark(of node: NodeID) -> Incarnation {
         var newest = Incarnation(generation: 0)
         guard let consensus else { return newest }

@@ -8,7 +8,7 @@ import CarillonReplication
 import Codes
 import Wire
 
-/// Runs the `Coordinator` while this node leads the log, and passes it operators' commands.
+/// Runs the `Coordinator` while this node leads the Raft log, and passes it operators' commands.
 final class Leadership {
     private let me: NodeID
     private let membership: Membership
@@ -93,9 +93,9 @@ final class Leadership {
             hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
     }
 
-    /// Transfers leadership to a healthy voter if this coordinator cannot serve and its own shards have moved away. A
-    /// coordinator needs APNs to manage channels, and one with a failing disk depends on the other voters' replicas of
-    /// the log.
+    /// Transfers leadership to a healthy voter if this node cannot serve (`HealthMonitor.isHindered`) and owns no
+    /// shards any more. A coordinator needs APNs to manage channels, and one with a failing disk depends on the other
+    /// voters' replicas of the log.
     private func resignIfHindered(now: Moment) {
         guard health.isHindered, now.bootMilliseconds >= resignAt, let consensus = log.consensus else { return }
         resignAt = now.bootMilliseconds + Self.resignMilliseconds

@@ -110,8 +110,8 @@ final class LeaseKeeper {
         carryOutLease()
     }
 
-    /// Activates the granted leases whose log entries are applied, and tells the APNs and FCM threads if the lease
-    /// changed. Returns true if the node has just gained its lease.
+    /// Activates each granted lease once the Raft log is applied up to the index in its grant, and tells the APNs and
+    /// FCM threads if the lease changed. Returns true if the node has just gained its lease.
     func announce(now: Moment) -> Bool {
         client.applied(upTo: log.stateIndex)
         carryOutLease()

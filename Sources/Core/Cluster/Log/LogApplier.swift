@@ -61,8 +61,8 @@ final class LogApplier {
         leadership.watchRole(now: now)
     }
 
-    /// Tells membership and the shards which nodes the log has removed. Once a lease has shown the log to be current,
-    /// also gives membership the full list of enrolled nodes.
+    /// Tells membership and the shards which nodes the log has removed. Once this node has had a lease, which shows
+    /// that its log is current, also gives membership the full list of enrolled nodes.
     func noteMembers() {
         let removed = Set(log.state.members.filter(\.value.isRemoved).keys)
         membership.setRemoved(removed)

@@ -7,8 +7,8 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Serves placement requests on the coordinator. A change is confirmed once it is committed. Changes run one at a
-/// time, so that two drains cannot each count on the other's node.
+/// Serves admins' requests about draining, weights and rebalancing (`PlacementRequest`) on the coordinator. A change is
+/// confirmed once it is committed. Changes run one at a time, so that two drains cannot each count on the other's node.
 final class PlacementService {
     private let membership: Membership
     private let log: ClusterLog

@@ -25,7 +25,7 @@ final class Failover {
     private(set) var adopted: RecoverySummary = RecoverySummary()
     /// How many shards `OwnerCore` has adopted since the last `failoverCompleted` notice, and the longest failover.
     private var unreportedFailovers: (shards: Int, milliseconds: Int64) = (0, 0)
-    /// The former owner of each shard that is being taken over.
+    /// The previous owner of each shard that this node is taking over from another node.
     private var taken: [UInt16: NodeID] = [:]
     /// When each shard that is not loaded yet was given to this node, for the duration in `failoverCompleted`.
     private var placedAt: [UInt16: Int64] = [:]
@@ -63,7 +63,7 @@ final class Failover {
         placedAt[shard] = now
     }
 
-    /// Records that the shard stayed in service across a change of epoch, so there is no failover to time.
+    /// Records that this node kept serving the shard while its placement changed, so there is no failover to time.
     func noteRenewed(_ shard: UInt16) { placedAt[shard] = nil }
 
     /// Passes shards whose failover is done to `OwnerCore`. A turn does about 10 ms of this work, so that the node

@@ -77,11 +77,11 @@ final class Handoff {
         }
     }
 
-    /// Begins the next round of handoffs if one is due, and returns whether it did.
+    /// Returns true if it is time to start and check handoffs again, and then schedules the next such check.
     func beginRound(now: Int64) -> Bool { tracker.beginLook(now: now) }
 
-    /// Pauses more shards for handoff, and releases the paused ones that are quiet or have waited long enough. Returns
-    /// the released shards, to be reported to the coordinator.
+    /// Pauses more shards for handoff, and releases the paused ones that have nothing in flight or have waited long
+    /// enough. Returns the released shards, to be reported to the coordinator.
     func releaseQuietShards(now: Moment) -> [Progress.ShardEpoch] {
         beginHandoff(now: now)
         var released: [Progress.ShardEpoch] = []
@@ -110,8 +110,8 @@ final class Handoff {
             && (overdue >= settings.recallMilliseconds || health.isHindered || !owner.handoff.awaitsRecalled(in: shard))
     }
 
-    /// Whether a live replica that is not draining can take the shard. Without this check, nodes that all drain at once
-    /// would pass it back and forth until they time out.
+    /// Whether the shard has another replica that is alive and not draining. Without this check, nodes that all drain
+    /// at once would pass the shard back and forth until they time out.
     func hasSuccessor(_ entry: ShardEntry) -> Bool {
         entry.replicas.contains { node in
             guard node != me, let row = membership.row(node) else { return false }

@@ -103,7 +103,7 @@ struct HandoffTracker: Sendable {
         self.giveUpAt = giveUpAt
     }
 
-    /// Begins the next round of handoffs if one is due, and returns whether it did.
+    /// Returns true if it is time to start and check handoffs again, and then schedules the next such check.
     mutating func beginLook(now: Int64) -> Bool {
         guard nextDeadline != nil, now >= lookAt else { return false }
         waitNoLonger(now: now)

@@ -27,7 +27,8 @@ final class ShardLoader {
 
     /// Shards whose failover is done, and that `OwnerCore` has not adopted yet.
     private(set) var activated: ShardQueue = ShardQueue()
-    /// The device registry's rows that are left to read ahead. Each is given as a tombstone with its kind and key.
+    /// The device registry's rows that `OwnerCore` must still reread from the local replica before it serves the
+    /// registry. Each element has only the row's kind and key, and no value.
     private var registryRows: [RowContent] = []
     private var audienceRows: [UInt16: AudienceRows] = [:]
 
@@ -38,12 +39,13 @@ final class ShardLoader {
         self.log = log
     }
 
-    /// Whether rows are left to be read ahead.
+    /// Whether a shard that is too large to load in one turn still has rows to pass to `OwnerCore`.
     var isReading: Bool { isReadingRegistry || nextAudience != nil }
 
     func isReadingAudience(of shard: UInt16) -> Bool { !audienceRows.isEmpty && audienceRows[shard] != nil }
 
-    /// Whether the shard is active here, but not served until its rows have been read ahead.
+    /// Whether this node owns the shard but does not serve it yet, because it is loading its many rows over several
+    /// turns.
     func isReadingAhead(_ shard: UInt16) -> Bool {
         shard == Shard.registry ? isReadingRegistry : isReadingAudience(of: shard)
     }
@@ -136,8 +138,8 @@ final class ShardLoader {
     /// Whether the device registry has more unread rows than one turn can adopt. It is not served meanwhile.
     private var isReadingRegistry: Bool { registryRows.count > settings.adoptedRowsPerTurn }
 
-    /// For each row of the device registry that `OwnerCore` lists as unconfirmed, the row in the local replica, or a
-    /// tombstone if the replica lacks it.
+    /// The local replica's version of each device registry row that may differ in `OwnerCore`'s memory. A row that the
+    /// replica lacks is returned as a tombstone.
     private func registryCorrections() -> [RowContent] { owner.listUnconfirmedRegistryRows().map(registryRow) }
 
     private func registryRow(_ tombstone: RowContent) -> RowContent {

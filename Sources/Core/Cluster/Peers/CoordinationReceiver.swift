@@ -48,7 +48,7 @@ final class CoordinationReceiver {
         // `ControlReceiver` handles these, which only peers send.
         case .bootstrapConfig, .directoryAsked, .directoryKnown: break
         case .leaseRequest(_, _, let wall, let isProven, _) where isDeaf(header):
-            // The sender gets no lease, but its clock may outvote a wrong one.
+            // The sender counts as dead and gets no lease, but its clock still helps to find the right time.
             guard log.isPresent(header.sender) else { return }
             leadership.coordinator?.noteClock(of: header.sender, wallMilliseconds: wall, isProven: isProven, now: now)
         case .leaseRequest, .progress, .waiting:
@@ -61,7 +61,8 @@ final class CoordinationReceiver {
         case .leaseRefused(_, let term, _) where !canBe(term: term, now): outbox.counters.leaps += 1
         case .lease, .leaseRefused, .notCoordinator:
             let isNewTerm = lease.handle(message, from: header.sender, now: now.bootMilliseconds)
-            // The report sent at the election may have arrived before the new leader began to coordinate.
+            // The report on this node's shards that was sent at the election may have arrived before the new leader
+            // began to coordinate.
             if isNewTerm { shards.reportAll() }
         case .handoff(let term, let shards):
             guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
@@ -90,7 +91,8 @@ final class CoordinationReceiver {
     private func channelInput(_ message: CoordinationMessage) -> ChannelInput? {
         switch message {
         case .channelLost(let name): return Key(nameBytes: name).map { .lost($0) }
-        // A restored node deletes no channels: a key that had ended in the backup may have been started again since.
+        // A node started with `--restored` deletes no channels: a key that had ended in the backup may have been
+        // started again since.
         case .channelOver(let name) where !settings.isRestored: return Key(nameBytes: name).map { .over($0) }
         case .channelUnwanted(let name) where !settings.isRestored: return Key(nameBytes: name).map { .unwanted($0) }
         case .channelWanted(let name, let storesMessage, let producer, let channelsMax):

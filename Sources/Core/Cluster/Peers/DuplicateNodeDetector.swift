@@ -63,8 +63,8 @@ final class DuplicateNodeDetector {
             directory.store(laterRun: generation)
         }
         // A run whose directory check is pending ends too, since peers ignore it and would never respond. A duplicate
-        // first gives the real member time to come back. A restored node is left to its operator, because only the
-        // first run of a process counts as restored.
+        // first gives the real member time to come back. A node started with `--restored` is left to its operator,
+        // because the flag applies only to the first run of a process.
         let isAsking = !directory.isConfirmed && !settings.isRestored && (!directory.isKeptWaiting || isAmongMembers)
         guard outbox.disk.durableBatch >= laterRunBatch, directory.takesPart || isAsking, log.bootstrapConfig != nil,
             isShutOut(now: now)

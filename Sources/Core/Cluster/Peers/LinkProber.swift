@@ -46,8 +46,8 @@ final class LinkProber {
     /// The fault on the link to a member's data port; nil while messages get through.
     func linkProblem(with node: NodeID) -> LinkProblem? { linkWatch.problem(with: node) }
 
-    /// Whether a forwarded request may have been delayed for so long that its caller has since continued through
-    /// another node. It would then undo a later request.
+    /// Whether the request that a peer forwarded with `header` may be so old that its producer has since retried
+    /// through another node. Carrying it out could then undo a later request.
     func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
         settings.mutant != .outdatedRequestTaken && messageAges.mayBeOutdated(header, now: now.bootMilliseconds)
     }
@@ -58,7 +58,7 @@ final class LinkProber {
     func registryHeardUntil(now: Moment) -> Int64 {
         guard !shards.isActive(Shard.registry) else { return .max }
         let entry = log.state.placement[Shard.registry]
-        // A new owner responds to probes before it has brought the replicas into its epoch.
+        // A new owner of the registry responds to probes even before it has caught this replica up.
         guard shards.watermark(Shard.registry).epoch >= entry.epoch,
             let heard = entry.owner.flatMap(messageAges.heardUntil)
         else { return .min }

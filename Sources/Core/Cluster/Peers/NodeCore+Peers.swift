@@ -44,7 +44,7 @@ extension NodeCore {
         }
     }
 
-    /// Where to dial a member to which there is no connection yet, or only one to an earlier run or address.
+    /// Chooses the address for a new connection to `peer`, which is not connected yet, or has restarted or moved.
     package func dial(_ peer: Member) -> MemberDial {
         // A node is dialled even if no member has its name, because a removed node must be told that it was removed.
         guard member(named: peer.name)?.id ?? peer.id == peer.id else { return .namesake }

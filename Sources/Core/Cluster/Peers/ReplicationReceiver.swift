@@ -6,8 +6,9 @@ import Wire
 
 /// Validates messages on the data plane and passes them to `ShardSet`.
 ///
-/// Their epochs are checked against the coordinator's log, which alone assigns them. A promise or row with an epoch far
-/// in the future would be stored on every replica and lock out all later owners for good.
+/// An *epoch* numbers a shard's placements, and is checked against the Raft log, which alone assigns them. A replica
+/// refuses epochs below the highest that it has seen, so one far in the future would be stored on every replica and
+/// lock out all later owners for good.
 final class ReplicationReceiver {
     private let me: NodeID
     private let generation: UInt64
@@ -22,7 +23,8 @@ final class ReplicationReceiver {
     /// How far an epoch in a peer's message may exceed the local placement's, since this node's log may lag. A higher
     /// one is dropped, and the sender retries.
     private static let epochsAhead: UInt64 = 1
-    /// The promised epoch of each shard at startup. Until the log is applied, peers' epochs are checked against these.
+    /// The highest epoch that this node had accepted for each shard at startup (`HeldShard.promised`), by shard number.
+    /// Peers' epochs are checked against these while the Raft log is still being replayed.
     private let promisedBefore: [UInt64]
 
     init(

@@ -6,7 +6,8 @@ import CarillonPrimitives
 import CarillonReplication
 import Wire
 
-/// Carries out the effects of `ShardSet`: writes, messages to replicas, commits, and shards that open or close.
+/// Carries out the effects of `ShardSet`: writes, messages to replicas, commits, and shards that this node starts or
+/// stops serving.
 final class ReplicationEffects {
     private let owner: OwnerCore
     private let shards: ShardSet

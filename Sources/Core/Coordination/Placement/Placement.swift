@@ -3,9 +3,9 @@ package import Wire
 
 /// The assignment of shards to members: one entry for each of the 4096 shards and one for the registry.
 ///
-/// Every node builds it from the coordinator's log, and nothing else changes it. A shard's epoch never decreases, and
-/// every change of its entry raises the epoch, except that `confirm` clears `former`. Each epoch of a shard therefore
-/// has exactly one owner and one set of replicas.
+/// Every node builds it from the coordinator's log, and nothing else changes it. A shard's *epoch*, which numbers its
+/// successive entries, never decreases, and every change of its entry raises the epoch, except that `confirm` clears
+/// `former`. Each epoch of a shard therefore has exactly one owner and one set of replicas.
 package struct Placement: Hashable, Sendable {
     /// `carillon cluster recover` raises every shard's epoch by a multiple of this.
     package static let recoveryEpochs: UInt64 = 1_000

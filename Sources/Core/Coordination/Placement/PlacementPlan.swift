@@ -12,7 +12,7 @@ package struct PlacementPlan: Hashable, Sendable {
         package var id: NodeID
         /// The node's share of the shards, relative to other nodes; with 0 it takes none.
         package var weight: UInt16
-        /// The member's failure domain. The plan spreads each shard's replicas over different zones.
+        /// The member's failure domain. Each shard's replicas are spread over different zones.
         package var zone: String
         /// Whether the member may own shards, rather than only hold replicas.
         package var mayOwn: Bool

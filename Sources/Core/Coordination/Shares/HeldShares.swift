@@ -18,7 +18,7 @@ package struct Ceiling: Hashable, Sendable {
 /// A node's side of the cluster-wide rate limits (ceilings): the demand that it sends with its lease requests, and the
 /// shares that it has been granted.
 package struct HeldShares {
-    /// If a share shrinks by more than this (5 % of its ceiling), the node confirms that with an immediate lease
+    /// If a share shrinks by more than this (5 % of the rate limit), the node confirms that with an immediate lease
     /// request, because another node is waiting for the freed part.
     private static let noticeableParts: Int = Int(BudgetShare.whole) / 20
 
@@ -29,7 +29,7 @@ package struct HeldShares {
     /// The requests per second that this node could send, by provider and app index. `urgent` and `starts` are the
     /// parts of `all` that have priority; see `WantedShare`.
     package var demand: ByProvider<[(all: Double, urgent: Double, starts: Double)]> = ByProvider { _ in [] }
-    /// This node's share of each ceiling, which applies while it holds its lease.
+    /// This node's share of each cluster-wide rate limit, which applies while it holds its lease.
     package private(set) var current: [CeilingShare] = []
 
     private var appliedRequest: UInt64 = 0

@@ -5,8 +5,8 @@ import Wire
 /// A share counts until its lease expires or its node confirms a later one, so the shares in use never add up to more
 /// than `pool`. Times are milliseconds since boot.
 struct ShareLedger {
-    /// The 95 % of a ceiling that is divided by demand, in parts of `BudgetShare.whole`. Every member may use an equal
-    /// part of the other 5 % without a grant.
+    /// The 95 % of a cluster-wide rate limit that is divided by demand, in parts of `BudgetShare.whole`. Every member
+    /// may use an equal part of the other 5 % without a grant.
     static let pool: Int = Int(BudgetShare.whole) / 100 * 95
     /// The most unconfirmed grants that are tracked separately for a node. Further ones are merged into the last.
     private static let grantsMax: Int = 16
@@ -92,7 +92,8 @@ struct ShareLedger {
         return demands
     }
 
-    /// Removes and returns a member's `Holder`. A new run gets an empty one, since the previous run uses no shares.
+    /// Removes and returns the record of a member's demand and grants. A member that has restarted gets an empty one,
+    /// since its earlier process uses no shares.
     private mutating func takeHolder(_ member: Member) -> Holder {
         let generation = member.incarnation.generation
         if let known = holders.removeValue(forKey: member.id), known.generation == generation { return known }
