@@ -83,7 +83,8 @@ extension Gateway {
             (session.address, session.role) = (visitor.address, visitor.role)
             return true
         }
-        // These callers are never told their credit, so grant the maximum. Their listener limits their requests.
+        // These callers are never told their credit (how many events may await an ack), so grant the maximum. Their
+        // listener limits their requests.
         let session = Session(
             visitor, connection: connection, allowance: allowance(of: visitor.user),
             credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.bootMilliseconds)
@@ -102,7 +103,7 @@ extension Gateway {
     }
 
     /// Refuses a message that could not be decoded. One with a `seq` gets a response even above the rate limit, because
-    /// its producer counts it against its credit.
+    /// its producer counts it as unanswered until then.
     private mutating func refuse(
         undecodable fault: WireFault, _ isWithinRate: Bool, _ user: String, _ connection: Connection
     ) {
@@ -119,7 +120,7 @@ extension Gateway {
         respond(.nack(nack), to: connection)
     }
 
-    /// Returns the refusal for a user that exceeded `Allowance.commandsPerSecond` audited commands, and emits
+    /// Returns the refusal for a caller that exceeded `Allowance.commandsPerSecond` audited commands, and emits
     /// `overLimit`.
     mutating func noteTooManyCommands(_ sequence: Int64, _ user: String) -> Nack {
         effects.append(.overLimit(user: user, .commands))

@@ -28,7 +28,7 @@ extension Gateway {
         finish(request, message)
     }
 
-    /// Refuses the pending request with this origin.
+    /// Refuses the pending request whose ID in `RequestTable` is `origin`, if it is still there.
     package mutating func refuse(_ origin: UInt64, _ fault: Fault) {
         if let request = requests.take(origin) { refuse(request, fault) }
     }
@@ -97,7 +97,8 @@ extension Gateway {
         effects.append(.response(.message(message), to: connection))
     }
 
-    /// Whether the request with this origin has no session on this node: another node or the gateway itself made it.
+    /// Whether the request with the ID `origin` has no session on this node, because another node or the gateway itself
+    /// made it.
     package static func isForwarded(_ origin: UInt64) -> Bool { RequestTable.session(of: origin) == 0 }
 
     /// Tells the producer of an event what became of it, if it asked for receipts; best effort.

@@ -16,8 +16,8 @@ extension Gateway {
 
     // MARK: Events
 
-    /// Routes a checked event to its key's owner. An event for both a channel and an activity is split in two if their
-    /// owners differ, or if the activity is split on this node.
+    /// Routes a checked event to its key's owner. An event for both a channel and an activity becomes two events,
+    /// unless both keys have the same owner. If that is this node, the activity must also have no partitions.
     mutating func accept(
         _ publish: Publish, _ inspection: Inspection, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
     ) {
@@ -109,7 +109,8 @@ extension Gateway {
 
     // MARK: Everything else
 
-    /// Checks credit and rights for a request other than a publish, then routes it.
+    /// Routes a request other than a publish. Refuses it if the session has too many unanswered requests, or lacks the
+    /// right to it.
     mutating func request(_ request: ProducerMessage, _ session: Session, _ core: NodeCore, now: Moment) {
         guard session.credit.takeRequest() else {
             let nack = Nack(
@@ -299,8 +300,8 @@ extension Gateway {
             audited: call.audited, warnings: call.warnings)
     }
 
-    /// Adds a request for this node's own core to `requests`, and returns its origin. It gets a timeout if its response
-    /// waits for replicas.
+    /// Adds a request for this node's own core to `requests`, and returns its ID there (its *origin*). It gets a
+    /// timeout if its response waits for replicas.
     private mutating func rememberOwn(
         _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false, now: Moment
     ) -> UInt64 {

@@ -30,8 +30,8 @@ extension Gateway {
         return nil
     }
 
-    /// Whether `user` may start activities for every user and topic of a start that another node has forwarded. False
-    /// if the start is for a channel or names no audience.
+    /// Whether the caller named `user` may start activities for every user and topic of a start that another node has
+    /// forwarded. False if the start is for a channel or names no audience.
     func allowsStart(_ publish: Publish, _ user: String) -> Bool {
         guard publish.target.name.kind == .activity, publish.hasAudience else { return false }
         let (access, app) = (settings.access, publish.target.name.app)

@@ -1,7 +1,7 @@
 package import LiveActivity
 package import Wire
 
-/// Looks up the linter, with the app's types, that applies to a key.
+/// Looks up the linter that checks a key's payloads against the app's attributes types.
 extension Gateway {
     /// The linter now configured for a key; nil if its app is unknown. After a reload it may differ from the one that
     /// checked the key's newest state.

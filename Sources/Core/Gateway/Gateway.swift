@@ -15,14 +15,16 @@ import Wire
 /// - A request that was passed to the core or to another node is in `requests`, under an ID called its *origin*.
 ///   Responding removes it, so a reply that comes after a timeout is dropped and no caller gets two responses.
 /// - Every origin in `forwards` is also in `requests`.
-/// - A routed request of a session holds one unit of that session's credit until it gets its response.
+/// - A routed request of a session holds one unit of that session's *credit* (its limit on unanswered requests) until
+///   it gets its response.
 /// - A caller's rights are checked on its own node, and again on each node to which its request is forwarded.
 /// - `stage` only advances.
 package struct Gateway {
     /// The node counts as paused if two calls of `noteTime` are further apart than this. It is less than producers wait
     /// before they try another node.
     private static let standstillMilliseconds: Int64 = 2000
-    /// For how long after a pause of the node its listeners without `hello` refuse changes, while their queues drain.
+    /// For how long after a pause of the node its listeners without `hello`, such as the HTTP API, refuse changes,
+    /// while their queues drain.
     static let staleRequestsMilliseconds: Int64 = 500
     /// How long a request that `mayUndoLaterOne` may be queued on this node before it is refused. Producers try another
     /// node after 3 s or more.
@@ -105,11 +107,11 @@ package struct Gateway {
         return apps[Array(name)]
     }
 
-    /// The limits configured for a user. They also apply to forwarded requests, because keys are counted on their
-    /// owner.
+    /// The limits configured for the caller named `user`. They also apply to forwarded requests, because keys are
+    /// counted on their owner.
     func limits(of user: [UInt8]) -> CallerLimits { settings.limits(of: String(decoding: user, as: UTF8.self)) }
 
-    /// The rate limit that all sessions of a user share.
+    /// The rate limit that all sessions of the caller named `user` share.
     mutating func allowance(of user: String) -> Allowance {
         if let known = allowances[user] { return known }
         let new = Allowance(settings.limits(of: user))
@@ -127,8 +129,8 @@ package struct Gateway {
         if let session = sessions.session(of: connection) { sessions.close(session) }
     }
 
-    /// Updates the credit, and tells the sessions if it has changed. `waiting` is the number of responses that wait for
-    /// disk writes. A call that changes nothing is cheap.
+    /// Updates the credit (how many publishes a session may have unanswered), and tells the sessions of a change.
+    /// `waiting` is the number of responses that wait for disk writes. A call that changes nothing is cheap.
     package mutating func adjustCredit(waiting: Int) {
         guard backpressure.observe(waiting: waiting) else { return }
         counters.creditChanges += 1
@@ -221,7 +223,7 @@ package struct GatewayCounters: Hashable, Sendable {
     package var overCredit: UInt64 = 0
     /// Sessions closed because their certificate or token was revoked.
     package var revoked: UInt64 = 0
-    /// How many times `Backpressure` lowered or restored the sessions' credit.
+    /// How many times `Backpressure` lowered or restored the number of publishes that a session may have unanswered.
     package var creditChanges: UInt64 = 0
     /// Receipts that were dropped because their session is gone, or because polling for a moved event's outcome gave
     /// up.

@@ -14,7 +14,7 @@ package enum GatewayEffect: Sendable {
     /// Send this to a member, together with the turn's other messages for it. If a `forward` cannot be sent, pass its
     /// request to `Gateway.unsent`.
     indirect case send(DataMessage, to: Member)
-    /// Send to the node that forwarded the request; dropped if that node has restarted since.
+    /// Send this response or receipt to the node that forwarded the request. Drop it if that node has restarted since.
     indirect case tell(Forwarded, to: PeerCall)
     /// An event was answered. The value is `Gateway.nanoseconds` at its arrival, for measuring latency.
     case served(takenAtNanoseconds: Int64)
@@ -24,7 +24,7 @@ package enum GatewayEffect: Sendable {
     indirect case session(Who, client: String, refusal: Code?)
     /// Write this command to the audit log. `refusal` is the error's slug, or nil if the command was carried out.
     case command(AuditedCommand, refusal: String?)
-    /// A user was refused for exceeding this limit.
+    /// The caller named `user` was refused for exceeding this limit.
     case overLimit(user: String, CallerLimit)
     /// Build the report that the query asks for, such as this node's status, and send it on the connection.
     indirect case document(DocumentQuery, for: Connection)
@@ -39,7 +39,7 @@ package enum GatewayEffect: Sendable {
 
 /// A step of an event through the gateway, as `carillon trace` shows it.
 package enum EventStep: Hashable, Sendable {
-    /// The event came from a session of this user.
+    /// The event came from a session of the caller with this name.
     case taken(from: String)
     /// Another node forwarded the event to this one.
     case takenFromNode

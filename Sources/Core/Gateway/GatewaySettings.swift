@@ -32,7 +32,7 @@ package struct GatewaySettings: Sendable {
     package var credit = 1000
     /// The most sessions on this node (`limits.producers`). Authenticated readers and admins may exceed it.
     package var sessionsMax = 1000
-    /// How many responses may wait for disk writes before events are refused. The credit shrinks earlier.
+    /// How many responses may wait for disk writes before events are refused. `credit` shrinks earlier.
     package var waitingMax = 65_536
     /// How long a listener under steady load may leave messages unread, to read more at once; 0 turns that off.
     package var gatherMilliseconds: Int64 = 0
@@ -51,7 +51,7 @@ package struct GatewaySettings: Sendable {
         self.linters = linters
     }
 
-    /// The linter for a name's payloads; fails if the app is unknown or the user may not use the name.
+    /// The linter for a name's payloads; fails if the app is unknown or the caller may not use the name.
     package func linter(of target: Target, user: String, role: Role?) -> Result<PayloadLinter, Fault> {
         let name = target.name
         guard let app = apps.firstIndex(of: name.app) else { return .failure(Fault(.unknownApp, at: "app")) }
@@ -68,7 +68,7 @@ package struct GatewaySettings: Sendable {
 
     package func environments(ofApp app: UInt16) -> AppEnvironments { appEnvironments[app] ?? AppEnvironments() }
 
-    /// A user's limits. Without authentication the name is empty and there are no limits.
+    /// The limits of the caller named `user`. Without authentication the name is empty and there are no limits.
     func limits(of user: String) -> CallerLimits { user.isEmpty ? .unlimited : limits[user] ?? otherLimits }
 }
 

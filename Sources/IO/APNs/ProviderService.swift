@@ -106,8 +106,8 @@ public final class ProviderService: Sendable {
         return Keys(contexts: try AppContext.make(settings, reporter, former: contexts, keeping: keeping))
     }
 
-    /// Switches to the apps and keys that `readKeys` returned. Connections on which an app has sent with another key or
-    /// bundle ID are replaced. Call it after `start`.
+    /// Switches to the apps and keys that `readKeys` returned. Connections on which an app has sent with another
+    /// signing key or bundle ID are replaced. Call it after `start`.
     public func use(_ keys: Keys) {
         if let accounts = keys.fcm { fcm.use(accounts) }
         known.withLock { (all: inout [AppContext]) in
@@ -132,8 +132,8 @@ public final class ProviderService: Sendable {
         for loop in allLoops { loop.thread.wakeup.signal() }
     }
 
-    /// Drops all earlier offers with these tickets without reports; requests in flight may still arrive. Returns false
-    /// if a loop's mailbox refused the command, in which case call it again.
+    /// Drops all earlier offers of these keys (`PushItem.ticket`) without reports; requests in flight may still arrive.
+    /// Returns false if a loop's mailbox refused the command, in which case call it again.
     public func withdraw(tickets: [UInt64]) -> Bool {
         guard !tickets.isEmpty else { return true }
         var isTaken = true
@@ -171,7 +171,7 @@ public final class ProviderService: Sendable {
             && allLoops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
     }
 
-    /// A sample of the recent responses to requests with these tickets.
+    /// A sample of the recent responses to the pushes of these keys (`PushItem.ticket`).
     public func responses(tickets: Set<UInt64>) -> [TracedResponse] {
         allLoops.flatMap { loop in loop.responses.withLock { $0.filter { tickets.contains($0.subject.ticket) } } }
     }

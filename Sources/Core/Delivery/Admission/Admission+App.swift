@@ -19,7 +19,7 @@ extension Admission {
         var firstUrgent: Int? { urgent.first.map { Int($0.slot) } }
 
         /// Queues a key for its app's budget. A key that was queued earlier in this wait keeps its `turn` (its position
-        /// in the fair queue), and any other gets its payer's next one.
+        /// in the fair queue), and any other gets its producer's next one.
         mutating func insert(_ slot: Int, _ entry: inout Entry, positions: inout [Int32]) {
             if isEmpty { turns.rest() }
             let turn = entry.turn ?? turns.take(entry.payer, cost: entry.cost)

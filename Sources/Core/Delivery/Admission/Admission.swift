@@ -2,11 +2,11 @@ public import CarillonPrimitives
 
 /// Decides when each key may send. Runs on the core thread.
 ///
-/// A key asks with `request` and is released at most once per key interval, when the budgets of its channel and its app
-/// allow it. Within an app the producers (*payers*) take turns, and each payer's keys go in the order in which they
-/// became due, so none starves. An urgent key may use the reserve to go early, which does not cost its payer a turn.
-/// This only orders the keys and lets them conflate: `SendBudget` enforces the rate of an app, and paces large
-/// audiences. Each operation is O(log n).
+/// A key asks with `request` and is released at most once per *key interval* (by default a second), when the budgets of
+/// its channel and its app allow it. Within an app the producers (*payers*) take turns, and each payer's keys go in the
+/// order in which they became due, so none starves. An urgent key may use the reserve to go early, which does not cost
+/// its payer a turn. This only orders the keys and lets them conflate: `SendBudget` enforces the rate of an app, and
+/// paces large audiences. Each operation is O(log n).
 ///
 /// ### Invariants
 /// - A key whose `request` succeeded waits until it is released or withdrawn. It is never dropped, however late.

@@ -1,6 +1,6 @@
 /// A rate limit: burst size and refill rate. Apple publishes no numbers, so every value is our choice.
 public struct Budget: Hashable, Sendable {
-    /// Most tokens that can be saved up: the largest burst. 1 to 1,000,000,000.
+    /// The largest burst: how many tokens the `TokenBucket` holds. 1 to 1,000,000,000.
     public let capacity: Int
     /// Thousandths of a token that come back per second: 500 is one token every two seconds. 1 to 10^12.
     public let refillMillitokensPerSecond: Int

@@ -40,10 +40,10 @@ struct ReservedBucket: Hashable, Sendable {
     /// When the combined refill rate will have added `amount` millionths of a token, in milliseconds since boot.
     func earnsAt(_ amount: Int64) -> Int64 { filledAt + TokenBucket.ceiling(amount, rate) }
 
-    /// Whether the shared bucket can pay for a request.
+    /// Whether the shared bucket can pay `cost` now.
     func sharedHolds(_ cost: Int) -> Bool { shared.holds(cost) }
 
-    /// Whether the reserve can pay for an urgent request.
+    /// Whether the reserve can pay `cost` now, for an end or an important event.
     func reserveHolds(_ cost: Int) -> Bool { hasReserve && reserve.holds(cost) }
 
     func holds(_ cost: Int, urgent: Bool) -> Bool { sharedHolds(cost) || urgent && reserveHolds(cost) }

@@ -9,7 +9,8 @@ struct AppBudget: Sendable {
         var retryAt: Int64?
     }
 
-    /// The shortest and longest wait before a sender that lacked budget asks again, which also renews its claim.
+    /// The shortest and longest wait before a sender that lacked budget asks again, which also renews its entry in
+    /// `BudgetClaims`.
     private static let retryMilliseconds: ClosedRange<Int64> = 2...100
     /// The shortest period over which demand is measured.
     private static let demandMilliseconds: Int64 = 200
@@ -45,14 +46,14 @@ struct AppBudget: Sendable {
         throttled?.take(count)
         noteSent(count)
         guard count < claim.wanted else { return Grant(count: count) }
-        // The tokens that are still available are reserved for other claims, so wait for one more.
+        // The budget that is still available is reserved for other claims, so wait until it allows one more request.
         let next = available - count + 1
         let wait = max(node.wait(next), cluster?.wait(next) ?? 0, throttled?.wait(next) ?? 0)
         let bounds = Self.retryMilliseconds
         return Grant(count: count, retryAt: now + min(max(wait, bounds.lowerBound), bounds.upperBound))
     }
 
-    /// Returns `count` granted but unused requests to the budget, and removes the claimant's claim.
+    /// Returns `count` granted but unused requests to the budget, and stops reserving budget for `claimant`.
     mutating func refund(_ count: Int, from claimant: Int) {
         let amount = TokenBucket.micro(count)
         _ = (node.add(amount), cluster?.add(amount), throttled?.add(amount))
@@ -114,7 +115,7 @@ struct AppBudget: Sendable {
         node.refill(bootMilliseconds: now)
         cluster?.refill(bootMilliseconds: now)
         throttled?.refill(bootMilliseconds: now)
-        // After the lease has expired, other nodes may have this node's share, so keep at most one token of its burst.
+        // After the lease has expired, other nodes may have this node's share, so save up for at most one request.
         if now >= leaseEnd { cluster = cluster?.holding(atMost: TokenBucket.unit) }
         claims.expire(now: now)
         guard throttle.advance(now: now, limit: node.perSecond) else { return }
@@ -125,7 +126,8 @@ struct AppBudget: Sendable {
 }
 
 extension TokenBucket {
-    /// A full bucket. It holds at least one token plus 20 ms of its rate, or a sender that wakes late would lose rate.
+    /// A full bucket. It holds at least one request plus 20 ms of its rate, or a sender that wakes late would lose
+    /// rate.
     fileprivate init(perSecond: Double, burst: Double, at now: Int64) {
         self.init(
             capacity: Int64(max(burst, 1 + perSecond / 50) * Double(Self.unit)),

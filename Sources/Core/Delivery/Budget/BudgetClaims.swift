@@ -1,12 +1,12 @@
 /// The `Outlet`s (groups of lanes) that wait for one app's budget, on all sending threads. Scarce budget is reserved
 /// for them in turn, so an outlet with a large audience cannot take it all by asking first.
 struct BudgetClaims: Sendable {
-    /// The budget that one `Outlet` of one sending thread asks for.
+    /// The budget that one `Outlet` (group of lanes) of one sending thread asks for.
     struct Claim: Sendable {
         let claimant: Int
-        /// How many requests the outlet could send now, given the room on its connections.
+        /// How many requests the `Outlet` (group of lanes) could send now, given the room on its connections.
         var wanted: Int
-        /// How many requests the outlet has ready, whether or not its connections have room.
+        /// How many requests the `Outlet` (group of lanes) has ready, whether or not its connections have room.
         var waiting: Int
         /// How many of the `waiting` requests are alerts, ends or important events.
         var urgent: Int = 0
@@ -20,10 +20,10 @@ struct BudgetClaims: Sendable {
         var askedAt: Int64
     }
 
-    /// A claim that is not renewed for this long is dropped, so a stalled thread holds no tokens.
+    /// A claim that is not renewed for this long is dropped, so a stalled thread reserves no budget.
     private static let lifeMilliseconds: Int64 = 250
 
-    /// Ordered round-robin: an entry moves to the end when tokens are reserved for it.
+    /// Ordered round-robin: an entry moves to the end when budget is reserved for it.
     private var entries: [Entry] = []
 
     var waiting: Int { entries.reduce(0) { $0 + $1.claim.waiting } }

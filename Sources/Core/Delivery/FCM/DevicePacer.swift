@@ -5,7 +5,7 @@
 /// since boot.
 final class DevicePacer {
     enum Message {
-        /// A start, an alert or an end.
+        /// A start, an end, an alert or an important update.
         case urgent
         case plain
         /// A plain update that FCM stores for `FCMMessage.fleetingSeconds`.

@@ -57,7 +57,7 @@ final class Lane {
     enum Phase: Sendable {
         /// The lane has no item. The table forgets it, or keeps it in its `idle` list if it `remembersProblem`.
         case idle
-        /// The lane waits in its outlet's `ReadyLanes` for a connection and for budget.
+        /// The lane waits in a `ReadyLanes` queue for a connection and for budget.
         case ready
         /// A request is in flight.
         case flying
@@ -69,8 +69,8 @@ final class Lane {
     enum Rest: Sendable {
         /// The response was lost. A newer item ends the backoff.
         case replay
-        /// Responses were lost repeatedly. A newer item ends the backoff, as does a success of another lane of the
-        /// outlet.
+        /// Responses were lost repeatedly. A newer item ends the backoff, as does a success of another lane of the same
+        /// `Outlet` (group of lanes).
         case losses
         /// The item was refused for an unknown reason. A newer item or another lane's success ends the backoff.
         case unclear
@@ -79,14 +79,15 @@ final class Lane {
         case silence
         /// APNs asked us to wait, or the request was repeatedly left unprocessed. Never ends early.
         case asked
-        /// APNs responded with a server error. A success of another lane of the outlet ends the backoff.
+        /// APNs responded with a server error. A success in the same `Outlet` (group of lanes) ends the backoff.
         case serverError
-        /// APNs refused the credentials or topic. A success of another lane of the outlet ends the backoff.
+        /// APNs refused the credentials or bundle ID. A success in the same `Outlet` (group of lanes) ends the backoff.
         case refusal
-        /// The device has reached its rate limit. An urgent item ends the backoff, because it may use the reserve.
+        /// The Android device has reached its rate limit (`DevicePacer`). An urgent item ends the backoff, because part
+        /// of that limit is reserved for such items.
         case paced
 
-        /// Whether a success of another lane of the outlet can end the backoff.
+        /// Whether a success of another lane of the same `Outlet` (group of lanes) can end the backoff.
         var isShared: Bool { self != .replay && self != .asked && self != .silence && self != .paced }
         /// Whether a newer item ends the backoff.
         var yieldsToNews: Bool { self == .replay || self == .losses || self == .unclear }
@@ -103,7 +104,7 @@ final class Lane {
     var outlet: Int
     /// The producer that supplied the token (`PushItem.registrant` of the latest offer); 0 once APNs has accepted it.
     var registrant: UInt32 = 0
-    /// Which queue of its outlet's `ReadyLanes` the lane is in while its phase is `ready`.
+    /// Which queue of `ReadyLanes` the lane is in while its phase is `ready`.
     var readyPosition: ReadyLanes.Position = ReadyLanes.Position()
     var flight: UInt64 = 0
     /// The number of consecutive refusals and lost responses, which sets the length of the backoff.
@@ -123,7 +124,7 @@ final class Lane {
     var current: Current?
     private var waiting: SharedItem?
 
-    // Links of the `LaneList` that the lane is in, if any: the table's `idle` list or its outlet's `failing` list.
+    // Links of the `LaneList` that the lane is in, if any: the table's `idle` list or an `OutletLanes.failing` list.
     unowned var previous: Lane?
     unowned var next: Lane?
     var idleSince: Int64 = 0
@@ -182,8 +183,8 @@ final class Lane {
     /// The reason for the lane's backoff; nil if it is not backing off.
     var rest: Rest? { if case .resting(let rest) = phase { rest } else { nil } }
 
-    /// Drops these tickets' items. A request in flight still blocks the lane until it ends. Returns the number of items
-    /// withdrawn.
+    /// Drops the items of these keys (`PushItem.ticket`). A request in flight still blocks the lane until it ends.
+    /// Returns the number of items withdrawn.
     func withdraw(_ tickets: Set<UInt64>) -> Int {
         var count = 0
         if let ticket = waiting?.item.ticket, tickets.contains(ticket) {
@@ -238,7 +239,7 @@ final class Lane {
         (waiting, waitingInheritsPriority) = (item, inherits)
     }
 
-    /// Takes back the items that `recall` covers: those of its ticket, up to its offer number. The waiting item is
+    /// Takes back the items that `recall` covers: those of its key, up to its offer number. The waiting item is
     /// reported as superseded, and the current one is marked for `finishRecalled`.
     func recall(_ recall: PushItem, _ reports: inout [LaneReport]) {
         func isMeant(_ item: PushItem?) -> Bool {
@@ -325,7 +326,8 @@ final class SharedItem: Sendable {
 
     init(_ item: PushItem) { self.item = item }
 
-    /// The start of a large audience is not urgent, or its lanes would hold up the goals of running activities.
+    /// Whether the item is an end or is important. A start for a large audience is excluded, because it would hold up
+    /// the important events of running activities.
     var isUrgent: Bool { item.event == .end || item.important && !(item.event == .start && item.isBulk) }
     var mayUseReserve: Bool { item.event != .update || item.important || item.layout.hasAlert && !item.quiet }
 }

@@ -29,7 +29,7 @@ public struct Outlet: Hashable, Sendable {
     public var app: UInt16
     /// Whether its lanes send to channels rather than tokens. An app may use a separate host for channels.
     public var broadcast: Bool
-    /// Which class of lanes uses the outlet. Channels count as proven from the start.
+    /// Which class of lanes the group holds. Channels count as proven from the start.
     public var trust: Trust
 
     /// Makes an outlet.
@@ -39,7 +39,7 @@ public struct Outlet: Hashable, Sendable {
         self.trust = trust
     }
 
-    /// The `proven` outlet of a destination's app: the one for channels or the one for tokens.
+    /// Makes the `proven` group of the destination's app: that for channels or that for tokens, by its kind.
     public init(_ destination: Destination) {
         self.init(app: destination.app, broadcast: destination.kind == .channel)
     }

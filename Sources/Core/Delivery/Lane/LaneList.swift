@@ -20,7 +20,7 @@ struct LaneList {
     }
 }
 
-/// The state that a lane table keeps for one outlet.
+/// The state that a lane table keeps for one `Outlet`, a group of lanes that share connections.
 struct OutletLanes {
     var ready = ReadyLanes()
     /// Lanes whose backoff another lane's success can end (`Lane.Rest.isShared`), longest waiting first.

@@ -27,14 +27,15 @@ public struct LaneSettings: Hashable, Sendable {
     /// While lanes that share a connection pool (an `Outlet`) back off after a 5xx, one of them retries early at this
     /// interval. If it succeeds, the others retry too.
     public var trialMilliseconds: Int64
-    /// The interval between early retries of one lane per outlet after a refusal, such as of the credentials or topic.
-    /// It is longer than `trialMilliseconds`, so as not to look like an attack.
+    /// The interval between early retries of one lane per `Outlet` (group of lanes) after a refusal, such as of the
+    /// credentials or bundle ID. It is longer than `trialMilliseconds`, so as not to look like an attack.
     public var refusedTrialMilliseconds: Int64
-    /// How long an outlet must have had only failures for a success to count as the end of an outage.
+    /// How long an `Outlet` (group of lanes) must have had only failures for a success to count as the end of an
+    /// outage.
     public var problemMillisecondsMin: Int64
     /// The longest backoff after a 5xx for a lane that has a newer item to send.
     public var newsWaitMilliseconds: Int64
-    /// Whether tokens that APNs has not accepted yet use separate outlets (`Outlet.Trust`).
+    /// Whether tokens that APNs has not accepted yet use separate connections (`Outlet.Trust`).
     public var provesTokens = false
     /// The provider to which all lanes of the table send.
     package var provider: PushProvider = .apns

@@ -9,8 +9,9 @@ internal import LiveActivity
 /// the order of their offers. A retry gives way to a newer item unless it is important, and an `end` overtakes
 /// everything of its key. An item that may have arrived is never sent to APNs with its alert again.
 ///
-/// A lane's backoff (its *rest*) grows with each consecutive refusal. While lanes of an outlet back off because the
-/// server fails or refuses everything, one of them is tried every few seconds, and its success wakes them all.
+/// A lane's backoff (its *rest*) grows with each consecutive refusal. While lanes of an `Outlet` (a group that shares
+/// connections) back off because the server fails or refuses everything, one of them is tried every few seconds, and
+/// its success wakes them all.
 ///
 /// After a lost response, a start or an ordinary notification is not sent to APNs again. Any other newest state is
 /// retried until APNs has responded, it has expired, or a newer one is there, because nothing else would send it. The
@@ -48,7 +49,7 @@ public final class LaneTable {
     /// How many apps share the table.
     private var appCount = 1
     private var outlets: [OutletLanes] = []
-    /// The number of lanes in the outlets' `failing` lists.
+    /// The number of lanes in all `OutletLanes.failing` lists, whose backoff another lane's success can end.
     private var failingCount = 0
     private var resting = SlotHeap()
     private var positions: [Int32] = []
@@ -90,18 +91,18 @@ public final class LaneTable {
     /// The number of lanes in memory: those with work, and those that had a problem recently.
     public var count: Int { index.count }
 
-    /// How many lanes of an outlet are ready to send, and wait only for a connection or for budget.
+    /// How many lanes of an `Outlet` (group of lanes) are ready to send, and wait only for a connection or for budget.
     public func readyCount(_ outlet: Outlet) -> Int {
         guard outlet.index < outlets.count else { return 0 }
         return outlets[outlet.index].ready.count
     }
 
-    /// How many ready lanes of the outlet have an item that is not for a large audience (`PushItem.isBulk`).
+    /// How many ready lanes of the `Outlet` (group of lanes) have an item for a small audience (not `PushItem.isBulk`).
     func smallReadyCount(_ outlet: Outlet) -> Int {
         outlet.index < outlets.count ? outlets[outlet.index].ready.smallCount : 0
     }
 
-    /// How many ready lanes of the outlet have this rank.
+    /// How many ready lanes of the `Outlet` (group of lanes) wait with this priority.
     func readyCount(_ outlet: Outlet, of rank: ReadyLanes.Rank) -> Int {
         outlet.index < outlets.count ? outlets[outlet.index].ready.count(of: rank) : 0
     }
@@ -119,12 +120,13 @@ public final class LaneTable {
     /// Counts an app among those that share `lanesMax` (see `makeRoom`). Apps are numbered from 0 without gaps.
     func addApp(_ app: UInt16) { appCount = max(appCount, Int(app) + 1) }
 
-    /// Gives the app's tokens of this environment an outlet of their own.
+    /// Gives the app's tokens of this environment an `Outlet` (group of lanes) and so connections of their own.
     func addOtherEnvironment(_ environment: Destination.Environment, app: UInt16) {
         otherEnvironments[app] = environment
     }
 
-    /// Drops the items of all ready lanes of the outlet, and reports them as `environmentUnavailable`.
+    /// Drops the items of all ready lanes of the `Outlet` (group of lanes), and reports them as
+    /// `environmentUnavailable`.
     func abandon(_ outlet: Outlet, now: Moment) {
         while readyCount(outlet) > 0, let lane = nextReady(outlet.index) {
             abandon(lane)
@@ -151,7 +153,7 @@ public final class LaneTable {
         flush()
     }
 
-    /// Hands out up to `room` requests of an outlet, in the order that `ReadyLanes` gives its lanes.
+    /// Hands out up to `room` requests of an `Outlet` (group of lanes) as `send` effects, in `ReadyLanes` order.
     public func dispatch(_ outlet: Outlet, atMost room: Int, now: Moment) {
         guard outlet.index < outlets.count else { return }
         trust.advance(now)
@@ -184,7 +186,7 @@ public final class LaneTable {
     /// Handles the classified response to a request.
     public func answered(_ id: SendID, _ verdict: Verdict, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
-        // Remember the outlet now, because handling the response may move the lane to another.
+        // Remember the lane's group (`Outlet`) now, because handling the response may move the lane to another.
         let outlet = lane.outlet
         lane.noteResponse()
         trust.learn(verdict, from: lane, now)
@@ -503,7 +505,7 @@ public final class LaneTable {
     }
 
     private func shareRest(_ lane: Lane, _ rest: Lane.Rest, _ now: Moment) {
-        // A lane that backs off has been in a ready queue, so its outlet exists.
+        // A lane that backs off has been in a ready queue, so its entry in `outlets` exists.
         let outlet = lane.outlet
         let trial = rest.isRefusal ? settings.refusedTrialMilliseconds : settings.trialMilliseconds
         if outlets[outlet].failing.isEmpty {
@@ -516,7 +518,8 @@ public final class LaneTable {
         failingCount += 1
     }
 
-    /// Wakes one resting lane of each failing outlet to test whether APNs has recovered.
+    /// Ends one lane's backoff in each failing `Outlet` (group of lanes) that is due, to test whether APNs has
+    /// recovered.
     private func tryFailing(_ now: Moment) {
         for outlet in outlets.indices where outlets[outlet].tryAt <= now.bootMilliseconds {
             guard let lane = outlets[outlet].failing.first else { continue }
@@ -527,8 +530,9 @@ public final class LaneTable {
         }
     }
 
-    /// Wakes the outlet's resting lanes if this success ends a period of nothing but failures. A success among other
-    /// successes does not wake them, because their failures are then specific to their destinations.
+    /// Ends the backoffs of an `Outlet`'s (group's) `failing` lanes if this success ends a period of nothing but
+    /// failures. A success among other successes does not, because their failures are then specific to their
+    /// destinations.
     private func noteSuccess(_ outlet: Int, _ now: Moment) {
         guard let since = outlets[outlet].failingSince else { return }
         outlets[outlet].failingSince = nil
@@ -538,7 +542,7 @@ public final class LaneTable {
 
     // MARK: Status for operators
 
-    /// The recent successes and refusals of an outlet; nil before its first request.
+    /// The recent successes and refusals of an `Outlet` (group of lanes); nil or empty before its first request.
     public func record(of outlet: Outlet) -> RefusalRecord? {
         outlet.index < outlets.count ? outlets[outlet.index].refusals : nil
     }
@@ -546,7 +550,7 @@ public final class LaneTable {
     private func noteRefused(_ lane: Lane, _ response: ProviderResponse, _ now: Moment) {
         guard let item = lane.current?.item, !lane.key.isInOtherEnvironment else { return }
         let destination = lane.destination
-        // The outlet exists, because the lane has sent a request.
+        // The entry in `outlets` exists, because the lane has sent a request.
         outlets[Outlet(destination).index].refusals.refuse(item, destination, response, now)
     }
 

@@ -2,7 +2,7 @@ public import LiveActivity
 
 /// One version of an event, ready to be sent to one or many destinations: all that a request needs but the destination.
 public struct PushItem: Sendable, Hashable {
-    /// The core's identifier for the key; opaque here.
+    /// The *ticket*: a number by which the core identifies the item's activity or channel. Opaque here.
     public var ticket: UInt64
     /// Identifies the core's offer. Lanes copy it into every `LaneReport` on the item.
     public var offer = Offer()
@@ -10,7 +10,7 @@ public struct PushItem: Sendable, Hashable {
     public var registrant: UInt32 = 0
     /// The hash of the event's ID, used to trace its arrival at the lanes; 0 if it is not traced.
     public var traceMark: UInt64 = 0
-    /// For a start: identifies the activity instance, and is sent in hexadecimal as `apns-collapse-id`.
+    /// For a start: a hash of the activity, its instance and the card's generation, sent as `apns-collapse-id`.
     public var collapseID: UInt64 = 0
     /// Sequence number of the version within the key: a higher one is newer.
     public var sequence: UInt64
@@ -24,8 +24,8 @@ public struct PushItem: Sendable, Hashable {
     public var quiet: Bool
     /// Whether it goes to so many destinations that its lanes queue apart from the others (`ReadyLanes`).
     public var isBulk = false
-    /// Whether its audience is so large that sending takes many key intervals, so a newer item is likely to overtake
-    /// it.
+    /// Whether its audience is so large that the key is likely to have a newer item before this one has been sent to
+    /// all.
     package var isHuge: Bool = false
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8
@@ -41,8 +41,8 @@ public struct PushItem: Sendable, Hashable {
     /// What an FCM message says about its card; nil for APNs.
     package var envelope: CardEnvelope?
 
-    /// Whether this is a recall: not a push, but a request to take back the ticket's offers up to `offer.number`. A
-    /// lane neither starts nor retries their requests, and reports nothing on the recall itself.
+    /// Whether this is a recall: not a push, but a request to take back the key's offers up to `offer.number`. A lane
+    /// neither starts nor retries their requests, and reports nothing on the recall itself.
     public private(set) var isRecall = false
 
     /// Makes a request to take back a key's offers up to `number`. It travels through the same queues as those offers,

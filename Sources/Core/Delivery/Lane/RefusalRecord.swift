@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
-/// The recent successes and refusals of one outlet. A single refusal may be the fault of one event, but refusals
-/// without any success mean that the app's devices get no updates.
+/// The recent successes and refusals of one app's pushes to tokens, or of its broadcasts. A single refusal may be the
+/// fault of one event, but refusals without any success mean that the app's devices get no updates.
 public struct RefusalRecord: Hashable, Sendable {
     /// The refusals since the last success.
     public struct Streak: Hashable, Sendable {
@@ -48,7 +48,7 @@ public struct RefusalRecord: Hashable, Sendable {
         streak = known
     }
 
-    /// Combines the records that two sending loops keep for the same outlet.
+    /// Combines the records that two sending loops keep for the same app's pushes or broadcasts.
     public func merged(with other: RefusalRecord) -> RefusalRecord {
         var result = self
         result.acceptedAt = max(acceptedAt, other.acceptedAt)

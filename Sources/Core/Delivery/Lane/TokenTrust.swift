@@ -1,6 +1,7 @@
 import CarillonPrimitives
 
-/// Tracks which tokens APNs has accepted and which producers (registrants) supply bad ones, to choose a lane's outlet.
+/// Tracks which tokens APNs has accepted and which producers (registrants) supply bad ones, to choose each lane's
+/// `Outlet` (the group whose connections it uses).
 ///
 /// APNs closes a connection after some tens of bad tokens, and treats frequent reconnecting as an attack. So a token
 /// uses separate connections until APNs has accepted it, and new tokens from producers with many bad ones use a third
@@ -13,7 +14,7 @@ final class TokenTrust {
     }
 
     /// Hashes of accepted tokens, in two sets that rotate to bound memory. A collision merely lets an unproven token
-    /// use the proven outlet.
+    /// use the connections for proven ones.
     private struct Proven {
         let hashesPerSetMax: Int
         var latest: Set<Int> = []
@@ -29,7 +30,8 @@ final class TokenTrust {
 
     /// The burst and rate of bad tokens tolerated per producer. Some always go bad between an app's builds.
     static let badTokenBudget = Budget(capacity: 20, refillMillitokensPerSecond: 100)
-    /// How long a producer's new tokens use the `doubtful` outlet after it last exceeded `badTokenBudget`.
+    /// How long a producer's new tokens use the connections for `doubtful` ones after the producer last exceeded
+    /// `badTokenBudget`.
     static let distrustMilliseconds: Int64 = 600_000
     static let registrantsMax = 4096
 
@@ -40,14 +42,14 @@ final class TokenTrust {
     private var registrants: [UInt32: Registrant] = [:]
     /// The latest time passed in, in milliseconds since boot.
     private var now = Int64.min
-    /// Whether new tokens get separate outlets (`LaneSettings.provesTokens`). If not, all count as proven.
+    /// Whether new tokens get separate connections (`LaneSettings.provesTokens`). If not, all count as proven.
     private let isUsed: Bool
 
     init(isUsed: Bool) { self.isUsed = isUsed }
 
     func advance(_ now: Moment) { self.now = max(self.now, now.bootMilliseconds) }
 
-    /// The index of the outlet that a lane should use.
+    /// The `Outlet.index` of the group whose connections the lane should use, by the trust in its token and requests.
     func outlet(of lane: Lane) -> Int {
         if lane.key.isInOtherEnvironment {
             return Outlet(app: lane.destination.app, broadcast: false, trust: .otherEnvironment).index

@@ -6,14 +6,15 @@ public import CarillonPrimitives
 /// (see `covers`). The *position* of an offer or a withdrawal is the number of offers that came before it.
 public struct Withdrawals: Sendable {
     private var pending = FIFO<(tickets: [UInt64], position: UInt64)>()
-    /// The position of each ticket's last withdrawal in the present batch.
+    /// For each key's `PushItem.ticket`: how many offers came before its last withdrawal in the present batch.
     private var positions: [UInt64: UInt64] = [:]
     private var lastPosition: UInt64 = 0
 
     /// Makes an empty list.
     public init() {}
 
-    /// Queues a withdrawal of these tickets' offers that came before `position`. Positions must not decrease.
+    /// Queues a withdrawal of these keys' offers (by `PushItem.ticket`) among the first `position` offers. Positions
+    /// must not decrease.
     public mutating func add(_ tickets: [UInt64], position: UInt64) { pending.append((tickets, position)) }
 
     /// Applies all withdrawals up to position `end` in one scan of the lanes. Call it before the lanes get the batch of
@@ -28,7 +29,7 @@ public struct Withdrawals: Sendable {
         if !positions.isEmpty { lanes.withdraw(tickets: positions.keys, now: now) }
     }
 
-    /// Whether to skip the offer at `position` of the current batch, because its ticket was withdrawn after it.
+    /// Whether to skip the offer at `position` of the current batch, because its key was withdrawn after it.
     public func covers(ticket: UInt64, at position: UInt64) -> Bool {
         position < lastPosition && position < positions[ticket] ?? 0
     }

@@ -1,8 +1,8 @@
 import CarillonPrimitives
 internal import CarillonRandomness
 
-/// A circuit breaker for an origin's credentials. A refusal affects all requests, so after a few the pool stops and
-/// sends only occasional trials: repeated requests with wrong credentials look like an attack.
+/// A circuit breaker for the credentials of one `ConnectionPool`. A refusal affects all requests, so after a few the
+/// pool stops and sends only occasional trials: repeated requests with wrong credentials look like an attack.
 struct Circuit: Sendable {
     enum State: Sendable, Equatable {
         /// Requests are sent; `refusals` counts consecutive refusals.
@@ -14,15 +14,15 @@ struct Circuit: Sendable {
     }
 
     private(set) var state = State.closed(refusals: 0)
-    /// How many times the circuit has opened since the credentials were last accepted, which sets the backoff.
+    /// How many times the breaker has stopped sending since the credentials were last accepted, which sets the backoff.
     private var openings = 0
 
     var isOpen: Bool { if case .open = state { true } else { false } }
     var isTrying: Bool { state == .trying }
     var deadline: Int64? { if case .open(let until) = state { until } else { nil } }
 
-    /// Notes that APNs refused the credentials. If the circuit opens now, returns for how many milliseconds; else nil.
-    /// With `once`, it opens without waiting for `refusalsMax` refusals.
+    /// Notes that APNs refused the credentials. If that stops sending, returns for how many milliseconds; else nil.
+    /// With `once`, sending stops without waiting for `refusalsMax` refusals.
     mutating func refused(_ now: Moment, at once: Bool, settings: PoolSettings, random: inout SplitMix64) -> Int64? {
         switch state {
         case .open: return nil
@@ -37,9 +37,9 @@ struct Circuit: Sendable {
         }
     }
 
-    /// Notes that APNs accepted the credentials. Returns true if that closes a circuit that was `trying`.
+    /// Notes that APNs accepted the credentials. Returns true if that ends the `trying` state, so that sending resumes.
     mutating func noteAccepted() -> Bool {
-        // A response to a request that was sent before the circuit opened does not show that the credentials work now.
+        // A response to a request that was sent before sending stopped does not show that the credentials work now.
         guard !isOpen else { return false }
         let ended = isTrying
         state = .closed(refusals: 0)
@@ -47,12 +47,13 @@ struct Circuit: Sendable {
         return ended
     }
 
-    /// Moves an open circuit to `trying` once its wait is over.
+    /// Allows test requests (`trying`) once the pause after a refusal is over.
     mutating func tick(_ now: Moment) {
         if let deadline, deadline <= now.bootMilliseconds { state = .trying }
     }
 
-    /// Moves an open circuit to `trying` at once, because the credentials have changed.
+    /// Ends the pause after a refusal and allows test requests (`trying`) at once, because the credentials have
+    /// changed.
     mutating func renew() {
         if isOpen { state = .trying }
     }

@@ -1,7 +1,8 @@
 public import CarillonPrimitives
 internal import CarillonRandomness
 
-/// A pure state machine for the connections of one origin (one app's credentials and one host). Runs on an apns loop.
+/// A pure state machine for the connections of one origin (one app's credentials and one host). Runs on a sending
+/// thread.
 ///
 /// ### Rules
 /// A connection carries one stream until APNs has accepted the provider token, then the lower of our limit and the
@@ -18,10 +19,10 @@ internal import CarillonRandomness
 /// - A connection's phase only advances, in the order connecting, open, draining, closing. It stays in `connections`
 ///   until `closed` is called for it, and its ID is never reused.
 /// - At most `connectionsMax` connections are connecting or open. Draining and closing ones do not count.
-/// - Every `connect` effect takes a token from `churn`, and none is emitted after `shutDown`.
+/// - Every `connect` effect counts against the rate limit `churn`, and none is emitted after `shutDown`.
 /// - `choose` returns only an open connection with room, and a degraded one only if no healthy one is open.
-/// - While the circuit is open, no connection is opened or chosen. During a trial, one is chosen only if no open
-///   connection has a request in flight.
+/// - While the `Circuit` breaker has stopped sending, no connection is opened or chosen. During a trial, one is chosen
+///   only if no open connection has a request in flight.
 ///
 /// ### Use
 /// Call `need` with the number of waiting requests, then `choose` and `requestStarted` for each request. A request ends
@@ -41,7 +42,7 @@ public final class ConnectionPool {
     private var isStarted = false
     private var isShuttingDown = false
     private var lastID: UInt64 = 0
-    /// Connections in a row that ended before their first response.
+    /// How many connections in a row opened but ended before their first response, or with ENHANCE_YOUR_CALM.
     private var failures = 0
     /// Consecutive attempts that failed to connect at all.
     private var misses = 0
@@ -97,8 +98,8 @@ public final class ConnectionPool {
         max(0, room - (spareIndex.map { connections[$0].room(settings) } ?? 0))
     }
 
-    /// The index of the connection that is kept free of large audiences; nil if there is none. There is none while the
-    /// circuit is `trying`, because any request may test the credentials.
+    /// The index of the connection that is kept free of large audiences; nil if there is none. There is none while
+    /// refused credentials are being tested, because any request may be the test.
     private var spareIndex: Int? { circuit.isTrying ? nil : spare.index(in: connections, settings) }
 
     /// Whether an open connection is healthy. Degraded ones get requests only if none is.
@@ -471,7 +472,7 @@ public final class ConnectionPool {
         }
     }
 
-    /// Opens the circuit if the reason in a GOAWAY blames the credentials. APNs may report a bad certificate only there
+    /// Stops sending if the reason in a GOAWAY blames the credentials. APNs may report a bad certificate only there
     /// (Docs/APNs.md 1.4).
     private func considerGoAway(_ reason: Reason, _ now: Moment) {
         let verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 400, reason: reason))
@@ -502,8 +503,8 @@ public final class ConnectionPool {
         if problem != nil { problem = nil }
     }
 
-    /// Gives back the `churn` token of a connection that has served `proofOfHealth` requests, because only unused
-    /// connections look like an attack.
+    /// Refunds a connection to the rate limit on new ones (`churn`) if it has served `proofOfHealth` requests, because
+    /// only unused connections look like an attack to APNs.
     private func refundOpening(_ at: Int, _ now: Moment) {
         guard connections[at].claimRefund(settings), now.bootMilliseconds >= nextRefundAt else { return }
         nextRefundAt = now.bootMilliseconds + settings.refundIntervalMilliseconds
@@ -550,7 +551,7 @@ public final class ConnectionPool {
     }
 
     /// When a degraded connection may be replaced. A poor connection is better than none, so the rate limit must allow
-    /// its replacement and one spare.
+    /// two new connections: the replacement and one more.
     private var mayReplaceAt: Int64 { max(replaceNotBefore, connectNotBefore, churn.nextAt(2)) }
 
     private func healthDeadline(_ connection: PooledConnection) -> Int64? {

@@ -6,7 +6,7 @@ public struct PoolSettings: Hashable, Sendable {
     /// must not wait.
     public var connectionsMax: Int
     /// At this interval, the pool closes the connections that the interval's peak demand did not need. It is long
-    /// enough for `churn` to refill.
+    /// enough for the rate limit on new connections (`churn`) to refill.
     var shrinkAfterMilliseconds: Int64 = 60_000
     /// The pool does not shrink below this size.
     var connectionsKept: Int { max(2, connectionsMin) }
@@ -50,15 +50,16 @@ public struct PoolSettings: Hashable, Sendable {
     /// The backoff between replacements of degraded connections while the new ones serve nothing either. The fault is
     /// then not the connection's, and opening more of them would look like an attack.
     public var replacement: BackOff
-    /// The back-off while connections fail or end before their first response. Its maximum equals that of `circuit`: 15
-    /// s detects recovery soon and does not flood APNs.
+    /// The back-off while connections fail or end before their first response. Its maximum of 15 s detects recovery
+    /// soon and does not flood APNs.
     public var connect: BackOff
     /// The cap on `connect` while the host is unreachable: such attempts cannot burden APNs, and the network may
     /// recover at any moment.
     public var unreachableWaitMilliseconds: Int64
     /// The rate limit for new connections. APNs treats frequent reconnecting as an attack (Docs/APNs.md 1.6).
     public var churn: Budget
-    /// The shortest time between two refunds to `churn`. A connection earns one by serving `proofOfHealth` requests.
+    /// The shortest time between two refunds to `churn`, the rate limit on new connections. A connection is refunded if
+    /// it has served `proofOfHealth` requests.
     public var refundIntervalMilliseconds: Int64
     /// How many consecutive refusals of the credentials make the pool stop sending.
     public var refusalsMax: Int

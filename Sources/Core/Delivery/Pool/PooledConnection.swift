@@ -103,7 +103,7 @@ struct PooledConnection: Sendable {
         isQuiet = now.bootMilliseconds - heardAt >= settings.quietAfterMilliseconds
     }
 
-    /// Begins to wait for a quiet connection to answer; returns true if a PING has to be sent for that.
+    /// Begins to wait for a sign of life if the connection `isQuiet`; returns true if a PING has to be sent for that.
     mutating func wake(_ now: Moment) -> Bool {
         guard isQuiet, wokenAt == nil else { return false }
         wokenAt = now.bootMilliseconds
@@ -143,8 +143,8 @@ struct PooledConnection: Sendable {
         return true
     }
 
-    /// Updates the penalty from a response. Returns false if trust was lost, true if it was regained, and otherwise
-    /// nil.
+    /// Updates the penalty from a response. Returns false if that limits the connection to a quarter of its streams
+    /// (`isDistrusted`), true if it lifts that limit, and otherwise nil.
     mutating func weigh(_ verdict: Verdict, penaltyMax: Int) -> Bool? {
         switch verdict.burden {
         case .heavy: penalty += 4

@@ -8,11 +8,12 @@ public enum Reaction: Hashable, Sendable {
     case unclear
     /// Forget the token, unless it was registered after `sinceMilliseconds` (since 1970), if APNs gave that time.
     case dropToken(sinceMilliseconds: Int64?)
-    /// Sign a new provider token, at most once in 20 minutes, and use a new connection.
+    /// Sign a new provider token, at most once in 20 minutes, and use a new connection. For FCM, fetch a new access
+    /// token.
     case signAgain
     /// Send the request again on another connection.
     case reconnect
-    /// The credentials, capability or topic are wrong, and an operator must act.
+    /// The credentials, capability or `apns-topic` (the bundle ID) are wrong, and an operator must act.
     case configuration(Configuration)
     /// Retry with backoff, and wait at least `milliseconds` if the peer asked for that.
     case later(milliseconds: Int64?)
@@ -25,7 +26,7 @@ public enum Reaction: Hashable, Sendable {
     public enum Configuration: Hashable, Sendable {
         /// Nothing can be sent with these credentials.
         case credentials
-        /// This topic, or this feature for it, is not allowed; others may be.
+        /// APNs refuses this `apns-topic` (the bundle ID), or a feature for it. The credentials may work for others.
         case topic
     }
 }
@@ -49,7 +50,8 @@ public struct Verdict: Hashable, Sendable {
         case never
         /// Retry at once. The request was not processed, so it keeps its alert.
         case immediately
-        /// Retry after `LaneSettings.throttled`, which begins at about a second. Used for a 429 or refused credentials.
+        /// Retry after `LaneSettings.throttled`, which begins at about a second. Used mainly for a 429 or refused
+        /// credentials.
         case throttled
         /// Retry after `LaneSettings.serverError`, which grows from seconds to the 15 minutes that Apple suggests.
         case serverError

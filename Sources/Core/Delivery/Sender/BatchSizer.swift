@@ -1,4 +1,4 @@
-/// Decides how many requests of an outlet leave in one dispatch.
+/// Decides how many requests each `Outlet` (group of lanes) may send in one call of `Sender.dispatch`.
 struct BatchSizer {
     /// The number of requests in a normal dispatch. So few stay in the CPU's cache until they are written, and put no
     /// more requests in flight than APNs' latency calls for.

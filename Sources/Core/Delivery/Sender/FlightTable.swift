@@ -9,7 +9,7 @@
 /// - A `FlightID` holds a slot's index and serial. The serial advances whenever the slot is reused, even across a
 ///   `trim`, so the ID of a removed flight finds nothing.
 struct FlightTable {
-    /// A request under way.
+    /// A request to APNs or FCM that has been sent and has not ended yet.
     struct Flight {
         var send: SendID
         var operation: Operation
@@ -77,7 +77,7 @@ struct FlightTable {
         (slots, free) = ([], [])
     }
 
-    /// Marks the oldest flight as cancelled and returns it, if it departed by `time`. Each is returned once.
+    /// Marks the oldest request as cancelled and returns it, if it was sent by `time`. Each is returned once.
     mutating func expire(departedBy time: Int64) -> (id: FlightID, flight: Flight)? {
         guard oldest >= 0 else { return nil }
         let index = Int(oldest)
@@ -87,7 +87,7 @@ struct FlightTable {
         return (id(at: index), flight)
     }
 
-    /// When the oldest flight that is not cancelled departed.
+    /// When the oldest request that is not cancelled was sent, in milliseconds since boot; nil if there is none.
     var oldestDeparture: Int64? {
         oldest >= 0 ? slots[Int(oldest)].flight?.departedAt : nil
     }

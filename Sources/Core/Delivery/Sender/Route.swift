@@ -6,7 +6,7 @@ import CarillonPrimitives
 public final class Route {
     /// The index of the app in the node's configuration.
     public let app: UInt16
-    /// Whether it leads to a host that the app uses only for broadcasts.
+    /// Whether the route leads to a host that the app uses only for broadcasts.
     public let isBroadcastHost: Bool
     /// The class of lanes that this route serves, such as those with proven tokens or with new ones.
     public let trust: Outlet.Trust
@@ -26,7 +26,8 @@ public final class Route {
     /// Whether the pool was last told that lanes wait. If not, it opens no connection for them.
     private(set) var knowsOfNeed = false
 
-    /// Whether its own requests may be what breaks its connections, so that failures are not blamed on APNs.
+    /// Whether the route carries likely bad tokens or stuck requests. These may break its connections, so failures are
+    /// not blamed on APNs.
     public var isDoubtful: Bool { trust == .doubtful || trust == .stuck }
 
     init(_ outlets: [Outlet], isBroadcastHost: Bool, settings: PoolSettings, seed: UInt64, now: Moment) {
@@ -45,7 +46,8 @@ public final class Route {
         pool.need(waiting: waiting, now: now)
     }
 
-    /// Whether a report of the pool would tell an operator something about APNs, rather than about our own requests.
+    /// Whether to pass a pool's report on to the operator. False for changes of a connection's stream limit, and for
+    /// problems that this route's own bad tokens or stuck requests may have caused.
     func isWorthTelling(_ report: PoolReport) -> Bool {
         switch report {
         case .replaced: trust != .stuck

@@ -10,7 +10,7 @@ internal import LiveActivity
 /// - Every `request` effect has an entry in `flights` until `answered` or `failed` is called for it. The first such
 ///   call informs both the lane and the pool, and any later one is ignored.
 /// - A timeout only emits `cancel`. The request still occupies its lane and its stream until the shell reports its end.
-/// - Routes are only appended, and each outlet belongs to one route.
+/// - Routes are only appended, and each `Outlet` (group of lanes) belongs to one `Route` (its connection pool).
 ///
 /// ### Use
 /// Offer items to `lanes`. In each turn, pass on the connections' events, call `tick`, and call `dispatch` while the
@@ -60,8 +60,8 @@ public final class Sender {
     package func charge(to budget: any SendBudgetAccess, loop: Int) { (self.budget, loopNumber) = (budget, loop) }
 
     /// Adds an app's routes, and returns their indices. One is for channels and proven tokens, and connects at once.
-    /// The others are for new tokens, doubtful tokens and stuck lanes, and connect on demand. If `broadcastsApart`,
-    /// broadcasts have a host of their own and so routes of their own.
+    /// The others are for the lanes whose `Outlet.Trust` is `new`, `doubtful` or `stuck`, and connect on demand. If
+    /// `broadcastsApart`, broadcasts have a host of their own and so routes of their own.
     @discardableResult
     public func addApp(_ app: UInt16, pool: PoolSettings, broadcastsApart: Bool, now: Moment) -> Range<Int> {
         lanes.addApp(app)
@@ -152,20 +152,21 @@ public final class Sender {
             && (!route.knowsOfNeed || route.outlets.contains { room(for: $0, of: route) > 0 })
     }
 
-    /// How many of an outlet's ready lanes the pool can take.
+    /// How many ready lanes of the `Outlet` (group of lanes) can send now, given the free streams of the route's pool.
     private func room(for outlet: Outlet, of route: Route) -> Int {
         let ready: Int = lanes.readyCount(outlet)
         return ready == 0 ? 0 : min(ready, route.pool.room, route.pool.bulkRoom + lanes.smallReadyCount(outlet))
     }
 
-    /// Whether APNs is reachable, judged by the `proven` routes. The others connect only on demand, so they are
-    /// ignored.
+    /// Whether APNs is reachable, judged by the pools for channels and proven tokens. The others connect only on
+    /// demand, so they are ignored.
     public var reach: Reach {
         routes.reduce(.idle) { $1.trust == .proven ? $0.merged(with: $1.pool.reach) : $0 }
     }
 
-    /// The problem of a route's pool if it concerns the whole app, and otherwise nil. It never does for a doubtful,
-    /// stuck or other-environment route. For new tokens, it does until their host accepts another request of the app.
+    /// The failure of a route's pool, if it should be reported for the whole app; otherwise nil. That depends on
+    /// `Route.trust`: always for `proven`, for `new` unless the host has since accepted a request of the app, and never
+    /// for the others.
     public func problem(of route: Route) -> PoolProblem? {
         guard route.trust != .otherEnvironment else { return nil }
         guard let problem = route.pool.problem, route.trust != .proven else { return route.pool.problem }
@@ -207,8 +208,9 @@ public final class Sender {
 
     // MARK: Requests
 
-    /// Makes a batch of requests for each outlet, as far as the pools and the budget allow. `prepare` is called with
-    /// the index of each route for which lanes wait, and returns nil if the route has no provider token to send with.
+    /// Makes a batch of requests for each `Outlet` (group of lanes), as far as the pools and the budget allow.
+    /// `prepare` is called with the index of each route for which lanes wait, and returns nil if the route has no
+    /// provider token to send with.
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
         let batchSize: Int = batches.nextSize(offers: lanes.counters.offered, hugeOffers: lanes.hugeOffers)
         if lanes.pacer != nil, let budget { lanes.pacer?.nodes = budget.withBudget { $0.members } }
@@ -246,7 +248,8 @@ public final class Sender {
         return min(waiting, max(1, Int(usage.limitPerSecond)))
     }
 
-    /// Asks the budget for up to `room` requests, has the outlet's lanes choose that many, and refunds what they leave.
+    /// Asks the budget for up to `room` requests, lets the lanes of `outlet` choose as many as it grants, and refunds
+    /// what they do not use.
     private func chooseRequests(_ outlet: Outlet, of route: Route, room: Int, _ now: Moment) {
         let (ready, boot) = (lanes.readyCount(outlet), now.bootMilliseconds)
         guard room > 0 else { return }

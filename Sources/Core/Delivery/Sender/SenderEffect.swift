@@ -47,7 +47,8 @@ public struct PushRequest: Hashable, Sendable {
     public var destination: Destination
     /// The item that is sent, from which the shell builds the request's headers.
     public var item: PushItem
-    /// The payload with its timestamp, and without its alert if it is a replay.
+    /// The HTTP body: for APNs the payload with its timestamp, and for FCM the message. It has no alert if
+    /// `item.quiet`.
     public var body: [UInt8]
 }
 

@@ -10,8 +10,8 @@ import Wire
 
 /// Routes requests about single cards and scheduled starts, and asks all owners for a page of activities.
 extension Gateway {
-    /// Returns a fault if the caller may not restart this user's cards, or may not list this app's activities; else
-    /// nil. The right to the activity itself is checked separately.
+    /// Returns a fault if the caller named `user` may not restart the cards of `request.user`, or may not list the
+    /// app's activities; else nil. The right to the activity itself is checked separately.
     func refusal(ofActivities request: DeviceRequest, by user: String, isAdmin: Bool) -> Fault? {
         let (access, role): (AccessControl, Role) = (settings.access, isAdmin ? .admin : .producer)
         switch request.action {

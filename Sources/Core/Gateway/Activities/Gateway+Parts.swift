@@ -11,8 +11,8 @@ import Wire
 /// A node knows about a split while it serves any of its parts, which nearly every node does. Any other node forwards
 /// the request to the activity's owner as usual, whose gateway then directs it.
 extension Gateway {
-    /// Passes a request about a split activity's devices on to its parts, and returns nil. Any other request is
-    /// returned for the caller to route, addressed to one part if `call.part` is set.
+    /// Passes a request about a split activity's devices on to its parts (its partitions and itself), and returns nil.
+    /// Any other request is returned to be routed as usual, addressed to one part if `call.part` is set.
     mutating func directToParts(
         _ request: ProducerMessage, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment
     ) -> ProducerMessage? {

@@ -19,7 +19,7 @@ struct RequestDivider {
     struct Division {
         /// The requests to send, at least one. The response to the first is the basis of the combined response.
         var shares: [Share] = []
-        /// The tokens that move to another part, each with its new part and registration.
+        /// The new registration of each token that may have to leave another part of the split activity, by its digits.
         var moves: [[UInt8]: HeldToken] = [:]
     }
 
@@ -115,8 +115,8 @@ struct RequestDivider {
         return division
     }
 
-    /// Returns the token's part and names as they will be after it is registered for the device `given`. `isMove` says
-    /// whether another part has the token now.
+    /// Returns the token's partition (`part`), user and device as they will be after it is registered for the device
+    /// `given`. `isMove` says whether another part has the token now.
     private func place(_ digits: [UInt8], of given: DeviceName) -> (token: HeldToken, isMove: Bool) {
         let known: [HeldToken] = held?[digits] ?? []
         let staying: HeldToken? = known.first { stays($0, as: given) }
@@ -129,7 +129,8 @@ struct RequestDivider {
     /// Whether a token stays in its current part when it is registered for `given`.
     ///
     /// If a phone registers another device's token, the token stays, so that the part that has it can decide whether to
-    /// allow that. A guest's token stays with the guest's start record while the phone signs in.
+    /// allow that. The token of a guest (a device without a user) stays with the guest's start record while the phone
+    /// signs in.
     private func stays(_ token: HeldToken, as given: DeviceName) -> Bool {
         let name: DeviceName = token.name
         let isSamePhone: Bool = name.isNamed ? name.mayMean(given) : !name.user.isEmpty && name.user == given.user
@@ -181,7 +182,8 @@ struct RequestDivider {
         split.part(of: isOfPhone ? owner.home(of: device, token: token) : owner.homeIn04(of: device, token: token))
     }
 
-    /// The parts that may have a device's token, which may have been registered with or without its user and device.
+    /// The shards of the partitions (nil for the activity itself) that may have a device's token, which may have been
+    /// registered with or without its user and device.
     private func holders(of device: DeviceName, token: [UInt8]) -> [UInt16?] {
         guard device.isNamed, !device.user.isEmpty || owner.knows(device) else { return split.parts }
         var homes: [UInt32] = [device.user, []].map { AudienceSplit.home(user: $0[...], device: device.device[...]) }

@@ -7,15 +7,16 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Asks one node which of the given update tokens are in its parts of a split activity. A request's user and device do
-/// not determine the part, because the token may have been registered with another user or device, or with none.
+/// Asks one node which of the given update tokens are in its *parts* of a split activity (partitions, or the activity
+/// itself). A request's user and device do not determine the part, because the token may have been registered with
+/// another user or device, or with none.
 struct TokenSearch {
     /// The first frame, which distinguishes a search from a caller's request, whose first frame names its protocol.
     private static let marker: [UInt8] = Array("CRLT".utf8)
 
     var sequence: Int64
     var activity: Target
-    /// The shards of the parts that the sender believes this node to own.
+    /// The shards of the activity and its partitions that the asking node believes the asked node to own.
     var shards: [UInt16]
     var tokens: [[UInt8]]
 
@@ -60,11 +61,11 @@ extension TokenSearch {
 }
 
 extension Gateway {
-    /// Asks the owners of all parts of a split activity which of the tokens they have, and calls `next` with the
+    /// Asks the owners of a split activity and its partitions which of the tokens they have, and calls `next` with the
     /// registrations found for each token.
     ///
     /// If a node fails to respond and `needsAll` is set, the request is refused. Otherwise that node is skipped, so
-    /// that its failover delays only its own parts.
+    /// that its failover delays only its own partitions.
     mutating func search(
         for tokens: [[UInt8]], of request: SplitRequest, needsAll: Bool, _ core: NodeCore, now: Moment,
         then next: @escaping (inout Gateway, [[UInt8]: [HeldToken]], NodeCore, Moment) -> Void

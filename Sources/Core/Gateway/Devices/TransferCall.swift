@@ -68,7 +68,7 @@ extension Gateway {
         }
     }
 
-    /// Refuses an export or import unless the user is an admin of all apps, because it covers all their data.
+    /// Refuses an export or import unless the caller is an admin of all apps, because it covers all their data.
     func refusal(ofTransferBy user: String, sequence: Int64) -> Nack? {
         settings.apps.first { !settings.access.allows(user: user, role: .admin, app: $0, name: []) }.map { app in
             let detail = "Export and import need an admin of all apps: add \(app) to `apps` in [admin.\(user)]"

@@ -12,7 +12,7 @@ import Wire
 struct ForwardTable {
     /// The most forwarded requests that may wait for a response.
     static let capacity = 65_536
-    /// The most forwarded requests of one user over all its sessions, so that its requests to a hanging node cannot
+    /// The most forwarded requests of one caller over all its sessions, so that its requests to a hanging node cannot
     /// fill the table.
     static let nameMax = capacity / 4
 
@@ -43,7 +43,7 @@ struct ForwardTable {
     var nextDeadline: Int64? { entries.isEmpty || head >= line.count ? nil : line[head].deadline }
     private var isFull: Bool { entries.count >= Self.capacity || line.count - head >= 2 * Self.capacity }
 
-    /// Whether another request of this user may be forwarded.
+    /// Whether another request of the caller named `user` may be forwarded.
     func hasRoom(for user: [UInt8]) -> Bool {
         !isFull && (count < Self.nameMax || countsByUser[user, default: 0] < Self.nameMax)
     }
@@ -83,7 +83,7 @@ struct ForwardTable {
     /// Whether requests for this shard were sent through a relaying node and still wait for a response.
     func isOnDetour(_ shard: UInt16) -> Bool { detours[shard] != nil }
 
-    /// Removes an answered request. Returns false if it was not sent to this node or has already been given up.
+    /// Removes an answered request. Returns false if it was not sent to `node` or has already been given up.
     mutating func answered(_ origin: UInt64, by node: NodeID) -> Bool {
         guard let entry = entries[origin], entry.destination.node == node else { return false }
         remove(origin, entry)

@@ -31,7 +31,7 @@ extension Gateway {
         handOn(request, call, by: neighbour, isDetour: neighbour.id != member.id, now: now)
     }
 
-    /// Sends a request to the next hop, which answers it or, on a detour, relays it.
+    /// Sends a request to the next hop, which answers it or, if `isDetour`, relays it to the node that does.
     @inline(never)
     mutating func handOn(_ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, now: Moment) {
         let origin = remember(request.sequence, request.kind, call, receipts: request.receipts)

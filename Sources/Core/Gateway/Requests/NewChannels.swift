@@ -7,7 +7,7 @@ struct NewChannels {
     /// The most events that may wait, over all channels, since each takes some kilobytes. A timeline entry counts as
     /// one.
     static let eventsMax = 4_000
-    /// The most waiting events of one user, so that one producer cannot keep the others from creating channels.
+    /// The most waiting events of one producer, so that one producer cannot keep the others from creating channels.
     static let userEventsMax = eventsMax / 4
     /// How long events wait for APNs to create their channel before they are refused.
     static let timeoutMilliseconds: Int64 = 10_000
@@ -39,7 +39,7 @@ struct NewChannels {
     /// Whether events wait for this channel.
     func contains(_ key: Key) -> Bool { channels[key] != nil }
 
-    /// Whether another event of this user may wait.
+    /// Whether another event of the producer named `user` may wait.
     func hasRoom(for user: [UInt8]) -> Bool {
         count < Self.eventsMax && countsByUser[user, default: 0] < Self.userEventsMax
     }

@@ -15,7 +15,7 @@ enum Caller: Hashable {
     case movedEvent(UInt64)
     /// The gateway itself, which asks one owner for its part of a page of activities.
     case listing(ListingCall)
-    /// The gateway itself, which asks one part of a split activity for its share of a request.
+    /// The gateway itself, which asks a split activity or one of its partitions for its share of a request.
     case part(PartsCall, index: Int)
     /// The gateway itself, which collects the response in this `Step` and then continues a caller's request.
     case step(Step)
@@ -41,7 +41,7 @@ struct Call {
     let caller: Caller
     /// The name in the caller's certificate or token; empty without authentication.
     let user: [UInt8]
-    /// How many nodes have forwarded the request before this one.
+    /// How many nodes have forwarded the request before this one, or the special value `detour`.
     var hops: UInt8 = 0
     /// The command to write to the audit log once the response is known.
     var audited: AuditedCommand?

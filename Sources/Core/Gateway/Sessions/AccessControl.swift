@@ -2,8 +2,8 @@ import CarillonActivityTypes
 package import Wire
 
 extension Role {
-    /// Whether this role has a right. Every request is checked against this one table, with the role of its
-    /// connection's certificate.
+    /// Whether this role has a right. Every request is checked against this one table, with the role of its caller's
+    /// certificate or token.
     package func has(_ right: Right) -> Bool {
         switch (self, right) {
         case (.producer, .speak), (.producer, .publish): true
@@ -81,25 +81,25 @@ package struct AccessControl: CallerRights {
         role ?? .reader == .reader && request.isExport && exporters.contains(user)
     }
 
-    /// Whether a reader or admin may see a name's payloads. `role` is nil for forwarded requests.
+    /// Whether a reader or admin may see the payloads of an activity or channel. `role` is nil for forwarded requests.
     func showsPayloads(user: String, role: Role?, app: String, name: ArraySlice<UInt8>) -> Bool {
         if insecure { return true }
         let grants = [role == .reader ? nil : admins[user], role == .admin ? nil : readers[user]]
         return grants.contains { $0?.covers(app: app, name: name) == true }
     }
 
-    /// Whether this user may register and remove the device tokens of `owner`, which belong to no activity.
+    /// Whether the caller `user` may register and remove the device tokens of the app's user `owner`.
     func allows(user: String, role: Role?, app: String, devicesOf owner: [UInt8]) -> Bool {
         allows(user, role, app, \.devices, of: owner)
     }
 
-    /// Whether this user may start activities on the devices of `owner`. The right to the activity's name is not
-    /// enough, because a start alerts a phone that never asked for it.
+    /// Whether the caller `user` may start activities on the devices of the app's user `owner`. The right to the
+    /// activity's name is not enough, because a start alerts a phone that never asked for it.
     func allows(user: String, role: Role?, app: String, startsFor owner: [UInt8]) -> Bool {
         allows(user, role, app, \.starts, of: owner)
     }
 
-    /// Whether this user may start activities on the devices that follow `topic`.
+    /// Whether the caller `user` may start activities on the devices that follow `topic`.
     func allows(user: String, role: Role?, app: String, startsTopic topic: [UInt8]) -> Bool {
         allows(user, role, app, \.startedTopics, of: topic)
     }
@@ -125,7 +125,7 @@ package struct AccessControl: CallerRights {
         role == .producer && producers[user]?.makesChannels == true
     }
 
-    /// Whether the user's grant includes the app, whatever its prefixes.
+    /// Whether the caller's grant includes the app, whatever its prefixes.
     func covers(user: String, role: Role?, app: String) -> Bool {
         let grant = role == .producer ? producers[user] : role == .admin ? admins[user] : nil
         return insecure || grant?.covers(app: app) == true

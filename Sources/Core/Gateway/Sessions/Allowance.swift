@@ -1,4 +1,4 @@
-/// The request rate limit of one user. It is a class because all sessions of the user share it.
+/// The request rate limit of one caller. It is a class because all sessions of the caller share it.
 final class Allowance {
     static let commandsPerSecond = 100
     static let commandsAtOnce = 2_000

@@ -1,5 +1,5 @@
-/// Reduces the producers' credit while many responses wait for the disk, so that producers pause before the node's
-/// queue is full.
+/// Reduces the producers' *credit* (how many publishes may be unanswered) while many responses wait for the disk, so
+/// that producers pause before the node's queue is full.
 struct Backpressure {
     /// The number of responses waiting for the disk at which credit shrinks to a quarter.
     let high: Int

@@ -14,7 +14,8 @@ package enum CallerLimit: String, CaseIterable, Sendable {
     case channels
     /// The number of lines in a caller's unanswered HTTP batches. There is no setting for it.
     case batchLines = "batch_lines"
-    /// Work at the HTTP listener that the request rate does not cover. There is no setting for it.
+    /// The caller's `WorkBudget`: work at the HTTP listener that the request rate does not cover. There is no setting
+    /// for it.
     case httpWork = "http_work"
     /// The rate of commands that the audit log records. There is no setting for it.
     case commands

@@ -3,7 +3,7 @@ import Wire
 
 /// Checks what a session may ask for. Requests that other nodes forward are checked in Gateway+Forwarding.swift.
 extension Gateway {
-    /// Whether a session may use a name of an app.
+    /// Whether a session may use an activity or channel name of an app.
     func mayUse(_ name: ArraySlice<UInt8>, of app: UInt16, _ session: Session) -> Bool {
         settings.access.allows(
             user: session.user, role: session.role, app: settings.apps[Int(app)], name: name)
@@ -35,7 +35,8 @@ extension Gateway {
         return refusal(of: key, app, session, sequence)
     }
 
-    /// The refusal if a session may not use this name, or nil. Its field says whether the app or the name is forbidden.
+    /// The refusal if a session may not use this name, or nil. The refusal's `field` says whether the app or the name
+    /// is forbidden.
     func refusal(of key: Key, _ app: UInt16, _ session: Session, _ sequence: Int64) -> Nack? {
         guard !mayUse(key.ownNameBytes, of: app, session) else { return nil }
         let isHisApp = settings.access.covers(user: session.user, role: session.role, app: settings.apps[Int(app)])

@@ -6,16 +6,17 @@
 /// silent connections in the meantime.
 package struct HiddenConnections: Sendable {
     private struct Account {
-        /// How many of the key's connections, open or closed, have delivered no message.
+        /// How many of the CURVE key's connections, open or closed, have delivered no message.
         var silent = 0
-        /// How many of the hidden connections may have been this key's.
+        /// How many of the hidden connections may have been this CURVE key's.
         var charged = 0
-        /// How many hidden connections were certainly this key's, because they sent a message after being counted.
+        /// How many hidden connections were certainly this CURVE key's, because they sent a message after being
+        /// counted.
         var proven = 0
     }
 
-    /// How many hidden connections a key is always allowed, even if its `connections` limit is lower. Fewer could shut
-    /// out a producer that was merely idle during an attack.
+    /// How many hidden connections a CURVE key is always allowed, even if its `connections` limit is lower. Fewer could
+    /// shut out a producer that was merely idle during an attack.
     static let limitMin = 64
     /// How many connections without a message make the listener count the hidden ones. Counts are batched because each
     /// uses up one of libzmq's generated identities, which helps an attacker that has claimed a later one.
@@ -45,8 +46,8 @@ package struct HiddenConnections: Sendable {
         uncounted.removeAll { $0.connection == connection }
     }
 
-    /// Charges a key for a connection that sent a message after it was counted as hidden. Such a connection lowers the
-    /// next count, so it could otherwise be used repeatedly to mask a hidden connection of another key.
+    /// Charges a CURVE key for a connection that sent a message after it was counted as hidden. Such a connection
+    /// lowers the next count, so it could otherwise be used repeatedly to mask a hidden connection of another key.
     package mutating func noteHidden(with key: String) { accounts[key]?.proven += 1 }
 
     /// Whether the listener should count its hidden connections now, and pass the result to `counted`.
@@ -54,8 +55,8 @@ package struct HiddenConnections: Sendable {
         uncounted.count >= Self.batch && now - uncounted[Self.batch - 1].at >= Self.graceMilliseconds
     }
 
-    /// Takes the listener's count of hidden connections. Any rise above the highest count so far is charged to each key
-    /// that has connections in `uncounted`, at most one for each such connection.
+    /// Takes the listener's count of hidden connections. Any rise above the highest count so far is charged to each
+    /// CURVE key that has connections in `uncounted`, at most one for each such connection.
     package mutating func counted(_ count: Int, now: Int64) {
         let rise = max(0, count - highestCount)
         highestCount += rise

@@ -1,8 +1,8 @@
 package import Codes
 
-/// Accounts for what each producer and admin uses of this node, over all its connections and keys, and applies its
-/// limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the other
-/// nodes, with limits from `MeshBounds`.
+/// Accounts for what each producer and admin uses of this node, over all its connections and CURVE keys, and applies
+/// its limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the
+/// other nodes, with limits from `MeshBounds`.
 package struct ProducerBook: Sendable {
     /// One open TCP connection of a ZeroMQ listener, as passed to `excess`.
     package struct Connection: Sendable {
@@ -119,7 +119,7 @@ package struct ProducerBook: Sendable {
 
     // MARK: Connections
 
-    /// Decides during the handshake whether to allow a connection. `userID` identifies its key.
+    /// Decides during the handshake whether to allow a connection. `userID` identifies its CURVE key.
     ///
     /// A silent connection may stay open: libzmq reconnects by itself after a node restarts, and an idle producer sends
     /// nothing. But it may have claimed an identity that libzmq will assign later, which only its first message would
@@ -165,7 +165,7 @@ package struct ProducerBook: Sendable {
         }
     }
 
-    /// An upper bound on the open connections with this key that have sent no message.
+    /// An upper bound on the open connections with the CURVE key `userID` that have sent no message.
     package func silentCount(of name: String, as userID: String) -> Int {
         guard let account = accounts[name] else { return 0 }
         let own = account.silent.filter { $0.userID == userID }

@@ -18,7 +18,7 @@ final class Session {
     var role: Role?
     /// The remote address without a port; empty if unknown.
     var address: String
-    /// The rate limit shared by all sessions of this user.
+    /// The rate limit shared by all sessions of this caller.
     let allowance: Allowance
     var credit: NodeCredit
     /// When the last request arrived, in milliseconds since boot.
@@ -56,18 +56,19 @@ extension Session {
 ///
 /// ### Invariants
 /// - A connection has at most one session. Every open session is in `sessions`, `byConnection` and `byUser`.
-/// - Open sessions have distinct serials. None is 0, which in an origin means that the request has no session here.
+/// - Open sessions have distinct serials. None is 0, which in a request's ID (see `RequestTable`) means that the
+///   request has no session here.
 /// - The table exceeds `capacity` only for authenticated readers and admins, and never evicts them to stay within it.
 final class SessionTable {
     /// A session that is silent for longer may be evicted for a new one, in milliseconds.
     static let silentMilliseconds: Int64 = 60_000
 
-    /// When a user is at its session limit, its session that has been silent for longer than this may be evicted.
+    /// When a caller is at its session limit, its session that has been silent for longer than this may be evicted.
     static let lostMilliseconds: Int64 = 10_000
 
     private var sessions: [UInt32: Session] = [:]
     private var byConnection: [UInt64: Session] = [:]
-    /// Each user's sessions in the order in which they were opened.
+    /// Each caller's sessions in the order in which they were opened.
     private var byUser: [[UInt8]: [Session]] = [:]
     /// Caches the last lookup, since consecutive messages often come from one session.
     private var last: Session?
@@ -104,7 +105,7 @@ final class SessionTable {
         return true
     }
 
-    /// Whether a user may open another session. At the limit, evicts one that has been silent for a while, since its
+    /// Whether a caller may open another session. At the limit, evicts one that has been silent for a while, since its
     /// network may be gone. Sessions that are `isGreetedByListener` have their listener's limits, and are left alone.
     func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
         guard sessions.count >= most else { return true }

@@ -2,9 +2,9 @@
 package enum Standing: Sendable {
     /// The node runs without certificates.
     case unchecked
-    /// The key has a certificate. The role is nil if that is a node's certificate.
+    /// The CURVE key has a certificate. The role is nil if that is a node's certificate.
     case listed(Role?)
-    /// The key has no certificate, or no longer has one.
+    /// The CURVE key has no certificate, or no longer has one.
     case unlisted
 
     /// The caller's role; nil if the caller is not allowed. Without certificates everybody is an admin.
@@ -16,8 +16,8 @@ package enum Standing: Sendable {
         }
     }
 
-    /// Whether an open connection with this key may stay. The handshake accepts only listed keys, so an unlisted one
-    /// has been revoked since.
+    /// Whether an open connection with this CURVE key may stay. The handshake accepts only listed keys, so an unlisted
+    /// one has been revoked since.
     package var keepsConnection: Bool {
         switch self {
         case .unchecked, .listed: true

@@ -1,4 +1,4 @@
-/// One signed provider token, shared by everything that sends with its key.
+/// One signed provider token, shared by everything that sends with the same signing key.
 final class ProviderToken: Sendable {
     /// The token's number in its `ProviderTokenSource`, from 1. A source that replaces another continues its numbering.
     let serial: UInt32

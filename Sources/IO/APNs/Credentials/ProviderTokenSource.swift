@@ -3,8 +3,8 @@ import CarillonPrimitives
 internal import Codes
 internal import Loops
 
-/// The only source of provider tokens for a key on this node. It outlives connections and is shared by all loops, so
-/// that APNs sees at most one new token in 20 minutes from here.
+/// The only source of provider tokens for a signing key on this node. It outlives connections and is shared by all
+/// loops, so that APNs sees at most one new token in 20 minutes from here.
 ///
 /// Threads: any. Signing (about 20 µs every 45 minutes) holds the lock, so that two threads cannot both sign.
 final class ProviderTokenSource: Sendable {
@@ -27,7 +27,7 @@ final class ProviderTokenSource: Sendable {
     private static let signingRetryMilliseconds: Int64 = 60_000
 
     let signer: ProviderTokenSigner
-    /// The key's file, for messages.
+    /// The file or variable that holds the signing key, for error messages.
     let keyFile: String
     private let state: Lock<State>
     private let notice: @Sendable (Fault) -> Void

@@ -106,8 +106,8 @@ final class ManagementLoop: Sendable {
         for pair in sessions { pair.session.stop(now) }
     }
 
-    /// What apps must have in common to share a `ManagementSession`: host, TLS trust, team and key. APNs binds a
-    /// connection to one team (Docs/APNs.md 1.6).
+    /// What apps must have in common to share a `ManagementSession`: host, TLS trust, team and signing key. APNs binds
+    /// a connection to one team (Docs/APNs.md 1.6).
     private struct SessionKey: Hashable {
         var endpoint: APNsEndpoint
         var serverName: String

@@ -5,8 +5,8 @@ internal import Codes
 internal import LiveActivity
 internal import Loops
 
-/// The single connection to a management host for the apps of one team and key. It is opened on demand and closed after
-/// an idle minute.
+/// The single connection to a management host for the apps of one team and signing key. It is opened on demand and
+/// closed after an idle minute.
 ///
 /// ### Invariants
 /// - Every job is completed exactly once. Until then it is in either `waiting` or `underWay`.
@@ -53,7 +53,7 @@ final class ManagementSession {
     private var retryAt: Int64 = 0
     /// Whether APNs has accepted the provider token on this connection, which may then carry several requests at once.
     private var proven = false
-    /// The token source used on this connection. APNs binds a connection to the first key that it sees.
+    /// The token source used on this connection. APNs binds a connection to the first signing key that it sees.
     private var signer: ProviderTokenSource?
     private var trust = ManagementTrust()
     /// When the requests still open on a retiring connection are abandoned, in milliseconds since boot. Nil while the
@@ -292,7 +292,7 @@ final class ManagementSession {
             proven || underWay.isEmpty
         {
             let tokens = context(of: job).tokens
-            // The app's key was replaced, so the job needs a new connection.
+            // The app's signing key was replaced, so the job needs a new connection.
             if let signer, signer !== tokens { return retire(now) }
             guard case .token(let token) = tokens.current(now) else {
                 waiting.removeFirst()

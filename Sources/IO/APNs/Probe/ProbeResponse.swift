@@ -11,7 +11,7 @@ public struct ProbeResponse: Sendable {
     public var id: String?
     /// The `apns-unique-id` header, which only the sandbox sends.
     public var uniqueID: String?
-    /// The number of channels, if the body is a list of them.
+    /// The number of channels, if the body is a list of them; 0 for an empty body, and otherwise nil.
     public var channelCount: Int?
     /// How far the local clock is ahead of the `Date` header; nil without that header.
     public var clockAheadSeconds: Int64?

@@ -10,8 +10,8 @@ struct SendRequests {
 
     /// The serial of the provider token that these requests carry; 0 if there is none yet, so that nothing can be sent.
     let serial: UInt32
-    /// The reusable requests, one for each of `priorities`: first those for update tokens, then for channels, ordinary
-    /// tokens and push-to-start tokens.
+    /// The reusable requests, in four groups: update tokens, channels, ordinary tokens and push-to-start tokens. Each
+    /// group has one request for each of `priorities`.
     private var forms: [PushForm]
 
     /// Creates an empty value that sends nothing, for use until there is a provider token.

@@ -43,9 +43,9 @@ final class APNsClient: ProviderClient {
             let app: APNsApp = context.app
             bundleID = app.bundleID
             requests = SendRequests(app: app, token: token)
-            // Replace the connections if the key or bundle ID has changed, because APNs binds a connection to its first
-            // key and the topics that this key had then. Also restart a pool that stopped because the old token was
-            // refused.
+            // Replace the connections if the signing key or bundle ID has changed, because APNs binds a connection to
+            // its first key and the bundle IDs that this key had then. Also restart a pool that stopped because the old
+            // token was refused.
             if isOtherSender || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now) }
             return nil
         }

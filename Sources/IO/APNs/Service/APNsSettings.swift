@@ -1,7 +1,7 @@
 package import CarillonDelivery
 public import Codes
 
-/// The APNs environment of an app. Tokens, channels and keys are valid in only one (Docs/APNs.md 1.1).
+/// The APNs environment of an app. Tokens, channels and signing keys are valid in only one (Docs/APNs.md 1.1).
 public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
     /// App Store and TestFlight builds.
     case production
@@ -61,9 +61,9 @@ public struct APNsApp: Sendable, Hashable {
     public var environment: APNsEnvironment
     /// Path of the .p8 file.
     public var keyFile: String
-    /// The key itself, which takes precedence over `keyFile`.
+    /// The signing key itself, which takes precedence over `keyFile`.
     public var key: Secret?
-    /// The file or variable that holds the key, for messages.
+    /// The file or variable that holds the signing key, for error messages.
     public var keyPlace: String { key?.description ?? keyFile }
     /// The ten-character ID of the .p8 key, from Apple's developer site.
     public var keyID: String
@@ -79,12 +79,13 @@ public struct APNsApp: Sendable, Hashable {
     public var caFile: String?
     /// Name that the server certificate must carry; nil: the host.
     public var serverName: String?
-    /// Most connections for sending, over all loops; at least one per loop is used. 1 to 1000.
+    /// Most connections for proven tokens and channels, over all loops, but at least one per loop. The app's other
+    /// pools, such as that for new tokens, are counted separately. 1 to 1000.
     public var connections: Int
     /// Most streams used on one connection, whatever the peer allows. 1 to 10,000.
     public var streamsPerConnection: Int
-    /// How many connections each loop may open at once before `connectionsPerMinute` applies. APNs treats frequent
-    /// reconnecting as an attack (Docs/APNs.md 1.6). 1 to 10,000.
+    /// How many connections each `ConnectionPool` of each loop may open at once before `connectionsPerMinute` applies.
+    /// APNs treats frequent reconnecting as an attack (Docs/APNs.md 1.6). 1 to 10,000.
     public var connectionBurst = 12
     /// New connections per minute after the burst. 1 to 10,000.
     public var connectionsPerMinute = 12

@@ -34,10 +34,10 @@ final class AppContext: Sendable {
     var app: APNsApp { current.withLock { $0 } }
     var bundleID: String { current.withLock { $0.bundleID } }
 
-    /// The app's provider token source, which changes when its key is replaced.
+    /// The app's provider token source, which changes when its signing key is replaced.
     var tokens: ProviderTokenSource { source.withLock { $0 } }
 
-    /// Signs with this key, and sends for this bundle ID, from now on.
+    /// Takes provider tokens from `tokens`, and sends for this bundle ID, from now on.
     func use(_ tokens: ProviderTokenSource, bundleID: String) {
         source.withLock { $0 = tokens }
         current.withLock { $0.bundleID = bundleID }
@@ -51,8 +51,8 @@ final class AppContext: Sendable {
         Fault(code, "\(reason) for \(app.bundleID) in \(app.environment.rawValue)", at: tokens.keyFile)
     }
 
-    /// Acts on a response that blames the credentials, topic or environment: informs the token source if the provider
-    /// token is at fault, and raises a notice for the operator. Other responses are ignored.
+    /// Acts on a response that blames the credentials, bundle ID or environment: informs the token source if the
+    /// provider token is at fault, and raises a notice for the operator. Other responses are ignored.
     func judge(_ verdict: Verdict, tokenSerial: UInt32, _ now: Moment) {
         switch verdict.reaction {
         case .signAgain:
@@ -73,9 +73,9 @@ final class AppContext: Sendable {
         }
     }
 
-    /// Loads the key and the trusted certificates of every app, and fails with the first that cannot work. Apps with
-    /// the same key share one token source. The sources and TLS contexts of the `former` apps are reused where they
-    /// match.
+    /// Loads the signing key and the trusted certificates of every app, and fails with the first that cannot work. Apps
+    /// with the same key share one token source. The sources and TLS contexts of the `former` apps are reused where
+    /// they match.
     static func make(
         _ settings: APNsSettings, _ reporter: Reporter, former: [AppContext] = [], keeping: Set<Int> = []
     ) throws(Fault) -> [AppContext] {
@@ -100,8 +100,9 @@ final class AppContext: Sendable {
         return contexts
     }
 
-    /// Reads every app's key, and returns a token source for each app. Apps with the same key share a source, and reuse
-    /// one in `former`, because APNs limits token renewals. The apps at the indices in `keeping` keep their former one.
+    /// Reads every app's signing key, and returns a token source for each app. Apps with the same key share a source,
+    /// and reuse one in `former`, because APNs limits token renewals. The apps at the indices in `keeping` keep their
+    /// former one.
     static func sources(
         _ settings: APNsSettings, _ reporter: Reporter, former: [ProviderTokenSource] = [], keeping: Set<Int> = []
     ) throws(Fault) -> [ProviderTokenSource] {
@@ -116,7 +117,7 @@ final class AppContext: Sendable {
         return sources
     }
 
-    /// Reads an app's key, and returns the token source in `known` that has this key, or else a new one.
+    /// Reads an app's signing key, and returns the token source in `known` that has this key, or else a new one.
     static func source(
         for app: APNsApp, index: UInt16, _ settings: APNsSettings, _ reporter: Reporter, known: [ProviderTokenSource],
         checksExposure: Bool = true

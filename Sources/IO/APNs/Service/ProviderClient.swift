@@ -46,8 +46,8 @@ protocol SendingApp: Sendable {
     var index: UInt16 { get }
     /// Whether the app has credentials for this provider. It turns false if a reload removes its FCM service account.
     var isConfigured: Bool { get }
-    /// The most connections over all loops, the most concurrent requests on each, and the rate limit for new
-    /// connections.
+    /// The most connections of one `Route` (pool) over all loops, the most concurrent requests on each, and the rate
+    /// limit for new connections.
     var limits: (connections: Int, streams: Int, churn: Budget) { get }
 
     /// Adds the app's routes to the sender, and returns an `Origin` for each, in the same order.

@@ -100,7 +100,7 @@ public struct ProviderStatistics: Sendable {
         public var latencyNanosecondCounts: [(upTo: Int64, times: UInt64)] = []
         /// Age of the provider token; nil before the first.
         public var tokenAgeMilliseconds: Int64?
-        /// Provider tokens signed; apps with the same key share them.
+        /// Provider tokens signed; apps with the same signing key share them.
         public var tokensSigned: UInt64 = 0
     }
 

@@ -5,7 +5,7 @@ internal import Loops
 ///
 /// Threads: any.
 final class Reporter: Sendable {
-    /// What a notice is about. Each app has at most one raised fault for each topic.
+    /// What a notice is about. Each app has at most one raised fault for each `Topic`.
     enum Topic: UInt8, Sendable, Hashable {
         case connection
         case management
@@ -83,7 +83,7 @@ final class Reporter: Sendable {
         sink(ProviderNotice(level, fault, app: app))
     }
 
-    /// Clears a topic and, if it was raised, reports `fault` as the notice of recovery.
+    /// Clears an app's fault for this `Topic` and, if it was raised, reports `fault` as the notice of recovery.
     func clear(_ topic: Topic, saying fault: Fault?, app: UInt16?) {
         let subject = Subject(topic: topic, app: app)
         let changed = state.withLock { $0.raised.removeValue(forKey: subject) != nil }

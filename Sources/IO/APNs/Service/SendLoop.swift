@@ -11,7 +11,8 @@ internal import Loops
 final class SendLoop: Sendable {
     enum Command: Sendable {
         case resolved(opening: UInt64, Result<[SocketAddress], Fault>)
-        /// Withdraws the tickets' items among the first `position` offers. Later offers are not affected.
+        /// Withdraws the items of these keys (`PushItem.ticket`) among the first `position` offers. Later offers are
+        /// not affected.
         case withdraw(tickets: [UInt64], position: UInt64)
     }
 

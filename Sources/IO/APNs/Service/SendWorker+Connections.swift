@@ -6,7 +6,7 @@ internal import Loops
 
 /// Carries out the sender's effects on connections, and handles the connections' events.
 extension SendWorker {
-    /// Gives the sender an app's routes, and makes an origin for each.
+    /// Adds an app's routes (connection pools) to the sender, and makes an `Origin` to hold the sockets of each.
     func addOrigins(_ app: any SendingApp) {
         let limits: (connections: Int, streams: Int, churn: Budget) = app.limits
         var pool = PoolSettings()
@@ -116,14 +116,14 @@ extension SendWorker {
         note(link)
     }
 
-    /// Queues a link for `settle` if it has events.
+    /// Queues a connection for `settle` to handle its events, if it has any.
     func note(_ link: Link) {
         guard !link.events.isEmpty, !link.isPending else { return }
         link.isPending = true
         pending.append(link)
     }
 
-    /// Marks a link for the next flush.
+    /// Queues a connection so that its pending bytes are written at the end of the turn.
     func markForFlush(_ link: Link) {
         guard !link.isDirty else { return }
         link.isDirty = true

@@ -31,7 +31,7 @@ final class SendWorker {
     var links: [UInt64: Link] = [:]
     /// Connections that are not ready yet, by their tags.
     var openings: [UInt64: PendingLink] = [:]
-    /// The last tag given to an opening. A link keeps the tag of its opening.
+    /// The last poller tag given to an `Opening` (a connection attempt). The resulting `Link` keeps that tag.
     var lastTag: UInt64 = 0
     var pending: [Link] = []
     var dirty: [Link] = []
@@ -159,7 +159,8 @@ final class SendWorker {
         }
         for pending in openings.values { consider(pending.opening.nextDeadline) }
         if isUnpublished { consider(publishedAt + Self.publishMilliseconds) }
-        // The end of a lease triggers no wake-up, so poll while there are requests that might have to be cut.
+        // The end of a lease triggers no wake-up, so poll while there are requests whose connections might have to be
+        // reset.
         if sender.inFlight > 0 { consider(now.bootMilliseconds + Self.leaseLookMilliseconds) }
         consider(stopDeadline)
         guard next < .max else { return 60_000 }
