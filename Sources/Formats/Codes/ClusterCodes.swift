@@ -17,6 +17,6 @@ extension Code {
         "Version 0.1 cannot join this cluster. Restart that node with this version and an empty data directory "
             + "(Docs/Upgrading.md).")
 
-    /// The codes of area N below 200, which a node's core reports about its own state.
+    /// The codes of area N below 200: stored rows and peers' messages that a node cannot read.
     static let clusterCodes: [Code] = [rowUnreadable, rowTooNew, rowUnknown, peerTooOld]
 }

@@ -18,7 +18,7 @@ extension Code {
         "Start it with its existing data directory. If that is lost and all other nodes are up, start it with an empty "
             + "one, or run carillon node remove NAME. If a two-node cluster lost a disk, run carillon cluster "
             + "recover --name NAME. If the node's key was revoked, create a new key first.")
-    /// The node is draining.
+    /// A node is handing off its shards before it stops.
     public static let nodeStopping = condition(
         101, "node-stopping", "A node is shutting down.", "Wait for it to restart.")
     /// The node left the cluster permanently and was started again.
@@ -359,7 +359,7 @@ extension Code {
         196, "certificate-expired", "The HTTPS certificate has expired, so clients reject it.",
         certificateAdvice)
 
-    /// A node discarded its data or Raft log for its peers', because it was outdated or another node was recovered.
+    /// A node replaced its data or Raft log with its peers', as its own was outdated or `cluster recover` was run.
     public static let dataGivenUp = condition(
         144, "data-given-up", "A node discarded its local data in favor of its peers' data.",
         "Ignore this if it was intended. If all nodes were restored from backups, or the discarded data was newer, see "

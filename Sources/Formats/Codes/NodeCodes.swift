@@ -56,7 +56,7 @@ extension Code {
         "Use the address of the HTTP API of version 0.3 or later. For a private certificate authority, pass --ca-file.",
         exit: .config)
 
-    /// The codes of area N from 200 on, which a node reports outside its core.
+    /// The codes of area N from 200 on: starting a node, and the commands that administer a cluster.
     static let nodeCodes: [Code] = [
         unknownNode, noRandomness, clusterNotMade, unknownMember, memberLives, memberNeeded, nothingToRecover,
         clusterLives, notLeft, placementRefused, movesUnfinished, urlUnusable,

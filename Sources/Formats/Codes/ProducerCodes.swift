@@ -11,7 +11,7 @@ extension Code {
     public static let unknownApp = Code(
         "CRL-P102", "unknown-app", "The app is not configured on this cluster.",
         "Add an [app.NAME] section to cluster.toml or correct the name.")
-    /// The producer may not do this.
+    /// The caller's role or configured permissions do not allow the request.
     public static let notAllowed = Code(
         "CRL-P103", "not-allowed", "The caller does not have permission for this request.",
         "Check the caller's role and its section in cluster.toml (Docs/Security.md).",
@@ -64,7 +64,7 @@ extension Code {
     public static let notStored = Code(
         "CRL-P114", "not-stored", "The event could not be written to disk and was not accepted.",
         "Retry. If it keeps failing, check the node's log for storage errors.", retryable: true, exit: .temporary)
-    /// APNs could not be asked or refused to create or delete the channel.
+    /// A channel was not created or deleted, because APNs was unreachable or refused the request.
     public static let channelFailed = Code(
         "CRL-P115", "channel-failed", "The APNs channel request failed.",
         "Retry if the response gives a retry time; otherwise fix the reported cause first.", retryable: true,

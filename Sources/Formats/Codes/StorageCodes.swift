@@ -1,5 +1,5 @@
 extension Code {
-    /// Another process has the directory open.
+    /// Another process has the data directory open.
     public static let storageLocked = Code(
         "CRL-S100", "storage-locked", "The data directory is in use by another process.",
         "Stop that process, or set a different data_dir for this node.", exit: .cannotCreate)
@@ -24,7 +24,7 @@ extension Code {
     public static let storageForeign = Code(
         "CRL-S103", "storage-foreign", "The database belongs to another program.",
         "Set data_dir to a directory that only this node uses.", exit: .config)
-    /// The file is damaged.
+    /// The node's database file is corrupt.
     public static let storageCorrupt = Code(
         "CRL-S104", "storage-corrupt", "The database file is corrupt.",
         "In a cluster, start this node with an empty data directory. Restore a single node from a backup "

@@ -8,8 +8,8 @@ package struct PhoneQuotas: Sendable {
 
     private var requests: PhoneQuota
     private var newTokens: PhoneQuota
-    /// The daily limit on sign-outs, which every node must remember for hours. It is as large as `newTokens` but
-    /// separate, so that registering tokens cannot prevent a sign-out.
+    /// The daily limit on sign-outs, which exists because every node must remember each sign-out for hours. The limit
+    /// is as large as `newTokens` but separate, so that registering tokens cannot prevent a sign-out.
     private var signOuts: PhoneQuota
     private var sweepAt: Int64 = 0
 

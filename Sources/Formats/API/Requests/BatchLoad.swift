@@ -2,8 +2,8 @@ internal import Codes
 
 /// Counts the batched events that are in flight on one node.
 ///
-/// A batch counts as one request. Without this limit, one caller could queue so many events that other callers would
-/// wait behind them and find no room for their responses.
+/// Other limits count a batch as one request. Without this one, one caller could queue so many events that other
+/// callers would wait behind them and find no room for their responses.
 public struct BatchLoad: Sendable {
     /// A caller's next batch is refused once it has this many events in flight.
     public static let nameLinesMax = 8 * APIRequest.linesMax

@@ -6,8 +6,8 @@ package import Wire
 /// Changes to one key keep their order. A new request queues behind a held one for the same key, and a held request is
 /// refused if a later one for its key may have been applied. Times are in milliseconds since boot.
 ///
-/// The keys of `applied` are exactly the subjects of the held requests. `nextDeadline` is nil exactly when nothing is
-/// held. A request stops being held only in `release`, which returns it either as due or as refused.
+/// The dictionary `applied` has an entry for exactly the `Subject`s of the held requests. `nextDeadline` is nil exactly
+/// when nothing is held. A request stops being held only in `release`, which returns it either as due or as refused.
 package struct HeldRequests {
     /// How long after its arrival a request may be resubmitted. The gateway refuses changes older than 2.5 s.
     package static let holdMilliseconds: Int64 = 2000
@@ -45,8 +45,8 @@ package struct HeldRequests {
     }
 
     /// Holds a request for resubmission if `response` shows that its shard is temporarily unavailable, and returns
-    /// whether it did. Call this with every response, so that overtaking is noticed. A request whose `arrivedAt` is nil
-    /// is never held.
+    /// whether it did. Call this with every response, so that it notices when a later request has changed a held
+    /// request's key. A request whose `arrivedAt` is nil is never held.
     package mutating func hold(
         _ request: ProducerMessage, after response: GatewayMessage, arrivedAt: Int64?, now: Int64
     ) -> Bool {

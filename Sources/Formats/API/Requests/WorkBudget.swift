@@ -19,7 +19,7 @@ public struct WorkBudget: Sendable {
     static let pageCost = 16 << 10
     /// The factor by which the bytes of a linted payload are multiplied.
     static let lintWeight = 4
-    /// The bytes of body that are not charged for each valid request or batch line. The largest event fits.
+    /// The bytes of body that are free for each valid request or batch line. The largest APNs payload fits.
     static let freeBytes = 8 << 10
     /// The debt, in bytes of work, at which a caller's requests are refused.
     static let debtMax: Int64 = 8 << 20
@@ -74,7 +74,8 @@ public struct WorkBudget: Sendable {
         add(Self.itemCost + bytes, to: name, now: now)
     }
 
-    /// Charges an upload that failed. The charge is capped, so that one wrong file does not lock its producer out.
+    /// Charges a `BulkUpload` of devices or tokens that was refused. The charge is capped, so that one wrong file does
+    /// not lock its producer out.
     package mutating func chargeFailedUpload(bytes: Int, to name: String, now: Int64) {
         add(Self.itemCost + min(bytes, 2 << 20), to: name, now: now)
     }

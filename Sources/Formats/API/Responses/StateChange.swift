@@ -1,9 +1,10 @@
 public import Wire
 
-/// The newest state of a key as a server-sent event. Its ID is the state's version, so a client can resume with its
-/// last ID on any node.
+/// The newest state of a key as a server-sent event. Its ID identifies the state across the cluster, so a client can
+/// resume with its last ID on any node.
 public struct StateChange: Sendable, Hashable {
-    /// The SSE event ID: the state's epoch, version and storage time. Clients send it back as `Last-Event-ID`.
+    /// The SSE event ID, made of the `RecordState`'s `epoch`, `version` and storage time. Clients send it back as
+    /// `Last-Event-ID`.
     public let id: String
     /// The encoded event.
     public let bytes: [UInt8]

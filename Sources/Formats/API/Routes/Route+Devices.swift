@@ -77,8 +77,8 @@ extension Route {
         Route(.get, base + "/topics/{topic}", "Get the size of a topic", .command("devices", ["action": "topic"])),
     ]
 
-    /// Converts the fields of a token registration to those of a removal, in which only `kind` is required. Any one of
-    /// a token, a user and a device selects what to remove.
+    /// Converts the fields of a token registration to those of a removal, in which only `kind` is required. A token, a
+    /// user or a device is enough to select what to remove.
     static func removal(_ members: [Member]) -> [Member] {
         members.map { Member(name: $0.name, kind: $0.kind, meaning: $0.meaning, isRequired: $0.name == "kind") }
     }

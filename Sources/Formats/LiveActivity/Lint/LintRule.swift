@@ -17,7 +17,8 @@ public struct LintRule: Sendable {
 
     /// The code that the rule reports. Its `meaning` and `action` are the rule's description.
     public let code: Code
-    /// The usual severity of the rule's findings. In special cases, which the finding's `detail` explains, it is lower.
+    /// The usual severity of the rule's findings. A finding can be less severe in special cases, which its `detail`
+    /// explains.
     public let severity: Finding.Severity
     /// What the rule needs besides the payload.
     public let need: Need

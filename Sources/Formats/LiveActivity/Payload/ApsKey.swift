@@ -3,7 +3,8 @@ enum ApsKey: Int, CaseIterable {
     case timestamp, event, contentState, attributesType, attributes, alert, staleDate, relevanceScore
     case dismissalDate, inputPushToken, inputPushChannel, sound
 
-    /// Keys that Apple documents for ordinary notifications only. A start may carry them for its fallback.
+    /// Keys that Apple documents for ordinary notifications only. A start may carry them for the ordinary notification
+    /// that is sent to devices without a card.
     static let notificationNames: Set<String> = [
         "badge", "category", "thread-id", "content-available", "mutable-content", "target-content-id",
         "filter-criteria",

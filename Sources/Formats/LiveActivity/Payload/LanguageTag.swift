@@ -37,9 +37,9 @@ package struct LanguageTag: Sendable {
         return best?.index
     }
 
-    /// Scores how well `offer` suits this tag; higher is better. Scores compare by closeness of region, then by whether
-    /// the offer names its script, then by the number of literally matching subtags. Nil if the offer is unusable
-    /// because it is in another script.
+    /// Scores how well `offer`, the tag of a translation, suits this tag; higher is better. Scores compare by closeness
+    /// of region, then by whether the offer names its script, then by the number of literally matching subtags. Nil if
+    /// the offer is unusable because it is in another script.
     private func rank(of offer: LanguageTag) -> (Int, Int, Int)? {
         let literal: Int = subtags.starts(with: offer.subtags) ? offer.subtags.count : 0
         // An offer in another script is a last resort, and only if it is a prefix of this tag, as `zh` is of `zh-Hant`.

@@ -1,6 +1,6 @@
 /// The positions of the timestamp and the alert in a producer's payload.
 ///
-/// The layout is computed once and stored with the record, so that a payload can be sent without being parsed again.
+/// The layout is computed once and stored with the event, so that a payload can be sent without being parsed again.
 /// Rendering changes only these two ranges, and all other bytes are sent as the producer wrote them. A layout is valid
 /// only for the payload from which it was computed, although fields may be appended to the end of `aps`.
 public struct PayloadLayout: Hashable, Sendable {

@@ -7,7 +7,8 @@ public struct PayloadReport: Sendable, Hashable {
     /// The payload with the null fields of `aps` blanked out, which is sent instead and to which `layout` refers. Nil
     /// if the payload has no such fields.
     public internal(set) var payloadWithoutNulls: [UInt8]?
-    /// Like `layout`, but also set when there are errors. It serves payloads that an earlier release has accepted.
+    /// Like `layout`, but also set when there are errors. It is needed for stored payloads that an earlier release
+    /// accepted, and that this one would refuse.
     package internal(set) var uncheckedLayout: PayloadLayout?
     /// The findings in the order of the rules, at most `PayloadInspector.findingsMax`.
     public internal(set) var findings: [Finding] = []

@@ -1,9 +1,10 @@
 import Codes
 
-/// Compares one document with a shape while the scanner reads it, and builds nothing but the findings.
+/// Compares one JSON document with a Swift type (a `SchemaTable`) while the scanner reads it, and builds nothing but
+/// the findings.
 ///
 /// The check decides as a plain `JSONDecoder` does (Docs/APNs.md 4.4). It skips the contents of a value that is already
-/// wrong, or that the shape does not know.
+/// wrong, or that the type does not have.
 ///
 /// `top` is the innermost checked container only while `depth` is above 0, and `outer` then holds the `depth - 1`
 /// containers around it. While `passedOver` is set, everything is ignored until that container closes. There are at
@@ -92,7 +93,7 @@ struct SchemaCheck: JSONVisitor {
         }
     }
 
-    /// Prepares for the value of the field with index `found`, which is nil if the shape has no such field.
+    /// Prepares for the value of the field with index `found`, which is nil if the Swift type has no such field.
     @inline(__always)
     private mutating func enter(_ found: Int?, _ range: Range<Int>) {
         let node = top.node

@@ -2,12 +2,13 @@
 struct SchemaMaker {
     typealias Scope = SourceModule.Scope
 
-    /// The most shapes to derive for one activity type. Nested structs can otherwise expand exponentially.
+    /// The most shapes (`ValueType` values, nested ones included) to derive for one activity type. Nested structs can
+    /// otherwise expand exponentially.
     private static let shapesMax: Int = 4096
     private static let depthMax: Int = 24
     private static let argumentShapesMax: Int = 128
     private static let warningsMax: Int = 256
-    /// The effort charged for each derived shape, which is roughly the bytes that it takes in a schema file.
+    /// What each derived `ValueType` is charged against `effortMax`: roughly the bytes that it takes in a schema file.
     private static let shapeEffort: Int = 8
 
     let module: SourceModule
@@ -28,7 +29,7 @@ struct SchemaMaker {
         subject = ("", module.root.place)
     }
 
-    /// Whether `effortMax` was exceeded.
+    /// Whether the schemas have outgrown `effortMax`, the limit on their approximate size in bytes.
     var isExhausted: Bool { effortLeft < 0 }
 
     /// A schema for every type that conforms to `ActivityAttributes`; none if `effortMax` is exceeded.
@@ -86,7 +87,7 @@ struct SchemaMaker {
 
     // MARK: - Bounded descent
 
-    /// The shape of a type as it is spelled inside `scope`.
+    /// Returns the JSON shape of the type that `spelling` names inside `scope`; unchecked if it is too large or deep.
     mutating func shape(_ spelling: TypeSpelling, _ scope: Scope) -> ValueType {
         shapes += 1
         effortLeft -= Self.shapeEffort + scope.count

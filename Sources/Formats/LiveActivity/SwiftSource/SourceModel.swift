@@ -69,7 +69,8 @@ struct SourceType {
         case `extension`
         case `class`
         case `protocol`
-        /// A generic parameter with its argument.
+        /// A generic parameter, bound to its argument's `ValueType`. `cost` counts toward `SchemaMaker`'s limits at
+        /// each use.
         case parameter(ValueType, cost: (shapes: Int, effort: Int))
         /// Any other declaration, such as an actor, or the file or module that holds the top-level types.
         case other(String)
@@ -89,7 +90,8 @@ struct SourceType {
     var computed: [String: TypeSpelling] = [:]
     var hasFailableInitializer: Bool = false
     var hasRawValueInitializer: Bool = false
-    /// The types for which it declares `decode` or `decodeIfPresent`; `*` stands for a generic parameter.
+    /// The types for which this type or extension declares `decode` or `decodeIfPresent`; `*` stands for a generic
+    /// parameter.
     var decodeOverloads: [String] = []
     var properties: [SourceProperty] = []
     var cases: [SourceCase] = []
@@ -100,7 +102,7 @@ struct SourceType {
     /// For an extension, the path of the extended type, such as `["Match", "ContentState"]`.
     var extended: [String] = []
 
-    /// The effort that `SchemaMaker` charges for each use of the type: roughly the bytes of the names that it adds.
+    /// What `SchemaMaker` charges against its size limit for each use of this type: about the bytes of its names.
     var weight: Int {
         var sum = parents.count + types.count
         for property in properties { sum += 1 + property.name.utf8.count }

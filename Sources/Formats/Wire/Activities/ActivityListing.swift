@@ -47,8 +47,8 @@ package struct ActivityListing: Hashable, Sendable {
     /// The position at which the page begins.
     package var cursor: Cursor
     package var limit: Int
-    /// Set only in requests between nodes: a shard whose owner is asked for an `ActivityListPart` that covers all the
-    /// shards it owns. Nil in a client's request.
+    /// In a request between nodes, a shard that only serves to route the request to its owner. That node responds with
+    /// an `ActivityListPart` for all the shards that it owns. Nil in a client's request.
     package var partOf: UInt16?
 
     package init(prefix: String = "", status: Status? = nil, cursor: Cursor = Cursor(shard: 0), limit: Int = 100) {

@@ -40,7 +40,7 @@ public struct TimelineView: Hashable, Sendable {
 
     /// The ID of the event that carried the timeline.
     public let id: String
-    /// All its entries, the earliest first.
+    /// All the timeline's entries, the earliest first.
     public let entries: [Entry]
 
     /// The first entry that is still to come.

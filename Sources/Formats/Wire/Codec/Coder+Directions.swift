@@ -1,4 +1,4 @@
-/// The one-way reads and writes on which the two-way field methods are built.
+/// The methods that only read or only write. `field`, `bytes` and the others that do both are built on them.
 extension Coder {
     // MARK: Reading
 

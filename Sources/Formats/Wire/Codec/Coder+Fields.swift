@@ -1,4 +1,5 @@
-/// The two-way field methods. A reading coder fills in the `inout` argument, and a writing coder writes it.
+/// The methods that serve for both decoding and encoding. A reading coder fills in the `inout` argument, and a writing
+/// coder writes it.
 extension Coder {
     /// The size of the count in front of bytes or a list. A value too long for its prefix is cut when it is written.
     public enum Prefix: Sendable {

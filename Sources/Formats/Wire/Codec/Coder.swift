@@ -117,7 +117,7 @@ public struct Coder {
 
     @inlinable package var remaining: Int { end - position }
 
-    /// Steps over `count` bytes and returns their offset; nil if they lie beyond the end.
+    /// Steps over `count` bytes and returns their offset. Nil if they lie beyond the end, which makes decoding fail.
     @inlinable @inline(__always)
     mutating func advance(_ count: Int) -> Int? {
         let start = position

@@ -1,4 +1,4 @@
-/// Immutable bytes, of which one range may be borrowed from another array that they keep alive.
+/// Immutable bytes, of which one range may be borrowed from another array. That array is then kept alive.
 ///
 /// Two stored rows that contain the same long token then hold it in memory once. Readers see contiguous bytes either
 /// way. The value is as small as an array, and its heap allocation has a header of the same size as an array's.
@@ -34,7 +34,7 @@ public struct SplicedBytes: Hashable, Sendable {
         }
     }
 
-    /// The bytes, which are copied if they are spliced.
+    /// The bytes as an array. This makes a copy if some of them are borrowed.
     @inlinable public var array: [UInt8] {
         switch form {
         case .whole(let bytes): bytes
@@ -42,7 +42,7 @@ public struct SplicedBytes: Hashable, Sendable {
         }
     }
 
-    /// Calls `body` with the bytes. Spliced ones are first joined on the stack.
+    /// Calls `body` with the bytes. If some are borrowed, all are first copied into temporary memory.
     @inlinable public func withUnsafeBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         switch form {
         case .whole(let bytes): bytes.withUnsafeBytes(body)

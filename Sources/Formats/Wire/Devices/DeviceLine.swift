@@ -4,8 +4,8 @@ import Codes
 package struct DeviceLine: Hashable, Sendable {
     package struct Token: Hashable, Sendable {
         package var isStart: Bool
-        /// An APNs token's hexadecimal digits or, for Android, the `FCMToken.address`, which can start any attributes
-        /// type.
+        /// An APNs token's hexadecimal digits or, for Android, an `FCMToken.address`. An FCM token counts as a
+        /// push-to-start token for all attributes types.
         package var digits: [UInt8]
         package var attributesType: [UInt8] = []
     }

@@ -67,7 +67,7 @@ public struct DeviceList: Hashable, Sendable {
 public struct RemovedDevices: Hashable, Sendable {
     /// How many registered devices were affected.
     public let devices: Int
-    /// How many push-to-start and ordinary tokens they lost. Update tokens are not counted.
+    /// How many push-to-start and ordinary tokens were removed. Update tokens are not counted.
     public let tokens: Int
     /// Whether anything was removed, update tokens included.
     public package(set) var changed: Bool

@@ -24,7 +24,7 @@ public struct DeviceRequest: Hashable, Sendable {
     package var sequence: Int64
     package var app: String
     package var action: Action
-    /// The user and device to remove or list; either may be empty.
+    /// The user and device that the action selects, as for a removal, a listing or a card. Either may be empty.
     package var user: String
     package var device: String
     /// Whether the caller has the admin role. The node that authenticated the caller sets it, so that a node to which
@@ -33,7 +33,7 @@ public struct DeviceRequest: Hashable, Sendable {
     /// Whether an update skips a line whose token already belongs to another device, or whose device recently signed
     /// out. CSV imports set it.
     package var keepsOwners: Bool = false
-    /// The generation of the card whose update tokens are removed.
+    /// For `removeUpdateTokens`: the generation of the card whose tokens are removed; nil if the request gives none.
     package var generation: UInt16?
 
     package init(sequence: Int64 = 0, app: String, _ action: Action, user: String = "", device: String = "") {
@@ -206,7 +206,7 @@ extension DeviceRequest {
 }
 
 extension ProducerMessage {
-    /// How many lines of devices or update tokens the request carries.
+    /// How many NDJSON lines (devices, update tokens or imported records) the request carries.
     package var lineCount: Int {
         if case .devices(let request) = self { request.lines?.count ?? 0 } else { 0 }
     }

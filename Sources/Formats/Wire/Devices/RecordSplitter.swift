@@ -2,8 +2,8 @@ package import Codes
 import LiveActivity
 
 /// Cuts a stream of JSON objects into batches of one object per line. The stream may be NDJSON, a JSON array or
-/// pretty-printed objects. A broken record becomes a line that the node refuses. If it may have swallowed other
-/// records, or the array is not closed, reading stops there and `unread` says so.
+/// pretty-printed objects. A broken object becomes a line that the node refuses. If that line may have swallowed other
+/// objects, or the array is not closed, reading stops there and `unread` says so.
 package struct RecordSplitter: Sendable {
     package struct Batch: Sendable {
         package var lines: JSONLines = JSONLines()

@@ -3,9 +3,9 @@ package struct ReportedCard: Hashable, Sendable {
     /// What has become of a card. Raw values are on disk.
     package enum Status: UInt8, CaseIterable, Sendable {
         case running = 1
-        /// The user swiped it away.
+        /// The user swiped the card away.
         case dismissed
-        /// The app ended it on purpose.
+        /// The app ended the card on purpose.
         case closed
         /// iOS reports that the card has ended, whether by a push, by the app or at the eight-hour limit.
         case ended

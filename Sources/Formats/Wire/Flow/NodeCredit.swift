@@ -1,4 +1,4 @@
-/// The node's side of a session's flow control, which limits how many publishes may await a response.
+/// The node's side of a session's flow control. The *credit* is how many publishes may await a response at once.
 ///
 /// After the credit is lowered, up to `old credit - unanswered` publishes may arrive that were sent before the producer
 /// knew. That many are checked against the old credit, and then the new one applies. The `credit` message needs no

@@ -16,7 +16,7 @@ public struct Key: Hashable, Sendable {
     public enum Kind: UInt8, Sendable, CaseIterable {
         /// An APNs broadcast channel.
         case channel = 1
-        /// An activity, whose subscribers are tokens.
+        /// An activity, whose subscribers are tokens and any channel that was created for it.
         case activity = 2
 
         /// `channel` or `activity`.

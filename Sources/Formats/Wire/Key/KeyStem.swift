@@ -3,8 +3,8 @@ public struct KeyStem: Sendable {
     /// The six bytes that complete a stem to a `Key` with instance 1 and partition 0.
     static let firstInstance: [UInt8] = [0, 0, 0, 1, 0, 0]
 
-    /// The version, kind, app and name, as `Key` lays them out. After `share`, this is a row's array, and the row's
-    /// value follows them.
+    /// The version, kind, app and name, as `Key` lays them out. After `share`, this is the array of a stored row
+    /// (`RowContent`), in which the row's value follows those bytes.
     private var storage: [UInt8]
 
     /// Copies the stem of a key.
@@ -22,7 +22,7 @@ public struct KeyStem: Sendable {
     /// The name without its app, in UTF-8.
     public var ownNameBytes: ArraySlice<UInt8> { storage[nameStart..<count] }
 
-    /// Whether the key is that of an instance of this name.
+    /// Whether `key` belongs to this channel or activity, whatever its instance.
     public func begins(_ key: Key) -> Bool { key.nameBytes.withUnsafeBytes(equals) }
 
     /// Saves memory by using the row's array as this stem's storage. Does nothing unless the row's key equals this

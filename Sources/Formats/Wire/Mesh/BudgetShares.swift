@@ -18,8 +18,8 @@ public struct BudgetShare: Hashable, Sendable {
 /// The part of a lease request that reports which shares of the apps' `cluster_per_second` limits the node holds and
 /// wants.
 public struct BudgetDemand: Hashable, Sendable {
-    /// The number of the lease request whose granted shares the node now uses. It never returns to those of an earlier
-    /// one.
+    /// The number of the lease request whose granted shares the node now uses. The node ignores grants for earlier
+    /// ones.
     public var appliedRequest: UInt64
     /// The shares that the node now uses; empty if the lease that granted them has expired.
     public var held: [BudgetShare]

@@ -1,4 +1,4 @@
-/// Everything that travels on the control plane. All of it may be lost and is repeated by its sender.
+/// A message between the nodes' control ports. Any of them may be lost, so the sender repeats those that must arrive.
 public enum ControlMessage: Hashable, Sendable {
     /// A message about which nodes are alive.
     case membership(MembershipMessage)

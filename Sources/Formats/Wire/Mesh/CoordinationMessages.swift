@@ -1,10 +1,11 @@
-/// The messages between members and the coordinator.
+/// The control messages about leases, shard ownership, data directories, channels and tokens. Most go to or come from
+/// the coordinator.
 public enum CoordinationMessage: Hashable, Sendable {
     /// The cluster's bootstrap configuration, in response to a join from a node that belongs to no cluster yet.
     case bootstrapConfig(BootstrapConfiguration)
     /// Asks to renew the sender's lease; the response echoes `request`. The member describes itself so that the
-    /// coordinator can enrol it. `wallMilliseconds` is its wall clock, and `isProven` says whether it has held a lease
-    /// with this clock.
+    /// coordinator can enrol it. `wallMilliseconds` is the member's wall clock. `isProven` says whether the member has
+    /// been granted a lease since it started and since that clock last jumped or was refused.
     case leaseRequest(
         request: UInt64, Member, wallMilliseconds: Int64, isProven: Bool, demand: BudgetDemand = BudgetDemand())
     /// Grants a lease for `milliseconds` from when the request was sent. It is valid once the member has applied the
@@ -18,16 +19,17 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// released for a handoff.
     case progress(Progress)
     /// The coordinator tells an owner to release these shards for another replica to own. It is repeated until the
-    /// owner reports `released`. Entries with a past epoch are ignored.
+    /// owner reports `released`. Entries whose epoch belongs to an earlier owner are ignored.
     case handoff(term: UInt64, [Progress.ShardEpoch])
     /// The coordinator tells an owner that waits for missing replicas that an operator has accepted their loss. The
-    /// owner starts these shards with the data that it could read. It is repeated until then; past epochs are ignored.
+    /// owner then serves these shards with the data that it could read. The message is repeated until it does. Entries
+    /// whose epoch belongs to an earlier owner are ignored.
     case acceptLoss(term: UInt64, [Progress.ShardEpoch])
-    /// To the coordinator: the sender owns these shards at these epochs, but is waiting to read their replicas. It is
-    /// repeated.
+    /// To the coordinator: the sender was assigned these shards, but cannot serve them until it has read their
+    /// replicas. The message is repeated.
     case waiting([Progress.ShardEpoch])
-    /// Tells the previous owner, if alive, that the sender now serves these shards at these epochs, so that it can
-    /// release the next ones. It is sent once; if it is lost, the previous owner continues after a short wait.
+    /// Tells the previous owner, if alive, that the sender now serves these shards, so that the previous owner can hand
+    /// off more. The message is sent once; if it is lost, the previous owner continues after a short wait.
     case served([Progress.ShardEpoch])
     /// A node that starts with an existing data directory asks what the receiver's log records about that directory.
     case directoryAsked
@@ -48,15 +50,16 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// To the owner of the device registry: APNs refused the device token `address`. `kind` is a raw
     /// `Destination.Kind`. `fault` is a raw `TokenFault`, or 0 if the token is dead.
     case tokenRefused(kind: UInt8, app: String, address: [UInt8], fault: UInt8)
-    /// To the owner of the device registry: APNs accepted a push to the device token `address`, so the token is still
-    /// in use although it was registered long ago.
+    /// To the owner of the device registry: APNs accepted a push to the device token `address`, which was quarantined
+    /// or registered long ago. The registry then keeps the token as valid.
     case tokenUsed(kind: UInt8, app: String, address: [UInt8])
 
     /// Longest token in bytes.
     public static let addressBytesMax = 1024
 }
 
-/// What a node knows of its own data directory. Raw values are on the wire: never renumber.
+/// Whether a node's own data directory is known to be its newest, as the node reports in `directoryKnown`. Raw values
+/// are on the wire: never renumber.
 public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
     /// The directory is the newest one of this node that the cluster has seen.
     case confirmed = 1
@@ -65,8 +68,7 @@ public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
     /// The node was started with `--restored`: an operator has declared that all nodes' directories come from backups.
     /// Restored nodes do not reject each other's directories as old.
     case restored = 3
-    /// The node has kept using a directory that is older than the one in the requester's log, so the two nodes'
-    /// histories differ.
+    /// The responding node runs on a directory that the requester knows to be an old copy, so their histories differ.
     case diverged = 4
 }
 
@@ -86,9 +88,10 @@ public enum LeaseRefusal: UInt8, Hashable, Sendable, CaseIterable {
 public struct Progress: Hashable, Sendable {
     /// Shards that the sender owns and serves, with the epoch.
     public var active: [ShardEpoch]
-    /// For shards that the sender owns, the replicas and learners that have caught up with it.
+    /// For shards that the sender owns, the replicas and learners (nodes that are becoming replicas) that have caught
+    /// up with it.
     public var synced: [ShardMember]
-    /// Shards that the sender has released, and for which it has nothing in flight any more.
+    /// Shards that the sender has stopped serving for a handoff, and for which it has nothing in flight any more.
     public var released: [ShardEpoch]
 
     /// Makes a report.
@@ -98,7 +101,7 @@ public struct Progress: Hashable, Sendable {
         self.released = released
     }
 
-    /// A shard at an epoch.
+    /// A shard with its epoch, the number that identifies one period of ownership.
     public struct ShardEpoch: Hashable, Sendable {
         /// 0…4095 for keys, or `Shard.registry` (4096), the extra shard that holds the device registry.
         public var shard: UInt16
@@ -116,7 +119,7 @@ public struct Progress: Hashable, Sendable {
     public struct ShardMember: Hashable, Sendable {
         /// The shard.
         public var shard: UInt16
-        /// The owner's epoch.
+        /// The shard's epoch, which increases whenever the shard gets a new owner.
         public var epoch: UInt64
         /// The member that is in sync.
         public var member: NodeID

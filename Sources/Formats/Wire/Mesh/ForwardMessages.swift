@@ -1,7 +1,7 @@
 /// A producer's or admin's request on its way to the node that can handle it. The sender has authenticated the caller,
 /// checked its permissions and inspected the payload.
 public struct Forward: Hashable, Sendable {
-    /// The sender's ID for the request, which the response and the receipts echo.
+    /// The forwarding node's ID for the request, which the response and the receipts echo.
     public var request: UInt64
     /// How many nodes have forwarded the request so far, which the gateway limits. The special value 128 asks the
     /// receiver to relay the request, because the sender cannot reach the responsible node.
@@ -54,7 +54,7 @@ public struct Forwarded: Hashable, Sendable {
     }
 }
 
-/// Everything that travels on the data plane.
+/// A message between the nodes' data ports, which carry replication and forwarded requests.
 public enum DataMessage: Hashable, Sendable {
     /// Replication and catch-up.
     case replication(ReplicationMessage)

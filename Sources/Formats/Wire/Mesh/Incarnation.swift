@@ -7,7 +7,7 @@ public struct Incarnation: Hashable, Comparable, Sendable {
     /// Identifies one run of the node's process. It increases with every start, and is on disk before the node sends
     /// its first message.
     public var generation: UInt64
-    /// Grows each time the node refutes a suspicion.
+    /// Grows whenever the node must override earlier gossip about itself, as when a peer suspects that it is dead.
     public var counter: UInt32
 
     /// Makes an incarnation.

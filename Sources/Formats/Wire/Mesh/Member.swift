@@ -30,7 +30,7 @@ public struct Member: Hashable, Sendable {
 
     /// The node's ID.
     public var id: NodeID
-    /// The node's current run and refutation count.
+    /// Which run of the node this describes, and how often that run has refuted a suspicion that it is dead.
     public var incarnation: Incarnation
     /// The node's name in the configuration and in its certificate.
     public var name: String {
@@ -54,7 +54,7 @@ public struct Member: Hashable, Sendable {
         get { shared.texts.data }
         set { texts.data = newValue }
     }
-    /// The endpoint for producers, which `goaway` and status reports name.
+    /// The node's ZeroMQ endpoint for producers, as `goaway` messages and status reports list it.
     public var producers: String {
         get { shared.texts.producers }
         set { texts.producers = newValue }
@@ -70,7 +70,8 @@ public struct Member: Hashable, Sendable {
     /// The node cannot replicate its changes, because its peers' data ports do not respond. Others should own its
     /// shards.
     public var isStranded = false
-    /// The node was told that another process has its name, and has not been enrolled since. Only `join` carries this.
+    /// Whether a peer refused this member within the last 30 s because another process has its name, and the member has
+    /// found no living peer since. Only `join` carries this.
     public var isDuplicate = false
     /// A counter that the node increases while it runs, and stores in its data directory. If the node later starts from
     /// a directory with a lower value than the cluster's log records, that directory is an outdated copy.

@@ -9,7 +9,7 @@ public struct Gossip: Hashable, Sendable {
     public var stateIndex: UInt64
     /// The sender's clock, in milliseconds since 1970.
     public var wallMilliseconds: Int64
-    /// The sender's local health score, from 0 (healthy) to 8.
+    /// How much the sender blames itself for unanswered probes, from 0 (healthy) to 8. It lengthens its probe timeouts.
     public var health: UInt8
 
     /// Makes gossip.
@@ -71,7 +71,7 @@ public enum RefusalReason: UInt8, Hashable, Sendable, CaseIterable {
     case nameTaken = 3
     /// The coordinator removed this node for good.
     case removed = 4
-    /// The mesh protocol's major version differs.
+    /// The mesh protocol's major version differs. This release never sends it.
     case otherVersion = 5
     /// Another live process is running as this node, with the same data directory or a copy of it.
     case running = 6

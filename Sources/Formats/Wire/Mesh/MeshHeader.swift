@@ -8,7 +8,7 @@ public struct MeshHeader: Hashable, Sendable {
     /// 0.2 cannot read.
     public static let previousMinor: UInt8 = 1
 
-    /// Minor version of the sender.
+    /// The minor version of the mesh protocol in which this frame is written.
     public var minor: UInt8
     /// The cluster's identity; all zero from a node that belongs to none yet.
     public var cluster: NodeID

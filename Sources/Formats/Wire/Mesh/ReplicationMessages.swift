@@ -1,8 +1,9 @@
-/// Identifies a change to a shard by the epoch of the owner that made it and that owner's count within the epoch.
+/// Identifies a change to a shard by its *epoch*, which increases whenever the shard gets a new owner, and by its
+/// number within that epoch.
 public struct ShardVersion: Hashable, Comparable, Sendable {
     /// The shard's ownership epoch in which the change was made, from 1. It is 0 only in `zero`.
     public var epoch: UInt64
-    /// The change's number within its epoch, from 1. Change 1 only opens the epoch, and writes no rows.
+    /// The change's number within its epoch, from 1. Change 1 has no rows, and only marks where a new owner took over.
     public var count: UInt64
 
     /// The version before all changes.
@@ -24,7 +25,7 @@ public struct ShardVersion: Hashable, Comparable, Sendable {
 public struct ShardRow: Hashable, Sendable {
     /// The version of the change that wrote the row. In a `copies` message, it equals the version of the row's section.
     public var version: ShardVersion
-    /// Its kind, key and value.
+    /// The row's kind, key and value.
     public var content: RowContent
 
     /// Makes a row.
@@ -42,21 +43,22 @@ public struct ShardRow: Hashable, Sendable {
 /// The messages between the replicas of shards, on the data plane. One sender's messages arrive in order but may be
 /// lost. A replica notices a gap by its *watermark*, the version of the last change that it has.
 public enum ReplicationMessage: Hashable, Sendable {
-    /// The changes in one of the owner's batches that concern the receiver. `stream` numbers these messages
-    /// consecutively, per sender run and receiver.
+    /// The changes that the sender has just made to those of its shards that the receiver replicates. `stream` numbers
+    /// these messages consecutively, per sender run and receiver.
     case copies(stream: UInt64, sections: [ReplicationSection])
     /// The response to `copies`: the messages numbered up to `stream` are on disk, except for the `refused` sections.
     case copied(stream: UInt64, refused: [SectionRefusal])
-    /// A new owner asks a replica to refuse changes from earlier epochs.
+    /// A new owner asks a replica to promise that it will refuse changes from the shard's earlier owners.
     case promise([PromiseRequest])
-    /// The responses to `promise`, which are sent once the promises are durable.
+    /// The responses to `promise`. A replica sends them once it has stored on disk that it will refuse earlier owners.
     case promised([PromiseResponse])
     /// Rows of a shard, for a replica that is behind or a new owner that has asked for them. If `isWhole` is set, the
     /// receiver drops every row that is in none of the pieces.
     case rows(RowsPiece)
     /// Acknowledges a `RowsPiece`. After the last piece, it confirms that the rows up to version `to` are on disk.
     case rowsTaken(shard: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion)
-    /// Requests missing rows: a replica or learner asks the owner, or a new owner asks a replica that is ahead.
+    /// Requests missing rows: a replica or learner (a node that is becoming a replica) asks the owner, or a new owner
+    /// asks a replica that is ahead.
     case rowsWanted([RowsRequest])
     /// The row counts and hashes of whole shards, which replicas compare to detect that their data differs.
     case digests([ShardDigest])
@@ -100,7 +102,8 @@ public struct SectionRefusal: Hashable, Sendable {
     public var shard: UInt16
     /// The latest version that the refusing replica has.
     public var watermark: ShardVersion
-    /// The highest epoch that the replica has promised to an owner. It refuses changes from earlier epochs.
+    /// The epoch of the newest owner that the replica has accepted (see `PromiseRequest`). The replica refuses changes
+    /// from earlier epochs.
     public var promised: UInt64
 
     /// Makes a refusal.
@@ -111,7 +114,8 @@ public struct SectionRefusal: Hashable, Sendable {
     }
 }
 
-/// A new owner asks a replica to promise that it will refuse changes from earlier epochs.
+/// A shard's new owner asks a replica to promise that it will refuse changes from earlier owners, whose epochs are
+/// lower.
 public struct PromiseRequest: Hashable, Sendable {
     /// The shard that the sender now owns.
     public var shard: UInt16
@@ -127,13 +131,15 @@ public struct PromiseRequest: Hashable, Sendable {
 
 /// A replica's response to a `PromiseRequest`.
 public struct PromiseResponse: Hashable, Sendable {
-    /// The shard for which the promise was requested.
+    /// The shard that the `PromiseRequest` named.
     public var shard: UInt16
-    /// The promised epoch. If it is higher than the requested epoch, the request is refused.
+    /// The epoch below which the replica now refuses changes. If it is above `PromiseRequest.epoch`, the shard has an
+    /// even newer owner, and the request is refused.
     public var epoch: UInt64
     /// The latest version that the replica has.
     public var watermark: ShardVersion
-    /// Whether the replica's data is usable; false for a learner that was never synced.
+    /// Whether the replica has every change up to `watermark`. False if it was never synced, has only part of a
+    /// transfer, or found its stored data corrupt.
     public var isValid: Bool
 
     /// Makes a response.
@@ -149,7 +155,7 @@ public struct PromiseResponse: Hashable, Sendable {
 public struct RowsRequest: Hashable, Sendable {
     /// The shard whose rows are wanted.
     public var shard: UInt16
-    /// The shard's epoch as the requester knows it, whether it is a replica, a learner or the new owner.
+    /// The shard's current epoch (its period of ownership), as far as the requester knows.
     public var epoch: UInt64
     /// The version of the last change that the requester has. It needs the rows after that.
     public var watermark: ShardVersion
@@ -169,14 +175,14 @@ public struct RowsPiece: Hashable, Sendable {
 
     /// The shard that the rows belong to.
     public var shard: UInt16
-    /// The sender's epoch.
+    /// The shard's current epoch (its period of ownership), as far as the sender knows.
     public var epoch: UInt64
     /// The version of the last change that the receiver had before the transfer (its watermark).
     public var from: ShardVersion
     /// The version up to which the receiver has all changes once it has stored the last piece.
     public var to: ShardVersion
-    /// The last version from earlier epochs that the current owner took over. A replica with a higher version from an
-    /// earlier epoch has changes that are not part of the shard's history.
+    /// The last change by earlier owners that the current owner took over. A replica with a later change by one of them
+    /// has data that is not part of the shard's history.
     public var base: ShardVersion
     /// Whether the transfer has all rows of the shard, rather than only those changed after `from`.
     public var isWhole: Bool

@@ -1,7 +1,7 @@
 /// The kind, key and value of a shard's row.
 ///
-/// The key and the value are stored in one array. The shard's table holds it, and the owner's keys, records and tokens
-/// point into it instead of keeping copies (Docs/Decisions/0017).
+/// The key and the value are stored in one array. The shard's table holds that array, and the owner's in-memory state
+/// of activities, events and tokens points into it instead of keeping copies (Docs/Decisions/0017).
 public struct RowContent: Hashable, Sendable {
     /// The key, followed by the value.
     public let storage: SplicedBytes

@@ -6,7 +6,7 @@ import Codes
 /// The frames are the tag, the batch's header, and then each item's header, followed by its payloads if it is a
 /// `publish`.
 public struct Batch: Hashable, Sendable {
-    /// One request of a batch, or why it cannot be read.
+    /// One request of a batch, or the fault if it cannot be decoded.
     public typealias Item = Result<ProducerMessage, WireFault>
 
     /// The batch's own sequence number, which is used only in the `nack` for a batch that cannot be read.

@@ -1,4 +1,5 @@
-/// `node-status`: an admin asks a node for a JSON document about itself. The response is `node-status`.
+/// `node-status`: a reader or admin asks a node for a JSON document, such as its status or an event's trace. The
+/// response is `node-status`.
 public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "node-status"
 
@@ -19,8 +20,8 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         /// previous page ended, or 0.
         case names(holding: String, after: Int64)
         /// The details of a channel or activity, and what its devices showed `at` a time in milliseconds since 1970.
-        /// Its owner responds, whichever node is asked. The document lists one page of the subscribers whose user or
-        /// device contains the text `holding`; `after` is where the previous page ended.
+        /// The owner of its shard responds, whichever node is asked. The document lists one page of the subscribers
+        /// whose user or device contains the text `holding`; `after` is where the previous page ended.
         case name(Target, at: Int64? = nil, holding: String = "", after: Int64 = 0)
         /// What is known of a token, a user or a device.
         case phone(String)

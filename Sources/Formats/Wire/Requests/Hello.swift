@@ -6,7 +6,7 @@ public struct Hello: Hashable, Sendable, HeaderCoded {
     public var sequence: Int64
     /// What the client calls itself, for logs: name and version.
     public var client: String
-    /// Extensions the client understands; unknown ones are ignored.
+    /// The optional protocol features that the client supports. A node ignores those that it does not know.
     public var capabilities: [String]
 
     /// Makes the message.

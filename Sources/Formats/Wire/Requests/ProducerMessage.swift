@@ -28,7 +28,7 @@ public enum ProducerMessage: Hashable, Sendable {
     case bye(sequence: Int64)
     /// Reader or admin: asks for a document, such as the node's status, its shards or an event's trace.
     case nodeStatus(DocumentQuery)
-    /// Admin: accepts the loss of the data in stuck shards' missing replicas.
+    /// Admin: resumes shards that are waiting for missing replicas, and accepts the loss of those replicas' data.
     case recover(ShardRecovery)
     /// Admin: removes a member that will never return.
     case remove(MemberRemoval)

@@ -1,6 +1,6 @@
 public import LiveActivity
 
-/// `publish`: an event for a channel or an activity. Frame 2 is the APNs payload, untouched but for its timestamp.
+/// `publish`: an event for a channel or an activity. Frame 2 is the APNs payload, in which Carillon sets the timestamp.
 public struct Publish: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "publish"
 
@@ -14,7 +14,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var id: EventID
     /// The expected `aps.event`, which is checked against the payload; nil skips the check.
     public var event: EventKind?
-    /// Keeps later updates from replacing the event until it is sent or expires, and lets it use the reserved budget.
+    /// Keeps later updates from replacing the event until it is sent or expires, and lets it use the part of the budget
+    /// that plain updates cannot.
     public var important: Bool
     /// The `apns-priority`, 5 or 10. Nil lets the node choose by the kind of event.
     public var priority: UInt8?

@@ -8,7 +8,8 @@ public enum Right: Hashable, Sendable, CaseIterable {
     case look
     /// To publish, register and query, and to create and delete channels.
     case publish
-    /// To make cluster-wide decisions about lost data, members, and channels that have no name.
+    /// To accept data loss, remove or drain nodes, reload settings, export and import, and adopt or repair APNs
+    /// channels.
     case administer
 }
 

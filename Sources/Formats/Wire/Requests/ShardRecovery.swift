@@ -1,5 +1,5 @@
-/// `shard-recover`: an admin accepts the loss of the data in stuck shards' missing replicas. The response is a
-/// `node-status` document that lists the affected shards.
+/// `shard-recover`: an admin resumes *stuck* shards, which are waiting for missing replicas, and accepts the loss of
+/// those replicas' data. The response is a `node-status` document that lists the affected shards.
 public struct ShardRecovery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "shard-recover"
 

@@ -43,8 +43,9 @@ public struct TimelineEntry: Hashable, Sendable {
 extension TimelineEntry {
     private static let aheadMillisecondsMax: Int64 = 366 * 24 * 3_600_000
 
-    /// Returns a fault for the first implausible time or premature end. Past times are allowed, because a retry may
-    /// arrive after its first entry is due.
+    /// Returns a fault if an entry's time is implausible, or is not after both `notBefore` and the previous entry, or
+    /// if an end is not last. Otherwise nil. Past times are allowed, because a retry may arrive after its first entry
+    /// is due.
     package static func orderFault(in entries: [TimelineEntry], notBefore: Int64?, now: Int64) -> Fault? {
         for (index, entry) in entries.enumerated() {
             func fault(_ detail: String) -> Fault { Fault(.badField, detail, at: path(index, "at_ms")) }

@@ -1,4 +1,4 @@
-/// `ack`: the event is accepted and stored on `copies` disks. It or a newer event for its key will reach APNs.
+/// `ack`: the event is accepted and stored on `copies` disks. Whether it was sent is reported later, as its `Outcome`.
 public struct Ack: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "ack"
 
@@ -6,10 +6,11 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
     public var sequence: Int64
     /// The instance of the activity or channel in which the event was stored.
     public var instance: UInt32
-    /// The ownership epoch of the key's shard. The pair (`epoch`, `version`) increases with each event of the key.
+    /// The epoch of the key's shard, which grows with each new owner. The pair (`epoch`, `version`) increases with each
+    /// event of the key.
     public var epoch: Int64
-    /// The event's number, to be compared together with `epoch`. In a `repeated` ack, the pair can be higher than it
-    /// was originally, so do not order events by it then.
+    /// The event's number, to be compared together with `epoch`. If `repeated` is set, the pair can be higher than in
+    /// the event's first ack, so do not order events by it then.
     public var version: Int64
     /// The number of replicas that have written the event.
     public var copies: Int

@@ -12,13 +12,14 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     public var state: String
     /// The kind of the newest event (`start`, `update` or `end`); empty before the first.
     public var event: String
-    /// How many tokens follow the instance, quarantined ones not counted.
+    /// How many update tokens the instance has, without the quarantined ones, which APNs refuses.
     public var tokenCount: UInt32
-    /// The activity's update tokens, including quarantined ones: at most 100.
+    /// The activity's update tokens, including the quarantined ones, which APNs refuses: at most 100.
     public var tokens: [TokenView]
     /// The state of the activity's start on each targeted device: at most 100.
     public var starts: [StartView]
-    /// The counts of all starts; nil if the latest instance has had none, or if the node runs release 0.2.
+    /// How many devices have reached each step of being started. Nil if the latest instance has had no start, or if the
+    /// responding node runs release 0.2.
     public var funnel: FunnelView?
     /// How many starts are not due yet.
     public var scheduledCount: Int = 0
@@ -91,11 +92,13 @@ public struct TokenView: Hashable, Sendable {
     public var registeredAtMilliseconds: Int64
     /// The token has not yet been sent the state that was due when it registered.
     public var isBehind: Bool
-    /// Why nothing is sent to it: `wrong-environment` or `wrong-topic`; empty when it is in use.
+    /// Why APNs refuses the token: `wrong-environment`, `wrong-topic`, `environment-unavailable` or `dead`. Empty while
+    /// the token is in use.
     public var quarantine: String
     /// The APNs environment that the token was registered with, if any.
     public var environment: TokenEnvironment?
-    /// Whether it is an FCM token. Its kind is then `update` for a card, and `start` for the device.
+    /// Whether this is an FCM token. `kind` is then `update` if the entry stands for one card, and `start` if it stands
+    /// for the device.
     public var isAndroid: Bool = false
 
     /// Makes a view.

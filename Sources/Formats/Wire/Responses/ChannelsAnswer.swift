@@ -28,7 +28,7 @@ public struct ChannelDescription: Hashable, Sendable {
     public var channelID: String
     /// What APNs keeps for offline devices; meaningless for an `unknown` channel.
     public var storage: StoragePolicy
-    /// Why it failed, or what an operator should know of it; empty otherwise.
+    /// Why the channel is in the state `failed`, or another note for an operator; empty if there is none.
     public var reason: String
     /// The deprecated fields `instance` and `created_at_ms`. Nodes of 0.1 sent these two constants for every channel.
     var legacyInstance: UInt32 = 1
@@ -85,7 +85,7 @@ public struct ChannelsAnswer: Hashable, Sendable, HeaderCoded {
     /// Whether more channels follow this page.
     public var more: Bool
     /// For `reconcile`: how many create requests APNs has left unanswered since the coordinator started. Up to that
-    /// many of the unknown channels may be ours.
+    /// many of the channels in the state `unknown` may have been created by this cluster.
     public var unansweredCreates: Int
 
     /// Makes the message.

@@ -4,15 +4,16 @@ public struct EventReport: Hashable, Sendable {
     public struct Counts: Hashable, Sendable {
         /// How many channels or tokens the event was addressed to.
         public var destinations: UInt32 = 0
-        /// How many destinations APNs accepted the push for.
+        /// How many destinations APNs or FCM accepted the push for.
         public var reached: UInt32 = 0
         /// How many destinations did not get the event because a newer one replaced it.
         public var superseded: UInt32 = 0
         /// How many destinations did not get the event because it expired first.
         public var expired: UInt32 = 0
-        /// How many destinations APNs refused the push for.
+        /// How many destinations APNs or FCM refused the push for.
         public var failed: UInt32 = 0
-        /// How many destinations turned out to be dead tokens or channels.
+        /// How many destinations were dead, had been unregistered, or were quarantined (set aside because APNs refuses
+        /// them).
         public var gone: UInt32 = 0
         /// How many destinations may or may not have got the push, because the response was lost.
         public var unknown: UInt32 = 0
@@ -33,7 +34,7 @@ public struct EventReport: Hashable, Sendable {
     public var reason: String
     /// When the outcome was reached, in milliseconds since 1970; 0 if that is unknown.
     public var atMilliseconds: Int64
-    /// The results for its channel or tokens.
+    /// How many of the event's destinations (its channel or tokens) had each result.
     public var counts: Counts
     /// Whether the key's former owner had already sent a push for the event that may have reached APNs. It is
     /// meaningful only if `isMoved`.

@@ -14,7 +14,8 @@ extension GatewayMessage {
 
     private static let movedEnding = ArraySlice("\"\(EventReport.movedReason)\"}".utf8)
 
-    /// Whether the frames answer request `sequence` and are neither a receipt nor a session message.
+    /// Whether the frames answer request `sequence` and are neither a receipt nor a message about the session itself,
+    /// such as `ready` or `pong`.
     public static func isAnswer(_ frames: [[UInt8]], to sequence: Int64) -> Bool {
         guard let purpose = purpose(frames), purpose.sequence == sequence else { return false }
         // A peer must not pass off receipts, or messages about the caller's session, as responses.

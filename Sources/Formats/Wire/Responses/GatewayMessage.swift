@@ -16,7 +16,7 @@ public enum GatewayMessage: Hashable, Sendable {
     case state(RecordState)
     /// The response to `status`: the outcome of an event.
     case outcome(sequence: Int64, EventReport)
-    /// A token was added or removed.
+    /// The response to `register`, `unregister` and `forget`.
     case registered(Registered)
     /// An activity's subscribers and starts.
     case activity(ActivityReport)
@@ -28,9 +28,9 @@ public enum GatewayMessage: Hashable, Sendable {
     case goAway(GoAway)
     /// The response to `bye`: the session is closed, and all earlier requests have been answered.
     case bye(sequence: Int64)
-    /// The document that was asked for, a JSON object in frame 2.
+    /// The response to `node-status` and to admin commands such as `reload`: a JSON object in frame 2.
     case nodeStatus(sequence: Int64, document: [UInt8])
-    /// The response to a request about devices, a JSON object in frame 2.
+    /// The response to a `DeviceRequest`, in frame 2: a JSON object or, for an export, an `ExportPage`.
     case devices(sequence: Int64, document: [UInt8])
 
     /// The sequence number of the request that this responds to; nil for an unsolicited message.

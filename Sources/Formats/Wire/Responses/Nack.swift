@@ -1,6 +1,6 @@
 public import Codes
 
-/// `nack`: the request was not carried out, and why.
+/// `nack`: the request failed, and why. With the code `no-answer`, it may still have been carried out.
 public struct Nack: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "nack"
 

@@ -1,6 +1,6 @@
 import LiveActivity
 
-/// The current placement of shards, compared with the coordinator's plan.
+/// How the shards are spread over the nodes now, compared with the target toward which the coordinator is moving them.
 package struct PlacementReport: Hashable, Sendable {
     package struct Node: Hashable, Sendable {
         package let name: String
@@ -9,7 +9,8 @@ package struct PlacementReport: Hashable, Sendable {
         package var isDrained: Bool = false
         package var weight: UInt16 = 0
         package var owned: Int = 0
-        /// How many shard replicas the node holds, including replaced ones that a new owner may still have to read.
+        /// How many shard replicas the node holds, including those that have moved elsewhere but that a shard's new
+        /// owner may still have to read.
         package var replicas: Int = 0
         package var targetOwned: Int = 0
         package var targetReplicas: Int = 0
@@ -32,7 +33,7 @@ package struct PlacementReport: Hashable, Sendable {
     package var shardsRemaining: Int = 0
     package var replicaMoves: Int = 0
     package var ownerMoves: Int = 0
-    /// Why moves are held up, or why the plan is only provisional.
+    /// Messages that say why shard moves are held up, or why the target placement is only provisional.
     package var obstacles: [String] = []
     package var nodes: [Node] = []
 

@@ -16,7 +16,7 @@ public struct Ready: Hashable, Sendable, HeaderCoded {
     public var role: String
     /// How many publishes may be unanswered, 0…65535.
     public var credit: Int
-    /// Extensions the node understands.
+    /// The optional protocol features that the node supports, such as `timelines`.
     public var capabilities: [String]
 
     /// Makes the message.

@@ -11,7 +11,8 @@ public struct RecordState: Hashable, Sendable, HeaderCoded {
     public var key: Key
     /// The ID of the event.
     public var id: EventID
-    /// The ownership epoch of the key's shard. The pair (`epoch`, `version`) increases with each event of the key.
+    /// The epoch of the key's shard, which grows with each new owner. The pair (`epoch`, `version`) increases with each
+    /// event of the key.
     public var epoch: Int64
     /// The event's number, which increases with each event of the key. Compare it together with `epoch`.
     public var version: Int64

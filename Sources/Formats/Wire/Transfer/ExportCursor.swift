@@ -13,8 +13,9 @@ package struct ExportCursor: Hashable, Sendable {
         /// The sort key of the item, such as a channel or activity, at which the export continues. Earlier items are
         /// done.
         package var item: [UInt8] = []
-        /// The shard's ownership epoch when this position was recorded. In another epoch, `item` is exported again from
-        /// its beginning. A cursor that is addressed to a particular replica holds routing flags here instead.
+        /// The shard's epoch when this position was recorded. If the shard has changed owner since, `item` is exported
+        /// again from its beginning. If the cursor is addressed to one replica instead of the owner, this holds that
+        /// replica's index and some flags.
         package var epoch: UInt64 = 0
         /// The instance that `item` had when its export began.
         package var instance: UInt32 = 0

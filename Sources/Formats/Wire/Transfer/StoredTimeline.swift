@@ -11,7 +11,7 @@ package struct StoredTimeline: LineCoded, Hashable, Sendable {
         case skipped
         /// The entry was not published, because it fell due before a restore, a recovery or an import.
         case missed
-        /// Neither the entry nor its key had a state that may be sent.
+        /// The entry was not published, because neither it nor its key had a content state that could be sent.
         case noState
         /// The entry was not published, because its producer had lost the right to publish to the key.
         case notAllowed

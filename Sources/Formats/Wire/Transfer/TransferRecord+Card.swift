@@ -27,7 +27,8 @@ extension TransferRecord {
 }
 
 extension TransferRecord.Card {
-    /// Whether a card has been withdrawn (and may return), restarted, or ended by a producer since it was started.
+    /// What has happened to a card since its start. `withdrawn` means that it is gone from the phone or must be
+    /// removed, but may be started again. The `endedFor` cases are ends by a producer.
     package enum Fate: String, CaseIterable, Sendable {
         case unchanged = ""
         case withdrawn, restarted
@@ -35,7 +36,7 @@ extension TransferRecord.Card {
         case endedForUser = "ended-for-user"
     }
 
-    /// The extra state of a card that was muted, repeated, restarted or withdrawn.
+    /// The extra state of a card that was muted, started more than once, or removed from its phone (see `Fate`).
     package struct Control: LineCoded, Hashable, Sendable {
         package var isMuted: Bool = false
         package var floor: UInt16 = 0

@@ -3,7 +3,8 @@ extension TransferRecord {
     /// activity, and of each partition.
     package struct Split: LineCoded, Hashable, Sendable {
         package static let partitionsMax: Int = 30
-        /// The most entries of `residents` that fit into a line.
+        /// The most entries of `residents` that fit into a line. Each is the hash of a device or token that stays with
+        /// the activity instead of moving to a partition.
         package static let residentsMax: Int = 30_000
 
         package var key: Key = LineCoder.blankKey

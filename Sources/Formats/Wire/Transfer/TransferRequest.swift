@@ -4,7 +4,7 @@ import LiveActivity
 package enum TransferRequest: Hashable, Sendable {
     case export(ExportCursor)
     /// A batch of records to import. It goes to the owner of the first record's shard, which applies all the records
-    /// that belong to its own shards.
+    /// whose shards it owns.
     case restore(JSONLines, ImportOptions)
 
     init(_ header: inout HeaderReader, _ frames: [[UInt8]], sequence: Int64) throws(WireFault) {
@@ -75,8 +75,8 @@ package struct ImportResult: Hashable, Sendable {
     package var remaining: [Int] = []
     package var plans: [ImportedPlan] = []
 
-    /// The number of `plans` at which a node stops applying lines and lists the rest in `remaining`, so that the
-    /// response stays within its size limit.
+    /// The number of `plans` (scheduled items that were revived or dropped) at which a node stops applying lines and
+    /// lists the rest in `remaining`, so that the response stays within its size limit.
     package static let plansMax: Int = 2_000
 
     package init() {}

@@ -1,4 +1,4 @@
-/// The mesh encoding of promises, row transfers and digests.
+/// The mesh encoding of the messages with which a new owner takes over a shard, and replicas catch up and compare data.
 extension PromiseRequest: MeshCoded {
     static var blank: Self { Self(shard: 0, epoch: 0) }
 

@@ -7,7 +7,7 @@ extension Forward {
     /// Longest frame in bytes.
     public static let frameBytesMax = ProducerProtocol.documentBytesMax
 
-    /// Returns a blank request for the decoder to fill in. The caller chooses the case of `content` from the
+    /// Returns a blank `Forward` for the decoder to fill in. The caller chooses the case of `content` from the
     /// `MeshKind`, because the message's body does not encode it.
     static func blank(_ content: Content, part: UInt16? = nil) -> Self {
         var blank: Self = Self(request: 0, hops: 0, user: [], session: 0, content: content)

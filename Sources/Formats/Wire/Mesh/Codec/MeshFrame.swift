@@ -81,7 +81,8 @@ public enum MeshFrame {
         return try MeshHeader.read(bytes, as: spoken)
     }
 
-    /// Reads one message; nil when its kind is unknown or of the other plane.
+    /// Reads one message; nil if its kind is unknown, or is not one of `Message`'s, such as a data message in a control
+    /// frame.
     private static func next<Message: MeshMessage>(
         _: Message.Type, _ coder: inout Coder
     ) throws(WireFault) -> Message? {

@@ -1,4 +1,4 @@
-/// Dispatches the coding of a plane's messages to the message family that their kind belongs to.
+/// Reads or writes a control message by passing it to the membership, consensus or coordination message that it wraps.
 extension ControlMessage: MeshMessage {
     var kind: MeshKind {
         switch self {

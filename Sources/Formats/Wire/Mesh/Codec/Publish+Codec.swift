@@ -4,7 +4,8 @@ public import LiveActivity
 extension Publish {
     static var blank: Self { Self(target: .blank, id: .blank, payload: []) }
 
-    /// Reads or writes the event together with its inspection, because their fields are interleaved in the frame.
+    /// Reads or writes the event together with its `Inspection` (the linter's results), because their fields are
+    /// interleaved in the frame.
     mutating func code(_ coder: inout Coder, with inspection: inout Inspection) {
         coder.field(&sequence)
         target.code(&coder)
