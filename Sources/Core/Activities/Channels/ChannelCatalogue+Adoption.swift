@@ -3,8 +3,8 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Adopts a channel that already exists at APNs under a new name. APNs is only asked to confirm the channel, and none
-/// is created.
+/// Gives a name in Carillon to a channel that already exists at APNs. APNs is only asked to confirm the channel, and
+/// none is created.
 extension ChannelCatalogue {
     struct AdoptionRequest: Hashable {
         var origin: UInt64

@@ -9,9 +9,9 @@ extension ChannelCatalogue {
     /// How long after a channel's last check its `suspicions` and `vainReplacements` are reset, in milliseconds.
     private static let trustMilliseconds: Int64 = 600_000
 
-    /// How long APNs must keep reporting a channel missing, first for a push and then to the management API, before it
-    /// is replaced, in milliseconds. Devices subscribe to a new channel only when their apps tell them to, so it pays
-    /// to wait out a brief fault at APNs.
+    /// How long APNs' management API must keep reporting a channel missing before the channel is replaced, in
+    /// milliseconds. Devices subscribe to a new channel only when their apps tell them to, so it pays to wait out a
+    /// brief fault at APNs.
     static let missedMilliseconds: Int64 = 10_000
 
     /// The back-off before replacing a channel whose last replacement went missing too, in milliseconds.

@@ -95,7 +95,7 @@ extension ChannelCatalogue {
         take(key, id, policy, now)
     }
 
-    /// Makes a former channel the name's current one.
+    /// Makes the APNs channel `id`, usually a former one of the name `key`, that name's current channel.
     func take(_ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
         guard var entry = entries[key] else { return }
         let current = entry.channelID

@@ -5,13 +5,14 @@ import Wire
 
 /// Keeps callers from getting a channel ID of an app's previous environment or bundle ID.
 ///
-/// When the configured scope differs from the stored one, IDs are withheld until APNs has listed the app's channels.
-/// No name changes before that, so a mistyped setting that APNs rejects costs no channel.
+/// When the configured `ChannelScope` (environment and bundle ID) differs from the stored one, IDs are withheld until
+/// APNs has listed the app's channels. No name changes before that, so a mistyped setting that APNs rejects costs no
+/// channel.
 extension ChannelCatalogue {
-    /// A pending comparison of an app's channels with those that APNs has in the configured scope.
+    /// A pending comparison of an app's channels with those that APNs has for its configured environment and bundle ID.
     struct ScopeCheck {
-        /// Whether the configured scope differs from a stored one, in which case the app's channel IDs are withheld.
-        /// False if no scope is stored, as in data from release 0.2.
+        /// Whether the app's environment or bundle ID differs from the stored one, in which case its channel IDs are
+        /// withheld. False if none is stored, as in data from release 0.2.
         var hasChanged: Bool
         /// When to ask APNs for the app's channels, in milliseconds since boot.
         var dueAt: Int64 = .min
@@ -24,7 +25,8 @@ extension ChannelCatalogue {
 
     private static let deferredMax: Int = 10_000
 
-    /// Compares an app's configured scope with the stored one, and schedules a check if its IDs may be invalid.
+    /// Compares an app's configured environment and bundle ID with the stored ones, and schedules a check at APNs if
+    /// its channel IDs may be invalid.
     func reviewScope(app: UInt16) {
         guard let scope = settings.channelScopes[app], storedScopes[app] != scope.row, scopeChecks[app] == nil else {
             return

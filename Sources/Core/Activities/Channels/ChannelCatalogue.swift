@@ -16,7 +16,8 @@ package import Wire
 ///   the caller gets it. The next coordinator can thus resume every pending name from the stored rows.
 /// - An app's creates and deletes run concurrently, up to a limit, but a name has at most one in flight.
 /// - Every other operation (`Step`) runs alone within its app, because it compares APNs' state with the catalogue.
-/// - Every request to APNs has a new intent number, so a late response cannot match another operation.
+/// - Every request to APNs has a new serial number (its *intent* number), so a late response cannot match another
+///   operation.
 /// - `names` has exactly the keys of `entries`, and `made` counts them by producer.
 package final class ChannelCatalogue {
     /// An action for the caller to perform. Every effect other than a write must wait until the earlier writes are
@@ -56,7 +57,7 @@ package final class ChannelCatalogue {
     struct Line: Hashable {
         /// Names whose channels are to be made or deleted.
         var queue = ChannelQueue()
-        /// Names with a create or delete in flight, by intent number.
+        /// Names with a create or delete in flight, by the serial number of that request to APNs.
         var underWay: [UInt64: Key] = [:]
         /// Names whose channels APNs reported unknown during a send, and when to check them, in milliseconds since
         /// boot.
@@ -109,8 +110,8 @@ package final class ChannelCatalogue {
     /// The effects that `takeEffects` has not returned yet.
     var effects: [Effect] = []
 
-    /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Continuing from it keeps
-    /// late responses from matching new operations.
+    /// `lastIntent` is the serial number of the last request to APNs by an earlier catalogue of this process.
+    /// Continuing from it keeps late responses from matching new operations.
     package init(settings: OwnerSettings, lastIntent: UInt64 = 0) {
         self.settings = settings
         self.lastIntent = lastIntent

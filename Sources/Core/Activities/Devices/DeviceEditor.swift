@@ -65,7 +65,8 @@ final class DeviceEditor {
 
         if let evicted { registry.removeProfile(of: evicted) }
         for holder in holders { release(holder, to: update) }
-        // Tokens that move with a merged record, without being named in the update, keep their times and faults.
+        // Tokens that move here from the phone's previous name, without being named in the update, keep their times and
+        // faults.
         let changesTokens = replace(
             own.tokens, with: wanted.filter { token in !carried.contains { $0.destination == token.destination } },
             for: update, by: caller)

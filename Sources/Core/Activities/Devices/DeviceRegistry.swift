@@ -17,7 +17,8 @@ package import Wire
 /// - A token's `refusal` and `isDisputed` are never stored, so they are known only to the node that set them.
 /// - `tableVersion` grows whenever the table is replaced, which invalidates all slots.
 package final class DeviceRegistry {
-    /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
+    /// The pauses before a device token is tried again after its first, its second and any later refusal, in
+    /// milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
     /// How far the clocks of two owners may differ.
     private static let skewMilliseconds: Int64 = 4_000
@@ -27,7 +28,7 @@ package final class DeviceRegistry {
     package private(set) var table = DeviceTable()
     package private(set) var signOuts: SignOuts = SignOuts()
     package private(set) var erasures: Erasures = Erasures()
-    /// The epoch in which this node last became the owner of the device registry.
+    /// The `Adoption.epoch` with which this node last became the owner of the device registry.
     private(set) var adoptedEpoch: UInt64 = 0
     /// The size of the registry rows written in this turn, in bytes.
     package private(set) var bytesInTurn: Int = 0
@@ -199,8 +200,8 @@ package final class DeviceRegistry {
         mark(destination, fault)
     }
 
-    /// Records that APNs accepted a push for a device token. This renews the token like a registration and clears any
-    /// fault.
+    /// Records that APNs accepted a push for a device token. This clears any fault, and refreshes the token's
+    /// registration time if that is old. With `mayWait`, a mere refresh is queued.
     package func noteUse(of destination: Destination, mayWait: Bool = true) {
         guard let token = table.token(destination), needsRenewal(token) else { return }
         if mayWait, token.fault == nil { return renewals.add(destination) }
@@ -249,7 +250,7 @@ package final class DeviceRegistry {
 
     /// Whether a refused device token is due to be tried with the next real push, provided that `StartTrials` allows
     /// it. It is due once after its row was loaded, since settings may have changed; at once if most other tokens were
-    /// refused too; and otherwise after growing pauses.
+    /// refused too; and otherwise after growing pauses, unless it is dead.
     package func isWorthATrial(_ token: DeviceToken) -> Bool {
         guard let refusal = token.refusal, !refusal.isMassRefused else { return true }
         if token.isOfOtherProject, let change = context.projectChangedAt[token.destination.app],

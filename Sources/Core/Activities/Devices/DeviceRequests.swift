@@ -38,8 +38,8 @@ package final class DeviceRequests {
     private var waitingDevices: Int = 0
     /// How far the first waiting request has come with its batch: the index of the next update, and the results so far.
     private var progress: (next: Int, created: Int, refused: [DeviceRefusal]) = (0, 0, [])
-    /// The registry's `adoptedEpoch` when `progress` was made. If that has changed, the rows written for the batch so
-    /// far may have been lost.
+    /// The registry's `adoptedEpoch` when `progress` was made. If that has changed, this node has lost and regained the
+    /// registry, so the rows written for the batch so far may have been lost.
     private var progressEpoch: UInt64 = 0
     private var servedInTurn: Int = 0
 

@@ -10,7 +10,8 @@ import CarillonPrimitives
 import CarillonRows
 package import Wire
 
-/// What the node may read and set in the lower layers. Each member is documented in the part that it forwards to.
+/// What the node may read and set in the lower layers. Each member is documented at the declaration that it forwards
+/// to.
 extension OwnerCore {
     // MARK: OwnerContext
 

@@ -8,7 +8,8 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Admits a request about a device of a split activity only to the part that serves the device.
+/// Lets a request about a device of a split activity through only at the *part* that serves the device: a partition, or
+/// the activity itself.
 ///
 /// A misdirected request is told to retry, by which time its gateway should know the right part.
 final class PartRequests {

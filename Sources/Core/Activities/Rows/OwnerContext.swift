@@ -3,7 +3,7 @@ package import CarillonCoreTypes
 package import CarillonPrimitives
 package import Wire
 
-/// The state that all parts of an owner share: the settings, the time, the node's condition, and the destinations of
+/// The state that all layers of `OwnerCore` share: the settings, the time, the node's condition, and the buffers for
 /// rows and effects.
 package final class OwnerContext {
     package let shards: OwnedShards
@@ -40,8 +40,8 @@ package final class OwnerContext {
     /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.
     package private(set) var rights: (any CallerRights)?
     package private(set) var rightsSince: Int64 = .min
-    /// Records accepted before this time (milliseconds since 1970) come from a backup. They are not sent again, because
-    /// devices may show newer ones.
+    /// After an operator has declared a restore with `--restored`, events accepted before this time (milliseconds since
+    /// 1970) count as coming from the backup. They are not sent again, because devices may show newer ones.
     package var retiresBefore = Int64.min
 
     package init(settings: OwnerSettings, shardSeed: (UInt64, UInt64)) {

@@ -13,9 +13,10 @@ package struct ActivityResponse: Hashable, Sendable {
     package var event: EventKind?
     /// How many tokens subscribe to the newest instance.
     package var tokenCount: Int
-    /// The quarantined tokens, the tokens of the devices in `starts`, and the subscribers of the newest instance.
+    /// The quarantined tokens, the tokens of the devices in `starts`, and the newest instance's update tokens, in that
+    /// order and at most `entriesMax` in all.
     package var tokens: [ActivityToken]
-    /// The state of the activity's start on each device, oldest first.
+    /// The state of the activity's start on each of its last `entriesMax` devices, oldest first.
     package var starts: [ActivityStart]
     /// How many devices the newest instance's starts have reached, step by step. Nil if it has had no start.
     package var funnel: StartFunnel?

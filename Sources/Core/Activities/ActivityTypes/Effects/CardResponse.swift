@@ -1,4 +1,4 @@
-/// The response to a `CardInput`.
+/// The response to a `CardInput` or a `ScheduleInput`.
 package enum CardResponse: Hashable, Sendable {
     /// The payload and timestamp of an activity's newest update or end, returned to a card that may have missed it.
     package struct State: Hashable, Sendable {

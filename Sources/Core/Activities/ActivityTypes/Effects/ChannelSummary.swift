@@ -7,7 +7,8 @@ package struct ChannelSummary: Hashable, Sendable {
     package var channelID: [UInt8]?
     package var policy: StoragePolicy
     package var state: ChannelState
-    /// How many times APNs has lost this name's channel, so that a new one was created.
+    /// How many times APNs has lost this name's channel, so that a new one was created. 0 while one of the lost
+    /// channels is back and gets the events too.
     package var replacements: UInt32
     /// Whether APNs has refused a push because it does not know the channel, and the coordinator has yet to confirm the
     /// loss with APNs' channel management API.

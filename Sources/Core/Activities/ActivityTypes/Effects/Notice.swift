@@ -2,7 +2,7 @@ package import CarillonPrimitives
 package import Codes
 package import Wire
 
-/// Something that happened in an owner or the channel catalogue and should be logged. Only `feedback`, which is not
+/// Something that happened in an owner or in the `ChannelCatalogue` and should be logged. Only `feedback`, which is not
 /// logged, may hold a token.
 package enum Notice: Hashable, Sendable {
     /// An event for the backend's webhooks. Emitted only if `OwnerSettings.emitsFeedback` is set.
@@ -15,8 +15,8 @@ package enum Notice: Hashable, Sendable {
     case plansLost(count: Int)
     /// A channel was created at APNs.
     case channelCreated(app: UInt16)
-    /// After a create got no response, APNs listed a channel that no name uses, and the name took it. This happens only
-    /// for `OwnerSettings.exclusiveApps`.
+    /// A request to create a channel got no response. APNs then listed one unused channel, which was taken to be the
+    /// requested one. This happens only for `OwnerSettings.exclusiveApps`.
     case channelAdopted(app: UInt16)
     /// APNs' response to a request to create a channel was lost, so APNs may now have a channel that no name uses.
     case channelMayBeLeft(app: UInt16)
@@ -39,7 +39,8 @@ package enum Notice: Hashable, Sendable {
     case tokenQuarantined(
         app: UInt16, fault: TokenFault, reason: String, isInOtherEnvironment: Bool = false,
         provider: PushProvider = .apns)
-    /// APNs reports as dead most of the tokens that it used to accept. The tokens are kept in case APNs is wrong.
+    /// APNs has just refused so many of the app's tokens at once that a fault at APNs is likely. The tokens are kept in
+    /// case APNs is wrong.
     case tokensDied(app: UInt16)
     /// APNs accepted a token that it had refused, so other refused tokens are tried too.
     case tokensRevived(app: UInt16)

@@ -14,8 +14,8 @@ package enum OwnerEffect: Hashable, Sendable {
     indirect case receipt(Receipt)
     /// Pass the push to the lanes of these tokens and channels. Its `EventRecord` is already committed.
     indirect case offer(PushItem, [Destination])
-    /// Remove from the lanes all pushes of the keys that have these tickets (see `Tickets`). Later reports on those
-    /// pushes are ignored.
+    /// Remove from the lanes all pushes of these keys, given by their `Tickets` (the numbers by which lanes know them).
+    /// Later reports on those pushes are ignored.
     case withdraw(tickets: [UInt64])
     /// Tell the coordinator's catalogue that APNs reports this key's channel as missing.
     case channelLost(Key)
@@ -30,7 +30,7 @@ package enum OwnerEffect: Hashable, Sendable {
     /// as dead.
     case deviceTokenRefused(Destination, TokenFault?)
     /// Tell the owner of the device registry that APNs accepted a push for an old or quarantined device token, so that
-    /// it renews the token.
+    /// it refreshes the token's registration time and clears its fault.
     case deviceTokenUsed(Destination)
     /// Give an encoded `PartitionMessage` or `StoppedCards` to the owner of a shard; best effort.
     case partitionMessage([UInt8], shard: UInt16, isRelayed: Bool)

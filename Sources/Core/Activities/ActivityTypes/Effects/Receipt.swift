@@ -38,7 +38,8 @@ package struct Receipt: Hashable, Sendable {
     package var key: Key
     /// The caller's event ID.
     package var eventID: [UInt8]
-    /// The outcome, with its reason. `accepted` means that the key has moved to another node with the event unsettled.
+    /// The outcome, with its reason. `accepted` means that this node gave up the key's shard before a final outcome was
+    /// committed.
     package var outcome: EventOutcome
     /// The outcomes of the individual destinations, from which `outcome` is derived.
     package var tally: Tally

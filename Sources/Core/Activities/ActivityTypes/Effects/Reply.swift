@@ -37,8 +37,8 @@ package enum Reply: Hashable, Sendable {
     indirect case compared(ChannelComparison)
     /// The progress of rebalancing.
     indirect case placement(PlacementReport)
-    /// The stuck shards for which the operator's acceptance of data loss takes effect. Any other shards in the request
-    /// were not stuck.
+    /// The shards whose data loss the operator has accepted. Requested shards that were not stuck (see `StuckShard`)
+    /// are left out.
     case lossAccepted([StuckShard])
     /// The node with this name is about to be removed from the cluster.
     case memberRemoved(name: String)
@@ -48,7 +48,7 @@ package enum Reply: Hashable, Sendable {
 package struct Acknowledgement: Hashable, Sendable {
     /// The caller's event ID.
     package var eventID: [UInt8]
-    /// The version that the event has now.
+    /// The event's latest version. An event gets a new one whenever its timestamp is renewed.
     package var version: Version
     /// The hash of the event's key (`TraceID.key`), for tracing. 0 if the event is a repeat or is not traced.
     package var keyHash: UInt64 = 0

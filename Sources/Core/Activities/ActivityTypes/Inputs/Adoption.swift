@@ -4,18 +4,18 @@ package import Wire
 package struct Adoption: Sendable {
     /// 0…4095 for keys, or `Shard.registry` (4096), the extra shard that holds the device registry.
     package var shard: UInt16
-    /// The ownership epoch, which is part of every new version of the shard's keys.
+    /// The shard's epoch, a number that rises with each change of owner. New events get it as their `Version.epoch`.
     package var epoch: UInt64
     /// How many replicas of the shard store an acknowledged event.
     package var replicaCount: Int
     /// The shard's rows in any order, without deleted rows and without the tokens that `ShardLoader.readAhead` has
     /// already loaded.
     package var rows: [RowContent]
-    /// Whether this node took the shard over from another node. Settled states of the last minute are then resent
-    /// without their alerts, because that node may have sent an older state after them.
+    /// Whether another node owned the shard before; false if this node has only restarted. Settled states of the last
+    /// minute are then resent without their alerts, because the former owner may have sent an older state after them.
     package var isReassertion: Bool
-    /// Whether the shard may have lost its latest writes. Devices may show those lost states, so the surviving records
-    /// are not sent again, unless they are not due yet.
+    /// Whether an operator has accepted that the shard may have lost its latest writes. Devices may show those lost
+    /// states, so the surviving records are not sent again, unless they are not due yet.
     package var isPartial: Bool
     /// Only for the device registry: whether this node keeps the `DeviceTable` that it already has in memory. `rows`
     /// then holds only corrections to it, which may include deletions.

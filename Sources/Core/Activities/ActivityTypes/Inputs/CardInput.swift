@@ -3,7 +3,8 @@ package import Wire
 /// A request about the cards of one device or user, for the owner of their activity.
 package struct CardInput: Hashable, Sendable {
     package enum Operation: Hashable, Sendable {
-        /// Replaces the card quietly, even one that was dismissed or ended. A phone cannot undo a producer's `end`.
+        /// Starts a new card without an alert, in place of one that is running, dismissed or ended. If a producer has
+        /// ended the card, a restart from the phone itself has no effect.
         case restart
         /// Removes the card, and starts no other until a restart.
         case end

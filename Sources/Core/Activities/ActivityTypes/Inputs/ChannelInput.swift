@@ -22,7 +22,7 @@ package enum ChannelInput: Sendable {
     case discard(origin: UInt64, app: UInt16, channelID: [UInt8])
     /// An operator gives a name one of its former channels back, by Apple's ID.
     case restore(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8])
-    /// APNs' response to the `ChannelCatalogue.Effect.manage` that had this intent number.
+    /// APNs' response to a request from `ChannelCatalogue.Effect.manage`. `intent` is that request's serial number.
     case answered(intent: UInt64, response: ChannelAnswer)
     /// An owner reports that APNs refused a push because this key's channel does not exist.
     case lost(Key)

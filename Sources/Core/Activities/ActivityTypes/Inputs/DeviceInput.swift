@@ -30,8 +30,8 @@ package struct DeviceInput: Hashable, Sendable {
     /// The topic prefixes that the producer may use. `DeviceUpdate.topics` replaces only topics that begin with one of
     /// them.
     package var topicScope: [[UInt8]] = [[]]
-    /// Whether to skip an update if another device has one of its tokens, or if its device recently signed out. Imports
-    /// set this, because their file may be outdated.
+    /// Whether to skip an update if another device has one of its tokens, or if its device recently signed out. The CSV
+    /// import sets this, because its file may be outdated.
     package var keepsOwners: Bool = false
 
     package init(origin: UInt64, _ operation: Operation) { (self.origin, self.operation) = (origin, operation) }

@@ -42,7 +42,7 @@ package enum OwnerInput: Sendable {
     /// Asks for this node's contribution to a page of the activity list. Only activities whose names begin with a
     /// prefix in `scope` are listed.
     indirect case listActivities(origin: UInt64, app: UInt16, ActivityListing, scope: [[UInt8]])
-    /// A request that the gateway has directed to one part of a split activity.
+    /// A request that the gateway has directed to one part of a split activity: a partition, or the activity itself.
     indirect case forPart(OwnerInput)
     /// An encoded `PartitionMessage`, or an encoded `StoppedCards` for the owner of the device registry.
     case partitionMessage([UInt8])

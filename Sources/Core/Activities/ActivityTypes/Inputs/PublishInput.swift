@@ -60,11 +60,12 @@ package struct PublishInput: Hashable, Sendable {
     /// The entries that replace the key's timeline; nil keeps the current timeline. The gateway has already checked
     /// them. An end carries no entries.
     package var timeline: [TimelineEntry]?
-    /// For a partition: when its activity accepted the event, in milliseconds since 1970.
+    /// When a split activity accepted the event, in milliseconds since 1970. Set only in the copy for a partition.
     package var acceptedAtMilliseconds: Int64?
     /// The most keys that the producer may have created on this node.
     package var keysMax = Int.max
-    /// The most start records that this node may keep for the keys that the producer has created.
+    /// The most start records (one for each device of an activity) that this node may keep for the keys that the
+    /// producer has created. Those of topic starts do not count.
     package var startsMax = Int.max
 
     /// Makes an event. A nil `priority` is chosen by `DefaultPriority`.

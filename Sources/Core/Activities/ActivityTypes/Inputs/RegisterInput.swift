@@ -7,8 +7,9 @@ package struct RegisterInput: Hashable, Sendable {
     package var origin: UInt64
     /// The activity.
     package var key: Key
-    /// The instance that the token belongs to; nil means the newest. If the newest has ended, the next one is allowed
-    /// too, so that tokens can register before its first event.
+    /// The instance that the token belongs to; nil means the newest, unless the token is already registered for
+    /// another. If the newest has ended, the next one is allowed too, so that tokens can register before its first
+    /// event.
     package var instance: UInt32?
     /// The generation of the card; nil if the app did not report it.
     package var generation: UInt16?

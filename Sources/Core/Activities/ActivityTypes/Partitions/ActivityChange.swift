@@ -14,7 +14,7 @@ package struct ActivityChange: Hashable, Sendable {
         case revocation
     }
 
-    /// The change's position in the activity's log: the epoch of its shard, and a sequence number.
+    /// The change's position in the activity's `ChangeLog`, which orders the changes that are sent to its partitions.
     package var position: Version = Version(epoch: 0, sequence: 0)
     package private(set) var kind: Kind = .event
     /// The encoded `EventRecord` of an `event` or `repair`; empty for the other kinds.

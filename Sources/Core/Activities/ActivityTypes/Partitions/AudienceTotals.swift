@@ -30,7 +30,7 @@ package struct AudienceTotals: Hashable, Sendable {
     /// `channelID`.
     package var funnel: StartFunnel = StartFunnel()
     package var hasLostChannel: Bool = false
-    /// For how many seconds devices have lacked the newest state; nil if they do not. `delay` and `deferral` say why.
+    /// For how many seconds devices have lacked the newest state; nil if they have it. `delay` and `deferral` say why.
     package var unsentSeconds: Int64?
     package var delay: Delay = .response
     package var deferral: String = ""

@@ -40,8 +40,8 @@ package struct EventResult: Hashable, Sendable {
         (self.standing, self.outcome, self.tally) = (standing, outcome, tally)
     }
 
-    /// Combines the results of all parts, by the same rules that combine the results of one key's subscribers. The
-    /// outcome is final once that of every `active` part is.
+    /// Combines the results of a split activity and all its partitions, by the same rules that combine the results of
+    /// one key's subscribers. The outcome is final once that of every `active` part is.
     package init(sumOf parts: [EventResult]) {
         let active: [EventResult] = parts.filter { $0.standing == .active }
         self.init(active.isEmpty ? .idle : .active)

@@ -8,8 +8,8 @@ package struct PartitionMessage: Hashable, Sendable {
         /// How the activity is split, which is needed to create the partition. Set only if the partition may not exist
         /// yet.
         package var split: AudienceSplit?
-        /// The position in the activity's log just before `changes`. A partition that is further behind skips ahead to
-        /// it, and never gets the changes in between.
+        /// The position in the activity's `ChangeLog` just before `changes`. A partition that is further behind skips
+        /// ahead to it, and never gets the changes in between.
         package var base: Version = .zero
         /// The next changes that the partition may lack, in order.
         package var changes: [ActivityChange] = []
@@ -29,7 +29,7 @@ package struct PartitionMessage: Hashable, Sendable {
 
     /// A partition's progress, counts and event results. It is sent to the activity once all of that is committed.
     package struct Report: Hashable, Sendable {
-        /// The log position of the last `ActivityChange` that the partition has applied; nil if the partition does not
+        /// The `position` of the last `ActivityChange` that the partition has applied; nil if the partition does not
         /// exist.
         package var position: Version?
         /// The partition's newest instance; 0 until it has had an event.

@@ -55,7 +55,8 @@ extension StoredTimeline {
     }
 
     /// Moves all due entries from `pending` to `past`. Returns the last of them if it is to be published; the others
-    /// are skipped. `newest` is the key's newest record, or nil if its state must not be sent.
+    /// are skipped. An entry without a state of its own takes that of `newest`, the key's newest record. Pass nil if
+    /// that state must not be sent.
     package mutating func takeDue(now: Int64, newest: EventRecord?, kind: RequestKind) -> Due? {
         let due: ArraySlice<TimelineEntry> = pending.prefix { $0.atMilliseconds <= now }
         guard let entry = due.last else { return nil }

@@ -1,6 +1,6 @@
 /// Orders the states of a key: first by the epoch of the owner that assigned the version, then by sequence.
 package struct Version: Hashable, Sendable, Comparable {
-    /// Ownership epoch of the key's shard, from 1.
+    /// The epoch of the key's shard when the version was assigned. It starts at 1, and rises with each change of owner.
     package var epoch: UInt64
     /// The number of this version within its key. It starts at 1, and keeps rising across instances.
     package var sequence: UInt64

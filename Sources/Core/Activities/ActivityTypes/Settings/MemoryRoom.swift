@@ -16,7 +16,7 @@ package struct MemoryRoom: Hashable, Sendable {
     package var refusal: Fault? { bytes > 0 ? nil : Fault(.memoryLimit) }
 
     /// The fault with which to refuse a topic start for this many devices; nil if it fits. The check is made in
-    /// advance, because the devices' records are added only after the ack.
+    /// advance, because the memory for each device is allocated only after the ack.
     package func refusal(ofStartFor devices: Int) -> Fault? {
         guard bytes > 0, devices > bytes / Self.topicStartBytes else { return refusal }
         let needed: Int = (devices * Self.topicStartBytes) >> 20

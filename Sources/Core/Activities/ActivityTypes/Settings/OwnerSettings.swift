@@ -25,7 +25,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var lateStartMilliseconds: Int64 = 15 * 60_000
     /// The policy of each app whose cards are identified, and perhaps renewed, by app index.
     package var cardPolicies: [UInt16: CardPolicy] = [:]
-    /// Most start records of topic audiences on this node; a further topic start is refused.
+    /// The most start records (one for each device of an activity) that topic starts may have on this node. A further
+    /// topic start is refused.
     package var topicStartsMax: Int = 20_000_000
     /// The most devices whose start is tracked for one activity. Further devices are not started, and their dismissals
     /// are not recorded.
@@ -40,8 +41,9 @@ package struct OwnerSettings: Hashable, Sendable {
     package var pendingRepliesMax = 65_536
     /// Most waiting replies of one shard, so that a shard without quorum leaves room for the others.
     package var pendingRepliesPerShardMax = 8_192
-    /// How many effects may wait for stuck shards (those that have stopped committing) without counting against
-    /// `pendingRepliesMax` and `pendingOffersMax`. Further ones do count, so that memory stays bounded.
+    /// How many `OwnerEffect`s, such as replies and offers, may wait for stuck shards (those that have stopped
+    /// committing) without counting against `pendingRepliesMax` and `pendingOffersMax`. Further ones do count, so that
+    /// memory stays bounded.
     package var stuckEffectsMax = 262_144
     /// The allowance for offers that wait for a commit. No key is released while the number of effects that wait for a
     /// commit is at least this plus `pendingRepliesMax`.
@@ -52,14 +54,15 @@ package struct OwnerSettings: Hashable, Sendable {
     /// A turn stops releasing keys once the released ones have this many subscribers in all. `releasesPerTurn` is not
     /// enough, because the partitions of a large audience become due together.
     package var subscribersPerTurn: Int = 4_096
-    /// Most receipts in one turn for the unsettled events of shards that move to another node; the others are lost.
+    /// Most receipts in one turn for the unsettled events of shards that this node gives up; the others are lost.
     package var lastReceiptsPerTurn = 4_096
     /// Most channels of one app: 100 below what APNs allows, so that an operator can still act.
     package var channelsPerAppMax = 9_900
     /// Most channels of one app that are being made or deleted at a time.
     package var channelsUnderWayMax = 8
-    /// The apps whose channels at APNs all belong to this cluster. If the response to a create is lost, such an app
-    /// takes over an unassigned channel at APNs instead of creating another. Other apps never do.
+    /// The apps whose channels at APNs all belong to this cluster. If the response to a create is lost and APNs then
+    /// lists exactly one unknown channel, the coordinator uses that one instead of creating another. It never does so
+    /// for other apps.
     package var exclusiveApps: Set<UInt16> = []
     /// Most callers waiting for one channel operation; further ones are refused as overloaded.
     package var channelWaitersMax = 64
@@ -86,7 +89,7 @@ package struct OwnerSettings: Hashable, Sendable {
     package var overloadRetryMilliseconds: Int64 = 1_000
     /// Shortest and longest pause before an unavailable channel operation is tried again, in milliseconds.
     package var channelRetryMilliseconds: ClosedRange<Int64> = 1_000...60_000
-    /// After a failover, records sent within this many milliseconds are sent again.
+    /// When a shard comes from another node, states that were sent within this many milliseconds are sent again.
     package var reassertMilliseconds: Int64 = 60_000
     /// For each app, a checksum (`appChecksum`) of the settings that decide whether APNs accepts its tokens. When it
     /// changes, refused tokens are tried again.
@@ -96,7 +99,7 @@ package struct OwnerSettings: Hashable, Sendable {
     /// The Firebase project of each app in `androidApps`. When it changes, tokens that FCM refused as belonging to
     /// another project are tried again.
     package var firebaseProjects: [UInt16: String] = [:]
-    /// The apps that can send to a second APNs environment.
+    /// For each app that can also send to a second APNs environment, whether that one is sandbox or production.
     package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// For each app, the bundle ID and APNs environment in which its channel IDs are valid.
     package var channelScopes: [UInt16: ChannelScope] = [:]

@@ -18,7 +18,7 @@ package enum Delay: Hashable, Sendable {
     case replicas
     /// The key's shard is moving to another node.
     case move
-    /// The lanes have no room for more pushes.
+    /// The lanes (the queues in the APNs and FCM threads) have no room for more pushes.
     case lanes
     /// APNs cannot be reached, or has asked for a later retry.
     case apns

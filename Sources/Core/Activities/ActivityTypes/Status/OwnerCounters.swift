@@ -10,11 +10,11 @@ package struct OwnerCounters: Hashable, Sendable {
     package var refused: UInt64 = 0
     /// Requests refused as `overloaded`, because a limit was reached. They are also counted in `refused`.
     package var overloaded: UInt64 = 0
-    /// Events replaced by a newer one before they left the core.
+    /// Events replaced by a newer one before they were released to the lanes.
     package var conflated: UInt64 = 0
-    /// Records that `Admission` has released.
+    /// How often `Admission` has let a key send, whether a new event or one that only some subscribers lacked.
     package var released: UInt64 = 0
-    /// Releases whose offers had to wait for a commit.
+    /// Offers of updates and ends that had to wait for a commit. Subscribers that get the same push count as one.
     package var pinned: UInt64 = 0
     /// Destinations offered to lanes.
     package var offered: UInt64 = 0
@@ -24,15 +24,15 @@ package struct OwnerCounters: Hashable, Sendable {
     package var reports: UInt64 = 0
     /// Reports from lanes that matched no event in flight.
     package var reportsUnmatched: UInt64 = 0
-    /// Unsettled events whose delivery was no longer tracked, because their key had too many in flight.
+    /// Events whose delivery was no longer tracked, because their key had too many unsettled ones.
     package var followingDropped: UInt64 = 0
     /// Receipts that were dropped when shards moved away, because they exceeded `OwnerSettings.lastReceiptsPerTurn`.
     package var receiptsLost: UInt64 = 0
-    /// Tokens removed because APNs said that they are dead.
+    /// Tokens taken out of use because APNs or FCM said that they are dead.
     package var tokensGone: UInt64 = 0
-    /// Tokens removed after 410 `Unregistered`; part of `tokensGone`.
+    /// Tokens taken out of use after 410 `Unregistered`; part of `tokensGone`.
     package var tokensUnregistered: UInt64 = 0
-    /// Tokens removed after 410 `ExpiredToken`; part of `tokensGone`.
+    /// Tokens taken out of use after 410 `ExpiredToken`; part of `tokensGone`.
     package var tokensExpired: UInt64 = 0
     /// Tokens put into quarantine because they belong to the other environment or are invalid.
     package var tokensWrongEnvironment: UInt64 = 0
@@ -54,13 +54,13 @@ package struct OwnerCounters: Hashable, Sendable {
     package var startsOverdue: UInt64 = 0
     /// Starts sent and overdue by app and attributes type, counting only starts that expect an update token.
     package var startsByType = StartTally()
-    /// Alerts sent to ordinary tokens because the activity could not be started.
+    /// Alerts of starts, updates and ends that were sent as ordinary notifications, because the device had no card.
     package var fallbacks: UInt64 = 0
     /// Starts and dismissals dropped because a limit was reached.
     package var startsDropped: UInt64 = 0
     /// Batches that could not be written.
     package var storeFailures: UInt64 = 0
-    /// Keys that were forgotten after their retention time.
+    /// Keys that were forgotten, for their age or for any other reason, such as a request. Partitions do not count.
     package var forgotten: UInt64 = 0
 
     package init() {}

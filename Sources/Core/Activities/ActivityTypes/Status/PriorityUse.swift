@@ -2,7 +2,7 @@
 package struct PriorityUse: Hashable, Sendable {
     /// Events sent at priority 10.
     package var sent: UInt64 = 0
-    /// Plain updates sent at 5 because their key had used its allowance.
+    /// Plain updates that were lowered to priority 5, because their key had reached `priority_10_per_hour`.
     package var demoted: UInt64 = 0
     /// The most priority-10 events that any single key has sent in its current hour.
     package var busiestCount: Int = 0

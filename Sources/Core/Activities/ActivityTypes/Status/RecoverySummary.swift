@@ -1,6 +1,6 @@
 /// What a node found in the shards that it loaded, at startup or as their new owner.
 package struct RecoverySummary: Hashable, Sendable {
-    /// Shards that were adopted.
+    /// How many shards were loaded.
     package var shards = 0
     /// Keys that have an event.
     package var records = 0
@@ -10,9 +10,9 @@ package struct RecoverySummary: Hashable, Sendable {
     package var reasserted = 0
     /// Unsettled records, newest or protected, that lose their alert because it may have been delivered already.
     package var quieted = 0
-    /// Important events that were waiting in the protected slot.
+    /// Ends, alerts and important events that were waiting in the protected slot.
     package var importants = 0
-    /// Push-to-start events that may have been sent and are not sent again.
+    /// Starts, counted per device, that were in flight when the former owner stopped, and so may have been sent.
     package var startsUnknown = 0
     /// Loaded start records, one for each device of an activity.
     package var starts = 0

@@ -1,7 +1,7 @@
 package import LiveActivity
 package import Wire
 
-/// One channel of the catalogue.
+/// What the coordinator's `ChannelCatalogue` knows about one channel name.
 package struct ChannelEntry: Hashable, Sendable {
     /// The layout version of a row without `keptUntil`. A row that has that field is written with this version plus
     /// one.
@@ -43,8 +43,8 @@ package struct ChannelEntry: Hashable, Sendable {
     /// Whether APNs may already have a channel for this name, because a create got no response. An app in
     /// `OwnerSettings.exclusiveApps` then looks for that channel before it creates another.
     package var mayExist = false
-    /// While the name is being deleted: the ID of the lost or former channel whose turn it is, or nil for the current
-    /// channel. It is not stored, so a new coordinator begins with the current channel again.
+    /// While the name is being deleted: the ID of the lost or former channel to delete next at APNs, or nil if the
+    /// current channel is next. It is not stored, so a new coordinator begins with the current channel again.
     package var formerToDelete: [UInt8]?
     package var waiters: [Waiter] = []
     /// How many checks in a row were made because APNs reported the channel missing. It sets their backoff.

@@ -34,6 +34,7 @@ package struct DeviceName: Hashable, Sendable {
     package var isNamed: Bool { !device.isEmpty }
     package var isShort: Bool { user.count <= Self.bytesMax && device.count <= Self.bytesMax }
 
-    /// Whether this name, which came with an update token, may refer to `other`. An app may omit the user there.
+    /// Whether this name, which came with an update token, may refer to `other`: the device IDs match, and this name
+    /// has the same user or none.
     package func mayMean(_ other: DeviceName) -> Bool { device == other.device && (user.isEmpty || user == other.user) }
 }

@@ -23,8 +23,8 @@ package enum StartState: UInt8, Hashable, Sendable {
     case ended = 10
     /// APNs accepted the start, or may have, but the app did not register the update token in time.
     case overdue = 11
-    /// A lane gave the start back unsent, and it will be offered again. This state is stored only in rows that hold a
-    /// page of devices, or together with a card.
+    /// A lane gave the start back unsent, and it will be offered again. A device that has a row of its own (see
+    /// `StartPages`) loses that row in this state, unless it has had a retired card.
     case wanted = 12
     /// A sign-out has ended the activity on the device. It is started again if the user returns.
     case signedOut = 13

@@ -93,9 +93,9 @@ package struct AppReports {
         for request in editor.recallStarts(at: ordinal, in: plan) { request.storedEvent.noteFoundRunning() }
     }
 
-    /// Whether a `CardRecord` may be added just to remember a dismissal, which is kept as long as the key. One that
-    /// replaces a token counts against the token limit. Those of unknown devices have their own limit, because a
-    /// producer could invent any number.
+    /// Whether a `CardRecord` may be added just to remember a dismissal, which is kept as long as the key. If the
+    /// device had an update token or has a profile, it counts against the token limit. Other devices have their own
+    /// limit, because a producer could invent any number.
     private func mayAddDismissal(_ keyState: KeyState, _ input: RegisterInput, hadToken: Bool) -> Bool {
         guard !context.shards.hasReached(input.tokensMax, records.countsByCreator[keyState.creator]) else {
             return false

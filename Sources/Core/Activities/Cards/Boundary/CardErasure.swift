@@ -31,7 +31,8 @@ package struct CardErasure {
     let limits: StartLimits
     let reconciler: StartReconciler
 
-    /// The table of all `StartPlan`s. Visiting one yields the tables of its start requests and its card records.
+    /// The table of all activities that have starts. Visiting one yields the tables of its published starts and of its
+    /// devices.
     package var activities: Table { Table(kind: .plans) }
     package var startTimes: Table { Table(kind: .startTimes) }
 
@@ -89,14 +90,14 @@ package struct CardErasure {
         return registry.wasErased(user, since: request.storedEvent.record.acceptedAtMilliseconds)
     }
 
-    /// Whether a device's start record is to be erased. Its time can advance without the user, so one dated after the
-    /// erasure is erased too, unless the device is registered.
+    /// Whether a device's start record is to be erased. One dated after the erasure is erased too, unless the device is
+    /// registered, because a failover or timeout can advance that date.
     private func covers(_ start: DeviceStart) -> Bool {
         guard let time = registry.erasureTime(of: start.name) else { return false }
         return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil
     }
 
-    /// Removes all but `recipients` from a start request, and rewrites the rows that hold it.
+    /// Removes all but `recipients` from a published start's audience, and rewrites the rows that hold the start.
     private func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
         reconciler.narrow(request, to: recipients) { records.store(request) }
         if request.keyState.newest === request.storedEvent { writer.touchRecord(request.keyState) }

@@ -23,9 +23,9 @@ package struct CardImporter {
     /// only after that.
     package func hasAudience(_ keyState: KeyState) -> Bool { records[keyState]?.anchor?.storage == .ownRow }
 
-    /// Whether an imported `audience` should replace the known start with the same event ID; nil if there is none. That
-    /// is needed because importing a state that is a start creates its `StartRequest` without targets. A start that was
-    /// cancelled, moved or published again stays as it is.
+    /// Whether an imported `audience` line should replace the known start with the same event ID; nil if there is none.
+    /// It does if the known start is the same event, is still closed as the import left it, and either has no targets
+    /// stored yet or is now to be opened to new devices (`opens`).
     package func completes(_ audience: TransferRecord.Audience, of keyState: KeyState, opens: Bool) -> Bool? {
         request(for: audience, of: keyState).map {
             let record: EventRecord = $0.storedEvent.record

@@ -10,7 +10,7 @@ import Wire
 
 /// The checks and updates that cards need when an event is published or released.
 extension CardLayer {
-    /// The most `StartRequest`s that one activity may keep, because a failover loads them all in one turn.
+    /// The most published starts that one activity may keep, because a failover loads them all in one turn.
     private static let requestsMax: Int = 200_000
 
     // MARK: Checks
@@ -100,7 +100,8 @@ extension CardLayer {
 
     package func hasScheduledStart(_ keyState: KeyState) -> Bool { schedules.count(of: keyState) > 0 }
 
-    /// The key's newest event or, if that is a cancelled start, the latest start that is not retired.
+    /// The key's newest event or, if that is a cancelled start, the latest start that has been neither cancelled nor
+    /// otherwise closed for good (`StoredEvent.isRetired`).
     package func latestState(of keyState: KeyState) -> StoredEvent? {
         guard keyState.newest?.isCancelled == true, let plan = records[keyState] else { return keyState.newest }
         return plan.requests.all.map(\.value.storedEvent).filter { !$0.isRetired }.max {
@@ -110,7 +111,7 @@ extension CardLayer {
 
     // MARK: Changes
 
-    /// Adds an accepted start to the plan of its instance.
+    /// Adds an accepted start to its instance's `StartPlan`, and begins to send it to its audience.
     package func add(_ stored: StoredEvent, _ event: PublishInput, to keyState: KeyState) {
         guard let options = event.audience else { return }
         let plan = records.plan(of: keyState)
@@ -164,7 +165,7 @@ extension CardLayer {
         if let plan { records.count(plan, 1) }
     }
 
-    /// Sends the alert of an event that was just released to the devices without a card.
+    /// Begins to send a just released event's alert as an ordinary notification to the devices that have no card.
     package func beginFallbacks(of event: StoredEvent, _ keyState: KeyState) {
         eventFallbacks.begin(event, of: keyState)
     }

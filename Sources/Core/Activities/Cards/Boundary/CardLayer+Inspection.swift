@@ -57,7 +57,7 @@ extension CardLayer {
         return requests.contains(where: \.wantsChannel) && !requests.contains(where: \.options.followsChannel)
     }
 
-    /// What the newest state of a late key waits for.
+    /// Why the key's newest state has not reached its devices yet. Call it only for a key that has an unsent state.
     package func delay(of keyState: KeyState) -> Delay {
         if !context.maySend { return .lease }
         if context.buffer.storeIsFailing { return .disk }

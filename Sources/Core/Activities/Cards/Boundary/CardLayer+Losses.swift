@@ -41,8 +41,8 @@ extension CardLayer {
         events.writer.touchRecord(keyState)
     }
 
-    /// Clears the loss of the dropped starts that a newly accepted start replaces. If no phone has a card, they count
-    /// as cancelled, so that the new one begins the activity afresh.
+    /// Stops reporting as lost the scheduled starts that a recovery has dropped, and that `start` now replaces. If no
+    /// phone has a card, they count as cancelled, so that the new one begins the activity afresh.
     package func clearLosses(replacedBy start: PublishInput, in keyState: KeyState) {
         guard let plan = records[keyState] else { return }
         for request in plan.lostStarts.replaced(by: start, in: plan) {

@@ -12,8 +12,8 @@ extension CardLayer {
     /// Returns and clears the list of activities that have just sent starts, and have enough devices to be split.
     package func takeGrown() -> [KeyState] { reconciler.takeGrown() }
 
-    /// The instance's starts, as changes to send to a new partition. Closed ones are marked expired, so that they start
-    /// nobody there.
+    /// The instance's starts, as changes to send to a new partition. Those that take no more devices are marked
+    /// expired, so that they start nobody there.
     package func changes(startsOf keyState: KeyState) -> [ActivityChange] {
         (records[keyState]?.requests.all.map(\.value) ?? []).filter { !$0.isCancelled }.map { request in
             var record: EventRecord = request.storedEvent.record

@@ -19,7 +19,7 @@ extension CardLayer {
     }
 
     /// Finishes loading a key's starts, and closes those that data loss has made unsafe. Call it before
-    /// `KeyRecovery.resume`. `isPartial` means that some of the shard's rows may have been lost.
+    /// `KeyRecovery.resume`. `isPartial` means that an operator has accepted data loss in the key's shard.
     package func resume(_ keyState: KeyState, isPartial: Bool) {
         guard keyState.newest != nil else { return }
         loader.loadFromRecords(of: keyState)
@@ -114,8 +114,7 @@ extension CardLayer {
         }
     }
 
-    /// Gives up deleting these rows, which the shard's next owner will do, and stops counting them against their
-    /// producer.
+    /// Leaves the deletion of these rows to the shard's next owner, and stops counting them against their producer.
     package func abandon(_ rest: CardRemains) { records.countUndeleted(-rest.starts.count, of: rest.creator) }
 
     private func delete(_ plan: StartPlan) -> CardRemains {

@@ -99,7 +99,7 @@ package final class CardLayer {
 
     // MARK: Turns
 
-    /// Whether `followRegistry` has changed devices left to process in later turns.
+    /// Whether devices that have changed in the device registry still wait for `followRegistry` to process them.
     package var isBehindRegistry: Bool { reconciler.isBehindRegistry }
 
     /// When this layer next has work, in milliseconds since boot. Without `mayRelease`, only pending writes count.
@@ -117,7 +117,7 @@ package final class CardLayer {
     }
 
     /// Whether a phone's list of cards is *routine*, which means that it need not be stored. That is so if both it and
-    /// the device's stored list show only running cards that were started by push.
+    /// the device's stored list show only running cards that were started by push, and the app identifies its cards.
     package func isRoutine(_ list: CardList) -> Bool {
         guard context.knowsDevices, context.settings.cardPolicies[list.device.app] != nil, list.isPlain,
             let profile = registry.table.profileWithoutTopics(of: list.device)
@@ -164,7 +164,7 @@ package final class CardLayer {
 
     // MARK: Reports
 
-    /// Whether a lane has a start or a fallback alert.
+    /// Whether any lane has a start or a fallback notification from this owner.
     package var isSending: Bool { sender.isSending || !fallbacks.inFlight.isEmpty }
 
     /// Applies a lane's report about a start or a fallback notification.

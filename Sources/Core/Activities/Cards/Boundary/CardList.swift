@@ -13,7 +13,7 @@ package struct CardList: Sendable {
     }
 
     /// Whether the list is complete, and shows only running cards that were started by push, one for each activity.
-    /// Nothing in it then has to outlast a failover.
+    /// Such a list need not be stored, because a failover can safely lose it.
     var isPlain: Bool {
         guard cards.count < ReportedCard.countMax, cards.allSatisfy({ $0.isCurrent && $0.generation > 0 }) else {
             return false

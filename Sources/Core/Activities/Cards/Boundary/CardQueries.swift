@@ -38,7 +38,7 @@ package struct CardQueries {
 
     package typealias Request = (targets: StartTargets, attributesType: [UInt8], cancelledAt: Int64?)
 
-    /// Up to `count` of the newest instance's published starts, in no order.
+    /// The audience, attributes type and cancellation time of up to `count` starts of the newest instance, in no order.
     package func requests(of keyState: KeyState, atMost count: Int) -> [Request] {
         let requests: [StartRequest] = records[keyState]?.requests.prefix(count).map(\.value) ?? []
         return requests.map { ($0.targets, $0.options.attributesType, $0.isCancelled ? $0.dueAt : nil) }

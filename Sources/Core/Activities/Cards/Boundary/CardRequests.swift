@@ -74,8 +74,8 @@ package struct CardRequests {
         records.flush(plan)
     }
 
-    /// Whether this part of a split activity is responsible for the device. The other parts still record the end of a
-    /// user's cards, since the user's next device may fall to them.
+    /// Whether the plan's key is responsible for the device, which is always so unless it is one part of a split
+    /// activity. The other parts still record the end of a user's cards, since the user's next device may fall to them.
     private func isServed(_ facts: CardFacts, _ plan: StartPlan) -> Bool {
         facts.seen.hasToken || registry.table.isServed(facts.name, by: plan.keyState)
     }
@@ -93,7 +93,7 @@ package struct CardRequests {
         }
     }
 
-    /// The position of the device's `CardRecord` in the ledger. A device without one gets one in the phase
+    /// The position of the device's `CardRecord` in `plan.ledger`. A device without one gets one in the phase
     /// `closed(.ended)`.
     private func ordinal(of facts: CardFacts, in plan: StartPlan) -> Int {
         if let known = plan.ledger.ordinal(of: facts.name) { return known }

@@ -63,7 +63,7 @@ package struct CardSuccession {
         return collector.facts(of: plan.ledger.device(at: ordinal), in: plan).rules.isOfOldCard(removal)
     }
 
-    /// The position of the device's `CardRecord` in the ledger; nil unless it has one with a `Card`.
+    /// The position of the device's `CardRecord` in `plan.ledger`; nil unless it has one with a `Card`.
     private func ordinal(of device: DeviceName, in plan: StartPlan) -> Int? {
         guard plan.ledger.hasCards, device.isNamed, let ordinal = plan.ordinal(meantBy: device) else { return nil }
         return plan.ledger.card(at: ordinal) == nil ? nil : ordinal

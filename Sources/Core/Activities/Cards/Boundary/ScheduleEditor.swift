@@ -62,7 +62,7 @@ package struct ScheduleEditor {
         return requests.count
     }
 
-    /// The starts that the request would change. The result is empty if it repeats a cancellation.
+    /// The scheduled starts that `input` would move or cancel. Empty if it cancels starts that are already cancelled.
     private func find(_ input: ScheduleInput) throws(Fault) -> [StartRequest] {
         guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
         guard let keyState = events.keys.states[input.key] else { throw Fault(.unknownKey) }

@@ -4,7 +4,7 @@ import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 
-/// Indexes start requests by topic and recipient, to find those whose audience includes a device.
+/// Indexes published starts (`StartRequest`) by topic and recipient, to find those whose audience includes a device.
 final class AudienceIndex {
     private struct Topic: Hashable {
         let app: UInt16
@@ -12,13 +12,14 @@ final class AudienceIndex {
     }
 
     private var byTopic: LargeMap<Topic, [StartRequest]> = LargeMap()
-    /// The requests that name each user or device. A key with an empty device ID stands for all devices of the user.
+    /// The published starts that name each user or device. A key with an empty device ID stands for all devices of the
+    /// user.
     private var byRecipient: LargeMap<DeviceName, [StartRequest]> = LargeMap()
     private(set) var topicRequestCount: Int = 0
 
     var isEmpty: Bool { byTopic.isEmpty && byRecipient.isEmpty }
 
-    /// Every request, once for each of its topics and recipients.
+    /// Every published start in the index, once for each of its topics and recipients.
     var all: [StartRequest] { byTopic.all.flatMap(\.value) + byRecipient.all.flatMap(\.value) }
 
     func add(_ request: StartRequest) { change(request, by: 1) { $0.append(request) } }
@@ -27,7 +28,7 @@ final class AudienceIndex {
 
     func requests(topic: [UInt8], app: UInt16) -> [StartRequest] { byTopic[Topic(app: app, name: topic)] ?? [] }
 
-    /// The requests that name the device or its user.
+    /// The published starts that name the device or its user.
     func requests(naming name: DeviceName) -> [StartRequest] {
         guard !byRecipient.isEmpty else { return [] }
         return (byRecipient[name] ?? []) + (byRecipient[DeviceName(app: name.app, user: name.user, device: [])] ?? [])

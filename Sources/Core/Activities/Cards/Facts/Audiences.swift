@@ -50,7 +50,8 @@ final class Audiences {
         request.isWatched = false
     }
 
-    /// Removes a start request from the index, and from its plan the topics that no other request has.
+    /// Removes a published start from the index, and from `StartPlan.topics` the topics that no other start of its
+    /// instance has.
     func forget(_ request: StartRequest) {
         let plan: StartPlan = request.plan
         unwatch(request)
@@ -77,8 +78,8 @@ final class Audiences {
         Self.plans(of: topics.flatMap { index.requests(topic: $0, app: app) })
     }
 
-    /// The start request that applies to a device: the one that its card came from if that still includes it, or else
-    /// the earliest one that does, preferring open ones. Nil if none includes it.
+    /// The published start that applies to a device: the one that `card` came from if its audience still includes the
+    /// device, or else the earliest that does, preferring those that still take new devices. Nil if none does.
     func request(including name: DeviceName, card: Card?, in plan: StartPlan) -> StartRequest? {
         let table: DeviceTable = registry.table
         if let own = card.flatMap({ plan.requests[$0.request] }), own.targets.stillIncludes(name, in: table) {

@@ -16,7 +16,8 @@ struct CardFacts {
     var sent: CardRecord { rules.sent }
     var seen: Seen { rules.seen }
 
-    /// Whether the next start retries one that never reached the phone, which the hourly limit has already counted.
+    /// Whether the next start is exempt from the device's hourly limit, because it retries one that was counted and
+    /// then failed for lack of the right Firebase service account.
     var isCounted: Bool {
         rules.wanted.hasGainedKey && rules.sent.phase.failure != .refused(reason: TokenFault.wrongTopic.name)
     }

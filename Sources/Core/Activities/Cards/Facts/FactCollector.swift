@@ -46,8 +46,8 @@ final class FactCollector {
         return rules.decide()
     }
 
-    /// The part of `Wanted` that all devices of `request` share. With nil, it is that of a device that no start
-    /// includes.
+    /// The part of `Wanted` that is the same for all devices in a published start's audience. Pass nil for a device
+    /// that no start includes.
     func wanted(by request: StartRequest?, in plan: StartPlan) -> Wanted {
         var wanted: Wanted = Wanted(
             policy: context.settings.cardPolicies[plan.ledger.app],
@@ -229,8 +229,8 @@ final class FactCollector {
         tokens.active[TokenOwner(keyState: keyState, instance: keyState.instance, user: user, device: device.device)]
     }
 
-    /// The ledger position of a `CardRecord` that the phone had under a former user or device ID, and that the device
-    /// may inherit; nil if there is none.
+    /// The position in `plan.ledger` of a `CardRecord` that the phone had under a former user or device ID, and that
+    /// the device may inherit; nil if there is none.
     func formerOrdinal(of facts: CardFacts, in plan: StartPlan) -> Int? {
         guard plan.ledger.hasAnonymous || facts.device?.hasCardFields == true else { return nil }
         let stored: [StartTargets.Recipient] = registry.table.profileWithoutTopics(of: facts.name)?.formerNames ?? []

@@ -6,8 +6,8 @@ import CarillonRows
 
 /// Decides when to repeat the starts that FCM has refused as being for another Firebase project.
 ///
-/// Each is tried once more when the project has changed. A reload reports that, but no row records the project of a
-/// refusal. So after a restart or failover, a few trial starts (*scouts*) go first. If FCM accepts one, it has changed.
+/// Each is tried once more when the app's project has changed. A reload reports that, but no row records the project of
+/// a refusal. So after a restart or failover, a few trial starts go first. If FCM accepts one, the project has changed.
 final class ProjectRetests {
     private static let scoutsMax: Int = 16
     /// Activities that are loaded within this many milliseconds share one allowance of `scoutsMax` trial starts.
@@ -49,8 +49,8 @@ final class ProjectRetests {
         scouts[request.plan.ledger.app] = sent
     }
 
-    /// Notes that the app's Firebase project has changed, unless that is known since the request was loaded. Call it
-    /// when FCM accepts a start for a token that it had refused as being of another project.
+    /// Notes that the app's Firebase project has changed, unless a change was already noted after this node loaded the
+    /// start `request`. Call it when FCM accepts a start for a token that it had refused as being of another project.
     static func noteAccepted(_ request: StartRequest, in context: OwnerContext) {
         let app: UInt16 = request.plan.ledger.app
         if let known = context.projectChangedAt[app], known.wallMilliseconds >= request.loadedAt ?? .min { return }

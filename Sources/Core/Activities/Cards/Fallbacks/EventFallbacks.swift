@@ -9,8 +9,8 @@ import LiveActivity
 
 /// Finds the devices without a card for updates and ends that have `fallback`, a bounded number in each turn.
 ///
-/// A pass goes once through the instance's start records. It begins only if the event has no intent yet, and sends only
-/// after the intent is committed, so no later owner repeats it.
+/// For each event, a `Pass` goes once through the instance's devices. It begins only if the event has no intent row
+/// yet, and sends only after that row is committed, so no later owner repeats it.
 final class EventFallbacks {
     private final class Pass {
         let event: FallbackEvent
@@ -34,7 +34,7 @@ final class EventFallbacks {
     private static let windowMax: Int = 4_096
     private static let pauseMilliseconds: Int64 = 20
 
-    /// The passes that wait for their next step, by the boot clock.
+    /// The searches for devices without a card, by when each continues, in milliseconds since boot.
     private var waiting: TimeLine<Pass> = TimeLine()
     /// The devices whose notifications wait for the app's budget, by `Admission` ticket.
     private var chunks: [UInt64: (pass: Pass, devices: [DeviceName])] = [:]
@@ -124,8 +124,8 @@ final class EventFallbacks {
         }
     }
 
-    /// Checks the next devices of a pass, and asks for the budget to notify those without a card. Returns how many it
-    /// has checked.
+    /// Checks the next devices of an event's audience, and asks for the budget to notify those without a card. Returns
+    /// how many it has checked.
     private func step(_ pass: Pass) -> Int {
         let keyState: KeyState = pass.event.keyState
         guard isWanted(pass), !pass.walk.isFinished else {

@@ -10,7 +10,8 @@ import LiveActivity
 /// Sends the fallback notifications that the rules have decided on, and counts their results.
 final class FallbackSender {
     private(set) var inFlight: Fallbacks = Fallbacks()
-    /// The devices whose alert leaves at the end of this turn, grouped by request.
+    /// The devices whose fallback notification leaves at the end of this turn, grouped by the start that it stands in
+    /// for.
     private var due: [(event: FallbackEvent, devices: [(StartCandidate, DeviceToken)])] = []
     /// The events whose last notification got its result in this turn.
     private var finished: [FallbackEvent] = []
@@ -29,8 +30,8 @@ final class FallbackSender {
         self.settler = settler
     }
 
-    /// Queues a start's alert as an ordinary notification for the device at `ordinal` in the ledger. Returns false if
-    /// there is no alert, the start is closed, or the device has no usable token.
+    /// Queues a start's alert as an ordinary notification for the device at `ordinal` in the `StartLedger`. Returns
+    /// false if there is no alert, the start takes no more devices, or the device has no usable token.
     @discardableResult func add(_ ordinal: Int, of request: StartRequest) -> Bool {
         let device = request.plan.ledger.device(at: ordinal)
         guard request.storedEvent.record.layout.hasAlert, request.closure == nil,

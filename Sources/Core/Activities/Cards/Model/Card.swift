@@ -56,7 +56,8 @@ struct Card: Hashable, Sendable {
         return card
     }
 
-    /// Returns this new card with the floor, confirmation and counters that it carries over from `former`.
+    /// Returns this new card with `floor`, `confirmed` and the counters carried over from `former`, the device's
+    /// previous card.
     func following(_ former: Card?, for purpose: StartPurpose) -> Card {
         var card: Card = self
         guard let former, purpose != .first else {

@@ -10,7 +10,7 @@ struct CardDecision: Equatable {
         case fail(StartFailure)
         /// Records that the app has started the card itself.
         case adopt
-        /// Sends the activity's events to a card that the phone may have, without another start.
+        /// Subscribes an Android phone that may have the card to the activity's events, without another start.
         case subscribe
         /// Records that the card is there, is gone or must go. The rules then decide again.
         case record(CardEvent)

@@ -16,7 +16,8 @@ enum CardEvent: Equatable {
 
     // A start is under way.
 
-    /// The start is handed to a lane. If the `Card` has generation 0, the record does not keep it.
+    /// The start is handed to a lane. The record keeps the `Card` only if the app identifies its cards, that is, if its
+    /// generation is above 0.
     case offered(Card, StartPurpose)
     /// The lane has reported on the start. `subscribes` means that the start itself subscribes the device, as on
     /// Android, so no update token will follow.
@@ -50,7 +51,7 @@ enum CardEvent: Equatable {
     case dropped
     /// The card is ended to make room on a full phone for its next generation.
     case endedForSuccessor
-    /// The registry shows a sign-out since the start.
+    /// The device registry shows that the device or its user has signed out since the start.
     case signedOut
     /// The card's update token was removed because its user has signed out.
     case tokenSignedOut
@@ -91,7 +92,7 @@ struct CardEffects: OptionSet, Hashable {
     static let store: CardEffects = CardEffects(rawValue: 1 << 3)
     /// Stores the record's `Card`, and schedules its renewal.
     static let storeCard: CardEffects = CardEffects(rawValue: 1 << 4)
-    /// Ends the token of a retired card, once the new start's record is committed.
+    /// Sends an end to the update token of the device's previous card, once the new start's record is committed.
     static let endRetiredToken: CardEffects = CardEffects(rawValue: 1 << 5)
     /// Begins the wait that ends with `CardEvent.tokenOverdue`.
     static let awaitToken: CardEffects = CardEffects(rawValue: 1 << 6)
@@ -103,7 +104,7 @@ struct CardEffects: OptionSet, Hashable {
 
     // `StartSender` carries out the next two effects instead of `CardEditor`, because they need the start.
 
-    /// The first start has failed, so its alert may become a fallback.
+    /// The first start has failed, so its alert may be sent as an ordinary notification instead.
     static let considerFallback: CardEffects = CardEffects(rawValue: 1 << 10)
     /// Checks whether the state must be sent again: the phone may have joined the channel after a broadcast that its
     /// start did not include.

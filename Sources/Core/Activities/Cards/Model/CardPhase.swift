@@ -9,7 +9,8 @@ enum CardPhase: Hashable {
     case sending
     /// The start may have reached the phone, but nothing carries updates to its card yet.
     case sent(Progress)
-    /// Updates can reach the card. A start that replaces the card leaves the phase alone until it has arrived.
+    /// Updates can reach the card. While another card is started to replace it, the phase stays until the new one has
+    /// arrived.
     case showing(Route)
     /// The start has certainly created no card.
     case failed(StartFailure)

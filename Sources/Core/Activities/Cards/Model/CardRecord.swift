@@ -6,9 +6,9 @@ import Wire
 /// These invariants hold after every event:
 /// - In the phases `withdrawn` and `revoked` the record has a card, and that card is retired.
 /// - In the phase `closed(.ended)` the card is not retired, because such a record is `withdrawn`.
-/// - A card is retired exactly when its floor lies above its generation.
+/// - A card is *retired* (withdrawn or to be replaced) exactly when its `floor` lies above its generation.
 /// - A card's confirmed generation never exceeds its generation.
-/// - A revoked card leaves its phase only by a restart, by moving to another name, or by erasure.
+/// - A revoked card leaves its phase only by a restart, by moving to another user or device ID, or by erasure.
 struct CardRecord: Hashable {
     private(set) var phase: CardPhase
     private(set) var marks: CardMarks

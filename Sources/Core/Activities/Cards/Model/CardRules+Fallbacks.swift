@@ -11,7 +11,8 @@ extension CardRules {
         case refused(wasRecalled: Bool)
     }
 
-    /// Whether the alert of a start that has failed becomes a fallback. A phone gets one for each instance at most.
+    /// Whether the alert of a failed start is sent as an ordinary notification instead. A phone gets one for each
+    /// instance at most.
     func decideFallback(for start: FailedStart) -> Bool {
         guard wanted.hasFallback, wanted.isFirstPass, !wanted.isMuted else { return false }
         switch start {

@@ -7,8 +7,8 @@ extension CardRules {
     private static let endLeadMilliseconds: Int64 = 3_000
     /// The delay that is allowed for a start to reach the phone, which counts the card's eight hours from that arrival.
     private static let lateArrivalMilliseconds: Int64 = 60_000
-    /// How long after a phone's list an overdue card in it is assumed to have stopped, which it may do without a
-    /// report. A card is overdue if it was listed after its time limit, or after its successor's start.
+    /// A card that a phone still lists as running after its time limit, or after its successor's start, is assumed to
+    /// have stopped this long after that list. The phone may not report that it has.
     private static let overdueMilliseconds: Int64 = 300_000
     /// The longest time until a lost start is first repeated: `arrivalMilliseconds`, rounded up to a whole second.
     private static let repeatMilliseconds: Int64 = 16_000
@@ -26,8 +26,9 @@ extension CardRules {
         return isEndUnderWay ? .wait(reason, until: sent.since + Self.endLeadMilliseconds) : nil
     }
 
-    /// Whether the successor cannot start until this card makes room. It looks ahead to the next repeat, because the
-    /// app checks its cards right after each list, when the repeat of a dropped start is not due yet.
+    /// Whether the phone is full, so that the card's next generation cannot start until the old card is removed. It
+    /// looks ahead to the next repeat, because the app checks its cards right after each list, when the repeat of a
+    /// dropped start is not due yet.
     func successorLacksRoom(_ reason: CardReason) -> Bool {
         guard reason == .startLost, seen.isFull else { return reason == .phoneFull }
         var later: CardRules = self
@@ -35,7 +36,7 @@ extension CardRules {
         return later.decideApartFromEnd().reason == .phoneFull
     }
 
-    /// Whether a card that ran at the time of a list has since stopped, which makes room for others.
+    /// Whether the card of this generation, which its phone listed as running at `listedAt`, has since stopped.
     static func hasStopped(_ generation: UInt16, listedAt: Int64, _ sent: CardRecord, now: Int64) -> Bool {
         guard let card = sent.card, generation <= card.generation else { return false }
         let timeLimit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds

@@ -10,7 +10,8 @@ extension CardRules {
         if sent.phase == .signedOut, !hasSignedInAgain { return .wait(.signedOut) }
         guard wanted.audience.isMember else { return .wait(wanted.audience.reason) }
         if wanted.stage == .scheduled { return .wait(.scheduled, until: wanted.dueAt) }
-        // A retired card is started again even after `late_start_ms`, or if its request is closed.
+        // A withdrawn or restarted card is started again even after `late_start_ms`, or if its start takes no new
+        // devices.
         if sent.isRetired { return firstStart }
         guard takesDevice, mayTryAgain else {
             let failure: StartFailure? = awaitsRoom ? nil : sent.phase.failure
@@ -24,7 +25,7 @@ extension CardRules {
     }
 
     private var firstStart: CardDecision {
-        // The list shows room, but it may have been made for another card's successor, so let that start go first.
+        // The phone has room now, but another card may have been ended to make it. Let that card's successor go first.
         if awaitsRoom, !seen.isFull, abs(now - seen.reportedAt) < Self.graceMilliseconds {
             return .wait(.phoneFull, until: seen.reportedAt + Self.graceMilliseconds)
         }
@@ -50,8 +51,8 @@ extension CardRules {
         return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt) >= sent.since
     }
 
-    /// Whether the device may still get a first start. After `late_start_ms`, a start that names users or devices takes
-    /// only those whose app lists its cards.
+    /// Whether the device may still get a first start. If the app identifies its cards, a start that names users or
+    /// devices takes, after `late_start_ms`, only phones that list their cards.
     var takesDevice: Bool {
         if wanted.isClosed { return false }
         if !identifiesCards || wanted.isByTopic || wanted.isFirstPass { return true }
@@ -59,7 +60,7 @@ extension CardRules {
         return seen.listsCards && (renews || startAge < Sighting.lifetimeMilliseconds)
     }
 
-    /// Whether a first start may be tried. After a failure, that needs a later start request or a sign that the cause
+    /// Whether a first start may be tried. After a failure, that needs a later published start or a sign that the cause
     /// has gone, such as a new token.
     private var mayTryAgain: Bool {
         guard let failure = sent.phase.failure else { return true }

@@ -24,7 +24,7 @@ struct CardRules {
 
     /// The decision that would apply if the activity had not ended.
     func decideApartFromEnd() -> CardDecision {
-        // Store the revocation in the record, since it may follow only from a sign-out, which the registry will forget.
+        // Store the revocation in the record, because it may depend on a sign-out that the registry will forget.
         if isRevoked, !sent.phase.isRevoked, sent.card != nil { return .record(.revoked(.user), .endedByProducer) }
         if isRevoked { return .wait(.endedByProducer) }
         if sent.phase == .sending || isStartInLane { return .wait(.starting, until: now + 1_000) }
@@ -38,8 +38,8 @@ struct CardRules {
         return decision
     }
 
-    /// Whether a producer has ended the card for this device or for its whole user; nil if neither. An end for a user
-    /// also covers that user's later devices, and those that return after a sign-out.
+    /// How a producer has ended the card: for this device, or for its whole user. Nil if no producer has. An end for a
+    /// user also covers that user's later devices, and those that return after a sign-out.
     var revocation: CardPhase.Revocation? {
         if case .revoked(let scope) = sent.phase { return scope }
         guard wanted.isUserRevoked else { return nil }

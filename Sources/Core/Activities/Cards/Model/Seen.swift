@@ -20,13 +20,13 @@ struct Seen {
     var hadFallbackBefore: Bool = false
     /// When the phone last listed its cards; 0 if it never has.
     var reportedAt: Int64 = 0
-    /// Whether the phone may have sent a list after `reportedAt` that was lost in a failover or handoff, because
-    /// routine lists are not stored.
+    /// Whether the phone may have listed its cards after `reportedAt`, in a list that was lost in a failover or
+    /// handoff. Most lists are not stored (see `CardLayer.isRoutine`).
     var mayLackLaterList: Bool = false
     /// Since when the phone's lists have lacked the card of the latest start. The wait before the start is repeated
     /// counts from here, so that further lists do not prolong it.
     var missingSince: Int64?
-    /// The entries of the last list for this instance.
+    /// The cards of this activity instance in the phone's last list.
     var cards: [ReportedCard] = []
     /// The highest generation in the phone's list for this activity name and instance, including cards left from an
     /// earlier activity of that name.

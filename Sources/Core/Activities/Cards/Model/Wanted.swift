@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 
-/// What a device should show. It is derived from the requests and the registry, and never stored. Times are in
-/// milliseconds since 1970.
+/// What a device should show. It is derived from the published starts and the device registry, and never stored. Times
+/// are in milliseconds since 1970.
 struct Wanted {
     enum Audience {
         case member
@@ -28,7 +28,8 @@ struct Wanted {
 
     enum Stage {
         case scheduled, running, ended
-        /// Nothing can be started now, as after an import or while the producer lacks the right.
+        /// Nothing can be started now, because no start includes the device, or the one that does may not be sent
+        /// again.
         case paused
     }
 

@@ -4,7 +4,8 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Finds the scheduled starts of a plan that a recovery has dropped. Each is kept until a new start replaces it.
+/// Finds an activity instance's scheduled starts that a recovery from data loss has dropped. Each is kept until a new
+/// start replaces it.
 struct LostStarts {
     /// The `EventID.mark` of each lost start, grouped by the hash of its audience. Some may no longer be lost.
     private var marks: [Int: Set<UInt64>] = [:]

@@ -61,8 +61,8 @@ final class ActivityChannels {
 
     func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
 
-    /// Asks the coordinator to create the channel of the request's instance, if need be. Returns true while the start
-    /// should wait for it, and false once the channel exists, was refused or is taking too long.
+    /// Asks the coordinator to create the channel for the instance of a published start, if need be. Returns true while
+    /// the start should wait for it, and false once the channel exists, was refused or is taking too long.
     func awaitsChannel(for request: StartRequest, isMuted: Bool = false) -> Bool {
         let known: Binding? = current(of: request.keyState).first { $0.key.isOfMutedChannel == isMuted }
         guard let binding = known ?? bind(request.plan, isMuted: isMuted), !binding.isRefused,

@@ -6,14 +6,14 @@ import CarillonKeys
 import CarillonPrimitives
 
 /// Iterates over one provider's devices in a start's audience, a bounded number at a time. It may return a device
-/// twice, so callers check the ledger. A *latecomer* is a device that is queued after the pass has begun.
+/// twice, so callers check the `StartLedger`. A *latecomer* is a device that is queued after the iteration has begun.
 struct AudienceWalk {
     private let provider: PushProvider
     private var recipient: Int = 0
     private var topic: Int = 0
     private var cursor: TopicCursor = TopicCursor()
     private var isThrough: Bool = false
-    /// Devices whose start a lane has given back unsent, and that are to be tried again as part of the first pass.
+    /// Devices whose start a lane has given back unsent, and that are tried again before the start gets its outcome.
     private var retries: FIFO<DeviceName> = FIFO()
     private var latecomers: FIFO<DeviceName> = FIFO()
     private(set) var hasBegun: Bool = false

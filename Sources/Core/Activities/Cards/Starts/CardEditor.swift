@@ -28,8 +28,8 @@ final class CardEditor {
         return effects
     }
 
-    /// Applies an event to a device's `CardRecord`, and returns its position in the ledger. `known` is that position;
-    /// if it is nil, a record with `marks` is added.
+    /// Applies an event to a device's `CardRecord`, and returns its position in `plan.ledger`. `known` is that
+    /// position; if it is nil, a record with `marks` is added.
     @discardableResult
     func apply(_ event: CardEvent, to device: DeviceName, at known: Int?, marks: CardMarks = [], in plan: StartPlan)
         -> Int

@@ -127,8 +127,8 @@ final class CardReviewer {
         }
     }
 
-    /// Runs `CardRules` for a range of a ledger's records and sends the starts that they need, or postpones that if it
-    /// cannot be done now. Returns how many records it has looked at.
+    /// Runs `CardRules` for the card records at `ordinals` in `plan.ledger`, and sends the starts that they need, or
+    /// postpones that if it cannot be done now. Returns how many records it has looked at.
     @discardableResult
     private func check(_ ordinals: Range<Int>, in plan: StartPlan) -> Int {
         // An Android card has no time limit, so it may still need a subscriber for the end.

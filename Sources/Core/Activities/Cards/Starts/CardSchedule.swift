@@ -29,8 +29,8 @@ final class CardSchedule {
         for ordinal in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(ordinal, in: plan, at: time) }
     }
 
-    /// Removes the next due timer, and returns the ledger positions to check, which are empty if the timer is obsolete.
-    /// Nil if none is due.
+    /// Removes the next due timer, and returns the positions in `plan.ledger` to check, which are empty if the timer is
+    /// obsolete. Nil if none is due.
     func takeDue(_ time: Int64) -> (plan: StartPlan, ordinals: Range<Int>)? {
         guard let first = timers.first, let (plan, block) = timers.takeDue(time) else { return nil }
         guard Self.isValid(first) else { return (plan, 0..<0) }

@@ -6,10 +6,11 @@ import CarillonRows
 
 /// Finds the topic starts that a device was sent in the last hour.
 ///
-/// The ledgers of its topics' activities have them, but a device may follow a thousand topics, and is looked up once
-/// for each of those activities. So the result is kept for devices with many topics, and extended by later starts.
+/// The `StartLedger`s of its topics' activities have them, but a device may follow a thousand topics, and is looked up
+/// once for each of those activities. So the result is kept for devices with many topics, and extended by later starts.
 final class RecentTopicStarts {
-    /// Weak, because a request retains its activity's whole ledger, which must be freed with the activity.
+    /// Weak, because a `StartRequest` retains its activity's whole `StartLedger`, which must be freed with the
+    /// activity.
     private struct Reference {
         weak var request: StartRequest?
     }
@@ -24,8 +25,8 @@ final class RecentTopicStarts {
     private static let fewTopicsMax: Int = 32
     private static let droppedPerTurn: Int = 2_000
 
-    /// The cached starts of each device with many topics, by the hash of its name. `count` confirms each in its ledger,
-    /// so a collision cannot add a start.
+    /// The cached starts of each device with many topics, by the hash of its name. `count` confirms each in its
+    /// activity's `StartLedger`, so a hash collision cannot add a start.
     private var entries: LargeMap<Int, Entry> = LargeMap()
     /// When each entry is dropped, in milliseconds since boot.
     private var expiries: FIFO<(key: Int, at: Int64)> = FIFO()
@@ -97,8 +98,8 @@ final class RecentTopicStarts {
         status(of: device, in: request).map { $0.marks.contains(.sent) || $0.state == .sending } ?? false
     }
 
-    /// The status of the device's start record, if the request is open and a topic start has changed that record within
-    /// the hour; otherwise nil.
+    /// The status of the device's start record, if `request` still takes new devices and a topic start has changed that
+    /// record within the hour; otherwise nil.
     private func status(of device: DeviceName, in request: StartRequest) -> StoredStatus? {
         guard request.closure == nil, let ordinal = request.plan.ledger.ordinal(of: device) else { return nil }
         var status: StoredStatus = request.plan.ledger.status(at: ordinal)

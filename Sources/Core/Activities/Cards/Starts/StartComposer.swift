@@ -6,7 +6,7 @@ import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// Builds the pushes of a start at the moment they are sent: the request's attributes and alert, the activity's newest
+/// Builds the pushes of a start at the moment they are sent: its published attributes and alert, the activity's newest
 /// state, and a channel or a token for each device.
 struct StartComposer {
     /// What devices must have in common to share a push.
@@ -95,8 +95,9 @@ struct StartComposer {
         return variant
     }
 
-    /// Returns the push, the event whose state it carries, and whether it subscribes to a channel. If attributes and
-    /// newest state are too large together, the start keeps its own state, and the newest follows as an update.
+    /// Returns the push, the `originalSequence` of the event whose state it carries, and whether the card gets a
+    /// channel. If attributes and newest state are too large together, the start keeps its own state, and the newest
+    /// follows as an update.
     func start(_ variant: Variant) -> (item: PushItem, state: UInt64, isOnChannel: Bool) {
         let record = request.storedEvent.record
         let merged = update.flatMap {

@@ -8,7 +8,7 @@ import CarillonRows
 import Codes
 import Wire
 
-/// Decides whether a start request may send now, has to wait, or is over.
+/// Decides whether a published start (`StartRequest`) may send now, has to wait, or is over.
 final class StartConditions {
     enum Verdict: Equatable {
         case send
@@ -44,7 +44,8 @@ final class StartConditions {
 
     private var now: Moment { context.now }
 
-    /// When a settled request without topics stops waiting for late tokens, in milliseconds since 1970.
+    /// When a settled start without topics stops waiting for devices that register a push-to-start token late, in
+    /// milliseconds since 1970.
     func closingTime(of request: StartRequest) -> Int64 { request.dueAt + context.settings.lateStartMilliseconds }
 
     func verdict(on request: StartRequest, for provider: PushProvider = .apns) -> Verdict {
@@ -106,7 +107,7 @@ final class StartConditions {
             && startTokens(of: request).contains { $0.fault != nil && registry.isWorthATrial($0) }
     }
 
-    /// The push-to-start tokens of the one user or device that the request names.
+    /// The push-to-start tokens of the one user or device that the start names.
     private func startTokens(of request: StartRequest) -> [DeviceToken] {
         registry.table.devices(of: request.options, app: request.keyState.account.app).compactMap {
             registry.table.startToken(of: $0, for: request.options.attributesType)
@@ -129,8 +130,9 @@ final class StartConditions {
         if !withheldStarts.isEmpty { withheldStarts[ObjectIdentifier(start)] = nil }
     }
 
-    /// Whether the request may still be used to repeat, renew or restart a card, which sends its attributes with the
-    /// activity's present state.
+    /// Whether this published start's attributes may be sent again, with the activity's present state, to repeat, renew
+    /// or restart a card. That needs a state that may still be sent, an activity that is not abandoned, the producer's
+    /// rights, and a payload that fits.
     func mayStartAgain(_ request: StartRequest) -> Bool {
         let keyState: KeyState = request.keyState
         guard let state = keyState.current, !state.isRetired || state.isCancelled, !isAbandoned(request.plan),
@@ -160,7 +162,7 @@ final class StartConditions {
     /// wait for it.
     func awaitsMutedChannel(_ request: StartRequest) -> Bool { channels.awaitsChannel(for: request, isMuted: true) }
 
-    /// Whether a settled start request must be kept while its activity runs, because repeats and renewals may need its
+    /// Whether a settled start must be kept while its activity runs, because repeats and renewals may need its
     /// attributes. Without renewal, an activity keeps at most `keptRequestsMax` that name users, to leave room for new
     /// ones.
     func keeps(_ request: StartRequest) -> Bool {

@@ -8,7 +8,7 @@ import CarillonRows
 /// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
 final class StartLimits {
     /// Each device's starts in the last hour. It omits each activity's latest topic start, which would cost a row for
-    /// each device; `RecentTopicStarts` finds those in the ledgers.
+    /// each device; `RecentTopicStarts` finds those in the activities' `StartLedger`s.
     private(set) var history: StartHistory = StartHistory()
 
     private let context: OwnerContext
@@ -53,7 +53,8 @@ final class StartLimits {
         if startsLeft(device, producer) <= index.topicRequestCount { topicStarts.prepare(for: device) }
     }
 
-    /// How many more starts the producer may send to the device in this hour, not counting topic starts.
+    /// How many more starts the producer may send to the device in this hour, counting only those in `history`, which
+    /// omits most topic starts.
     private func startsLeft(_ device: DeviceName, _ producer: UInt32) -> Int {
         min(context.settings.startsPerDeviceHourMax, DeviceStartRows.timesMax)
             - history.count(of: producer, on: device, now: now)
@@ -79,7 +80,7 @@ final class StartLimits {
     }
 
     /// The times that a start adds to `history`: its own unless it is for a topic, and that of the topic start of
-    /// `former` if it was within the hour, because the ledger is about to lose that time.
+    /// `former` if it was within the hour, because the new card is about to overwrite that time.
     private func timesForHistory(_ request: StartRequest, after former: Card?) -> [Int64] {
         let own: [Int64] = request.hasTopics ? [] : [now.wallMilliseconds]
         guard let former, former.generation > 0, (request.plan.requests[former.request] ?? request).hasTopics else {

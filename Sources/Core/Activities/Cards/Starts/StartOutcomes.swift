@@ -3,7 +3,7 @@ import CarillonDelivery
 import CarillonEvents
 import CarillonKeys
 
-/// Gives start requests their outcomes and receipts.
+/// Gives published starts their outcomes and receipts.
 struct StartOutcomes {
     let events: EventLayer
     let records: StartRecords

@@ -4,7 +4,8 @@ import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 
-/// The desired state of one activity instance: who should be started (`requests`), and who has been (`ledger`).
+/// The starts of one activity instance: those that were published (`requests`), and what became of them on each device
+/// (`ledger`).
 ///
 /// These invariants hold:
 /// - A key has at most one current plan. Once `isCurrent` is false it stays so, and the ledger has been emptied.
@@ -45,29 +46,31 @@ final class StartPlan {
     }
 
     let keyState: KeyState
-    /// Distinguishes the plan's rows from those that an earlier activity of the same name has left.
+    /// Distinguishes this instance's rows from those that an earlier activity of the same name has left.
     let id: UInt64
     var ledger: StartLedger
     var pages: StartPages = StartPages()
-    /// When `CardSchedule` next checks each block of ledger records, in milliseconds since 1970; `.max` for never.
+    /// When `CardSchedule` next checks each block of 256 records in `ledger`, in milliseconds since 1970; `.max` for
+    /// never.
     var cardChecks: [Int64] = []
-    /// Since when each phone's lists have lacked its card, by ledger position, for the devices that wait for a repeat.
+    /// Since when each phone's lists have lacked its card, by position in `ledger`, for the devices whose start is to
+    /// be repeated.
     var missingSince: LargeMap<Int, Int64> = LargeMap()
     var routineLists: RoutineLists = RoutineLists()
-    /// The instance's starts, by the hash of their event ID (`EventID.mark`). A plan and its requests hold each other
-    /// until `StartRecords` removes the plan.
+    /// The instance's starts, by the hash of their event ID (`EventID.mark`). Each refers back to this `StartPlan`, a
+    /// cycle that `StartRecords.remove` breaks.
     var requests: LargeMap<UInt64, StartRequest> = LargeMap()
-    /// The instance's first start request. The plan's other rows are valid only while its row exists, so one deletion
-    /// voids them all.
+    /// The instance's first published start. Its other starts and pages of start records are valid only while its row
+    /// exists, so one deletion voids them all.
     var anchor: StartRequest?
     var lostStarts: LostStarts = LostStarts()
-    /// The topics of all its requests so far.
+    /// The topics of the instance's starts, apart from cancelled ones.
     var topics: Set<[UInt8]> = []
     var attempts: LargeMap<Token, Attempt> = LargeMap()
     /// The number of `attempts` for each provider.
     var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
-    /// The ticket under which the starts in `attempts` were offered, and by which the lanes' reports refer to this
-    /// plan.
+    /// The ticket under which the starts in `attempts` were offered, and by which the lanes' reports find this
+    /// `StartPlan`.
     var ticket: UInt64 = 0
     /// False once the next instance has begun, or the activity is forgotten or has moved.
     var isCurrent: Bool = true
@@ -83,14 +86,14 @@ final class StartPlan {
     }
 
     var instance: UInt32 { ledger.instance }
-    /// Whether every start that was sent is in the ledger. After a restore, some may be missing.
+    /// Whether every device that was sent a start has a record in `ledger`. After a restore, some may be missing.
     var hasAllRecords: Bool { anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } ?? false }
 
     func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 
-    /// The ledger position of the device that a registration refers to; nil if it has no record. A registration without
-    /// a user is matched by device ID among the first `devicesPerUserMax` records only, since device IDs need not be
-    /// unique in a large audience.
+    /// The position in `ledger` of the device that a registration refers to; nil if it has no record. A registration
+    /// without a user is matched by device ID among the first `devicesPerUserMax` records only, since device IDs need
+    /// not be unique in a large audience.
     func ordinal(meantBy device: DeviceName) -> Int? {
         if let ordinal = ledger.ordinal(of: device) { return ordinal }
         guard device.user.isEmpty else { return nil }
@@ -120,8 +123,8 @@ final class StartPlan {
         return funnel
     }
 
-    /// How many devices are at each stage of being started. Unlike `funnel`, it does not scan the requests, and so
-    /// lacks the topics and the channel.
+    /// How many devices are at each stage of being started. Unlike `funnel`, it does not scan `requests`, and so lacks
+    /// the topics and the channel.
     var counts: StartFunnel {
         var funnel = StartFunnel()
         funnel.isInProgress = !attempts.isEmpty

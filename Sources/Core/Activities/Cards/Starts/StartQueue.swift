@@ -4,7 +4,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Holds start requests while they wait for their turn, for a time, or for the app's budget.
+/// Holds published starts (`StartRequest`) while they wait for their turn, for a time, or for the app's budget.
 final class StartQueue {
     /// Devices that wait for the budget together.
     struct Chunk {
@@ -15,7 +15,7 @@ final class StartQueue {
     }
 
     private var ready: FIFO<StartRequest> = FIFO()
-    /// When waiting requests are woken: `pauses` in milliseconds since boot, and `alarms` in milliseconds since 1970.
+    /// When waiting starts are woken: `pauses` in milliseconds since boot, and `alarms` in milliseconds since 1970.
     private var pauses: TimeLine<StartRequest> = TimeLine()
     private var alarms: TimeLine<StartRequest> = TimeLine()
     private var chunks: [UInt64: Chunk] = [:]
@@ -30,14 +30,15 @@ final class StartQueue {
 
     private var now: Moment { context.now }
 
-    /// When the next request is ready or due to be woken, in milliseconds since boot; `.max` if none is waiting.
+    /// When the next start is ready or due to be woken, in milliseconds since boot; `.max` if none is waiting.
     var deadline: Int64 {
         guard ready.isEmpty else { return now.bootMilliseconds + 1 }
         let alarm = alarms.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) }
         return min(pauses.first?.milliseconds ?? .max, alarm ?? .max)
     }
 
-    /// Queues an open request for `next`, unless it is already queued or waits for a timer or the budget.
+    /// Queues a published start for `next`, unless it takes no more devices, is already queued, or waits for a timer or
+    /// the budget.
     func wake(_ request: StartRequest) {
         guard request.wait == .idle, request.closure == nil else { return }
         request.wait = .turn
@@ -50,13 +51,13 @@ final class StartQueue {
         pauses.append(TimeLine.Entry(item: request, milliseconds: now.bootMilliseconds + milliseconds))
     }
 
-    /// Wakes the request at `time`, in milliseconds since 1970.
+    /// Wakes the published start at `time`, in milliseconds since 1970.
     func setAlarm(for request: StartRequest, at time: Int64) {
         if alarms.hasDoubled { alarms.keep { $0.item.closure == nil } }
         alarms.append(TimeLine.Entry(item: request, milliseconds: time))
     }
 
-    /// Wakes the requests whose time has come. Returns how many requests wait for their turn.
+    /// Wakes the published starts whose time has come. Returns how many are then queued for `next`.
     func wakeDue() -> Int {
         while let request = pauses.takeDue(now.bootMilliseconds) ?? alarms.takeDue(now.wallMilliseconds) {
             if case .timer = request.wait { request.wait = .idle }

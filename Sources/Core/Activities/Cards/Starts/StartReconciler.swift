@@ -12,12 +12,12 @@ import CarillonRows
 final class StartReconciler {
     /// How many devices one turn looks at, which takes a few milliseconds.
     private static let devicesPerTurn: Int = 4_096
-    /// The fixed cost of handling a request, which is charged against `devicesPerTurn`.
+    /// The fixed cost of handling one published start, which is charged against `devicesPerTurn`.
     private static let requestCost: Int = 4
-    /// How many pairs of a changed device and a request one turn handles.
+    /// How many times one turn passes a changed device to a published start whose audience includes it.
     private static let pairsPerTurn: Int = 16_384
 
-    /// Changed devices that have yet to be passed to their requests.
+    /// Devices that have changed in the device registry, and have yet to be passed to the starts that include them.
     private var changed: FIFO<DeviceName> = FIFO()
     /// `DeviceRegistry.tableVersion` as last seen.
     private var registryVersion: Int = 0
@@ -54,7 +54,7 @@ final class StartReconciler {
         self.timetable = timetable
     }
 
-    /// Whether `follow` has changed devices left to process in later turns.
+    /// Whether devices that have changed in the device registry still wait for `follow` to process them.
     var isBehindRegistry: Bool { !changed.isEmpty }
 
     /// When `takeTurns` next has work, in milliseconds since boot; `.max` if it has none.
@@ -73,15 +73,15 @@ final class StartReconciler {
         if request.outcome.isFinal { scheduleClosing(request) }
     }
 
-    /// Closes all of an instance's start requests, so that no further device is started, and recalls the starts that
-    /// are still in the lanes.
+    /// Closes all of an instance's published starts, so that no further device is started, and recalls their pushes
+    /// from the lanes.
     func close(_ plan: StartPlan) {
         let open = plan.requests.all.map(\.value).filter { $0.closure == nil }
         for request in open { close(request, as: .superseded) }
         if !open.isEmpty || plan.ledger.hasCards { sender.recall(plan) }
     }
 
-    /// Stops a request without giving it an outcome.
+    /// Closes a published start to further devices, without settling it. `closure` records why.
     func stop(_ request: StartRequest, as closure: EventOutcome) {
         guard request.closure == nil else { return }
         request.closure = closure
@@ -94,14 +94,15 @@ final class StartReconciler {
 
     func noteMove(of request: StartRequest) { queue.setAlarm(for: request, at: request.dueAt) }
 
-    /// Closes a scheduled request as if it had never had an audience.
+    /// Closes a scheduled start as if it had never had an audience.
     func cancel(_ request: StartRequest) {
         close(request, as: .superseded)
         request.wait = .idle
         audiences.forget(request)
     }
 
-    /// Keeps only some of a request's recipients, and calls `store`. A request for nobody is then closed.
+    /// Reduces a published start's recipients to `recipients`, and calls `store`. If that leaves it without an
+    /// audience, it is closed.
     func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient], store: () -> Void) {
         if request.closure == nil { index.remove(request) }
         audiences.unwatch(request)
@@ -117,7 +118,7 @@ final class StartReconciler {
         discard(request)
     }
 
-    /// Passes devices that have got a token or a topic to the requests whose audience has them.
+    /// Passes devices that have got a token or a topic to the published starts whose audience includes them.
     func follow(_ new: [DeviceName]) {
         let mayAllHaveChanged: Bool =
             registryVersion != registry.tableVersion || projectChangedAt != context.projectChangedAt
@@ -195,7 +196,7 @@ final class StartReconciler {
         return grown
     }
 
-    /// Applies a lane's report about a start. Returns the start's plan; nil if no such start is in flight.
+    /// Applies a lane's report about a start. Returns its instance's `StartPlan`; nil if no such start is in flight.
     func settle(_ report: LaneReport) -> StartPlan? {
         guard let request = sender.settle(report) else { return nil }
         outcomes.note(report, of: request)
@@ -264,7 +265,7 @@ final class StartReconciler {
         return seen
     }
 
-    /// Queues the request again if it has devices left, and settles it once it has gone through its audience.
+    /// Queues the published start again if it has devices left, and settles it once it has gone through its audience.
     func review(_ request: StartRequest) {
         if request.canAdvance(.apns) || request.canAdvance(.fcm) { queue.wake(request) }
         guard request.storedEvent.inLanes == 0, !request.outcome.isFinal,
@@ -288,8 +289,8 @@ final class StartReconciler {
         review(request)
     }
 
-    /// Forgets a settled start request and deletes its row, unless it is the first or cards still need it. An activity
-    /// may otherwise collect one for each of its users.
+    /// Forgets a settled start and deletes its row, unless it is the instance's first or cards still need its
+    /// attributes. An activity may otherwise collect one for each of its users.
     private func discard(_ request: StartRequest) {
         guard request.outcome.isFinal, request !== request.plan.anchor, !conditions.keeps(request) else { return }
         audiences.unwatch(request)

@@ -10,7 +10,7 @@ import LiveActivity
 /// A closed request never reopens, although cards may still be repeated and renewed with its attributes. It gets one
 /// final receipt, even if a late device then changes its outcome to `apnsAccepted`.
 final class StartRequest {
-    /// Where the request is stored.
+    /// Which row stores the start.
     enum Storage {
         /// Only as the activity's newest record, as in 0.2.
         case newestRecord
@@ -19,7 +19,7 @@ final class StartRequest {
         case ownRow
     }
 
-    /// What the request waits for in `StartQueue`.
+    /// What the start waits for in `StartQueue`.
     enum Wait: Equatable {
         /// It is not queued, until a lane's report or a newly matching device wakes it.
         case idle
@@ -37,7 +37,7 @@ final class StartRequest {
     /// `StartTime.number` of its producer, by which the hourly limit counts.
     let producer: UInt32
     var channelsMax: Int = .max
-    /// When this owner read it from its row, in milliseconds since 1970.
+    /// When this node loaded or imported the start, in milliseconds since 1970; nil if it was published here.
     var loadedAt: Int64?
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
@@ -48,7 +48,7 @@ final class StartRequest {
     var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
     var lastProvider: PushProvider = .apns
     var outcome: EventOutcome = .accepted
-    /// Why no further device is started; nil while the request is open.
+    /// Why no further device is started; nil while the start still takes new devices.
     var closure: EventOutcome?
     /// The outcome that the start gets if it sends no push itself, judging by the records of the devices that it has
     /// skipped; nil if they suggest none. It becomes `apnsAccepted` as soon as any push is accepted.

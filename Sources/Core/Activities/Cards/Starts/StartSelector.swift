@@ -178,7 +178,7 @@ struct StartSelector {
     }
 
     /// Moves the `CardRecord` that the phone had under a former user or device ID to its present one. Returns the new
-    /// record's ledger position; nil if there is nothing to inherit.
+    /// record's position in `plan.ledger`; nil if there is nothing to inherit.
     private func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
         guard let former = collector.formerOrdinal(of: facts, in: plan),
             let event = facts.rules.decideInheritance(

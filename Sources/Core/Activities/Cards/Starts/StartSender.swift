@@ -15,7 +15,7 @@ final class StartSender {
     /// activity. They then queue apart in the lanes, and do not delay small activities.
     private static let smallChunkMax: Int = 100
 
-    /// The plans with starts in the lanes, by ticket.
+    /// The activity instances with starts in the lanes, by `StartPlan.ticket`.
     private var busy: LargeMap<UInt64, StartPlan> = LargeMap()
 
     private let context: OwnerContext
@@ -94,8 +94,8 @@ final class StartSender {
         for offer in offers { context.buffer.afterWrites(keyState.shard, offer) }
     }
 
-    /// For how many seconds APNs is to store a renewal, or a start whose request has expired. Nil for other starts,
-    /// which use the request's own expiry.
+    /// For how many seconds APNs is to store a renewal, or another push of a published start that has expired. Nil for
+    /// other pushes, which use the published expiry.
     private func storedSeconds(of variant: StartComposer.Variant, _ request: StartRequest, isOnChannel: Bool) -> Int64?
     {
         let own = Int64(request.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
@@ -177,7 +177,8 @@ final class StartSender {
 
     // MARK: Reports
 
-    /// Applies a lane's report. Returns its request; nil if the report is about no start that is in flight.
+    /// Applies a lane's report. Returns the published start that it is about; nil if the report is about no start that
+    /// is in flight.
     func settle(_ report: LaneReport) -> StartRequest? {
         guard let plan = busy[report.ticket] else { return nil }
         let key = StartPlan.Token(report.destination)
@@ -295,7 +296,8 @@ final class StartSender {
     /// Recalls the starts of all activities for a token.
     func recall(from token: Destination) { for (_, plan) in busy.all { editor.recallStart(for: token, in: plan) } }
 
-    /// Recalls the plan's starts at once, and again after pending writes, since some offers may still wait for those.
+    /// Recalls the instance's starts from the lanes at once, and again after pending writes, since some offers may
+    /// still wait for those.
     func recall(_ plan: StartPlan) {
         guard !plan.attempts.isEmpty else { return }
         let item = PushItem(recalling: plan.ticket, upTo: plan.keyState.offerCount)
@@ -310,7 +312,7 @@ final class StartSender {
         for (_, plan) in busy.all where plan.keyState.shard == shard { recall(plan) }
     }
 
-    /// Forgets the attempts of a key whose offers are withdrawn from the lanes.
+    /// Forgets a key's starts in flight (`StartPlan.attempts`). Call it when its offers are withdrawn from the lanes.
     func abandon(_ keyState: KeyState) {
         guard isSending else { return }
         for case let plan? in keyState.tickets.all.map({ busy.removeValue(forKey: $0) }) {

@@ -1,8 +1,8 @@
 import CarillonDevices
 
-/// Limits how many starts of one request are in flight. Each is stored as `sending` first, so a crash turns exactly
-/// these into `unknown`. The window grows while responses stay fast. Its maximum is 1.9% of the audience, kept between
-/// 2,048 and 16,384.
+/// Limits how many pushes of one published start are in flight. Each is stored as `sending` first, so a crash turns
+/// exactly these into `unknown`. The window grows while responses stay fast. Its maximum is 1.9% of the audience, kept
+/// between 2,048 and 16,384.
 struct StartWindow {
     private static let sizeMin: Int = 16
     private static let chunkMax: Int = 1_024

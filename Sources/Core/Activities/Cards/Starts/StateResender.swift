@@ -7,8 +7,9 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Sends the newest state again to a listed card that may have missed it. APNs stores one push for an offline phone, so
-/// another card's push displaces it. This needs no start record, since the app may have started the card itself.
+/// Sends the newest state again to a card that its phone reports as running, and that may have missed it. APNs stores
+/// one push for an offline phone, so another card's push displaces it. This needs no start record, since the app may
+/// have started the card itself.
 final class StateResender {
     private static let cardsPerTurn: Int = 512
 

@@ -6,8 +6,9 @@ import CarillonPrimitives
 import CarillonRows
 import Codes
 
-/// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every
-/// request then goes through its audience again, and finds the devices that have no record.
+/// Rebuilds each activity's `StartPlan` from a shard's rows. A start that was being sent to a device becomes `unknown`
+/// and is not repeated. Every published start then goes through its audience again, and finds the devices that have no
+/// record.
 struct StartLoader {
     private struct Rows {
         let shard: UInt16
@@ -23,7 +24,8 @@ struct StartLoader {
     let reconciler: StartReconciler
     let channels: ActivityChannels
 
-    /// Loads the plans, and returns the rows that a former owner had not finished deleting.
+    /// Loads the activities' starts and start records, and returns the rows that a former owner had not finished
+    /// deleting.
     func load(_ staged: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
         var activities: LargeMap<[UInt8], Rows> = LargeMap()
         for row in staged.starts {
@@ -58,8 +60,8 @@ struct StartLoader {
         records.store(request)
     }
 
-    /// After data loss, permanently closes the start requests that were due before both `cutoff` and `now`. Their
-    /// ledger may be incomplete, so going through their audience again could start a device twice.
+    /// After data loss, permanently closes the published starts that were due before both `cutoff` and `now`. Some
+    /// devices' records may be missing, so going through their audience again could start a device twice.
     func retire(_ plan: StartPlan, before cutoff: Int64, now: Int64) {
         for (_, request) in plan.requests.all where !request.storedEvent.isRetired {
             let fate = request.storedEvent.record.fate(before: cutoff, isSettled: request.outcome.isFinal, now: now)

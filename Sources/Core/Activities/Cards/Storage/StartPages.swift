@@ -1,4 +1,4 @@
-/// Divides a ledger's records into rows, and tracks which rows have to be written.
+/// Divides a `StartLedger`'s records into rows, and tracks which rows have to be written.
 ///
 /// The first records have a row each, in the format of 0.2. All later ones lie in pages. A page has two rows: its
 /// device names, which are written once, and their states, which are small and rewritten.
@@ -20,14 +20,15 @@ struct StartPages {
     private var dirty: [Int] = []
     private var lastTouched: Int = 0
 
-    /// The ledger position at which the pages begin; `.max` if there are none. Each record before it has its own row.
+    /// The position in the `StartLedger` at which the pages begin; `.max` if there are none. Each record before it has
+    /// its own row.
     var firstOrdinal: Int { all.first?.ordinals.lowerBound ?? .max }
     var isDirty: Bool { !dirty.isEmpty }
 
     mutating func load(number: UInt64, ordinals: Range<Int>) { all.append(Page(number: number, ordinals: ordinals)) }
 
-    /// Adds the ledger's last record to the last page, or to a new one. The caller must then call `touch` to have it
-    /// written.
+    /// Adds the `StartLedger`'s last record to the last page, or to a new one. The caller must then call `touch` to
+    /// have it written.
     mutating func append(_ ordinal: Int) {
         let hasRoom =
             all.last.map { $0.ordinals.count < ($0.hasNewNames ? Self.recordsMax : Self.reopenedMax) } ?? false

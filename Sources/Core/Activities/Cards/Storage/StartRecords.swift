@@ -5,9 +5,11 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// The start plans of this node's activities. It counts their records and writes their rows.
+/// Keeps the `StartPlan` (published starts and per-device records) of each of this node's activities. It counts the
+/// records and writes their rows.
 final class StartRecords {
-    /// How long a changed page may wait for further changes before it is written, in milliseconds.
+    /// How long a changed page of start records (see `StartPages`) may wait for further changes before it is written,
+    /// in milliseconds.
     private static let flushMilliseconds: Int64 = 250
 
     private(set) var plans: LargeMap<KeyState, StartPlan> = LargeMap()
@@ -18,7 +20,7 @@ final class StartRecords {
     private(set) var topicCount: Int = 0
     /// How many devices were sent a start and have yet to register an update token.
     private(set) var awaitedCount: Int = 0
-    /// When changed pages are written, in milliseconds since boot.
+    /// When the changed pages of start records are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
     let schedule: CardSchedule = CardSchedule()
     /// The devices that have yet to register an update token, by when their wait began, in milliseconds since boot. An
@@ -39,7 +41,7 @@ final class StartRecords {
 
     subscript(keyState: KeyState) -> StartPlan? { plans[keyState] }
 
-    /// The plan of the key's newest instance, which is created if need be.
+    /// The key's `StartPlan`. If it has none, an empty one is created for its newest instance.
     func plan(of keyState: KeyState, id: UInt64? = nil) -> StartPlan {
         if let known = plans[keyState] { return known }
         serial += 1
@@ -49,7 +51,7 @@ final class StartRecords {
         return plan
     }
 
-    /// Drops a plan from memory. Its rows stay.
+    /// Drops an instance's starts and start records from memory. Their rows stay.
     func remove(_ plan: StartPlan) {
         plans.removeValue(forKey: plan.keyState)
         dirty.removeValue(forKey: plan.keyState)
@@ -132,8 +134,8 @@ final class StartRecords {
 
     // MARK: Counts
 
-    /// Adds all of a plan's start records to this node's totals, such as `countsByCreator`. A `sign` of -1 subtracts
-    /// them.
+    /// Adds all of an instance's start records to this node's totals, such as `countsByCreator`. A `sign` of -1
+    /// subtracts them.
     func count(_ plan: StartPlan, _ sign: Int) {
         for (status, number) in plan.ledger.totals { count(status, sign * number, plan) }
     }
@@ -151,7 +153,7 @@ final class StartRecords {
 
     // MARK: Rows
 
-    /// Writes a request's own row, unless some node in the cluster could not read it yet.
+    /// Writes a published start to a row of its own, unless some node in the cluster could not read it yet.
     func store(_ request: StartRequest) {
         guard request.plan.isCurrent, context.featureLevel.supports(.audiences) || request.storage == .ownRow else {
             return
@@ -171,7 +173,7 @@ final class StartRecords {
 
     func hasUnwritten(in shard: UInt16) -> Bool { dirty.all.contains { $0.key.shard == shard } }
 
-    /// Writes the changed pages of a plan in this batch.
+    /// Writes an instance's changed pages of start records in this turn's batch.
     func flush(_ plan: StartPlan) {
         guard dirty.removeValue(forKey: plan.keyState) != nil else { return }
         if dirty.isEmpty { flushAt = .max }

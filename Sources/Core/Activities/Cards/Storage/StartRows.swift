@@ -15,7 +15,7 @@ struct StartRowKey: Hashable {
     var activity: [UInt8] = []
     var plan: UInt64 = 0
     var part: Part = .anchor
-    /// `StoredEvent.originalSequence` of a request, or the number of a page.
+    /// The `StoredEvent.originalSequence` of the start that the row holds, or the number of its page of start records.
     var number: UInt64 = 0
 
     var bytes: [UInt8] {

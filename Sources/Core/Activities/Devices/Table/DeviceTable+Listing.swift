@@ -3,7 +3,8 @@ import CarillonDelivery
 import Codes
 import Wire
 
-/// Lists devices in pages. A cursor holds a slot and the owner's epoch, because slots differ between nodes.
+/// Lists devices in pages. A cursor holds a device's slot (its index in this table) and the registry shard's epoch,
+/// because slots differ from one owner to the next.
 extension DeviceTable {
     private static let pageBytesMax: Int = 262_144
 

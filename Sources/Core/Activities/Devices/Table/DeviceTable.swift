@@ -51,8 +51,8 @@ package final class DeviceTable {
     private var byToken: HashIndex = HashIndex()
     private var byApp: [UInt16: SlotSet] = [:]
     private(set) var topics: TopicIndex = TopicIndex()
-    /// The refusals and disputes of the few tokens that APNs has refused, by token slot. They are not stored in rows,
-    /// so only this node knows them.
+    /// `DeviceToken.refusal` and `isDisputed` of the few tokens that have either, by index in `tokenEntries`. They are
+    /// not stored in rows, so only this node knows them.
     private var notes: LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)> = LargeMap()
     private var tokenlessCount: Int = 0
     /// The hashed names of the devices that have frequent updates off.

@@ -49,7 +49,7 @@ package struct TokenTrials: Sendable {
     private var nextAt = Int64.min
     private var nextWaitingAt = Int64.min
     private var window = ProbeWindow(pauses: pauses)
-    /// How many trials APNs has accepted and refused since the last batch was sent.
+    /// How many retried tokens APNs has accepted and refused since the last batch was sent.
     private var taken = 0
     private var refused = 0
     /// When the current count of dead tokens (`deaths`) and accepted pushes (`served`) began; nil while none is
@@ -104,7 +104,8 @@ package struct TokenTrials: Sendable {
         waiting = waiting.map(thinned)
     }
 
-    /// Records whether APNs accepted (`isTaken`) a retried token. Returns true for the first success after refusals.
+    /// Records whether APNs accepted (`isTaken`) a retried token. Returns true for a success that ends a backoff, or
+    /// that brings forward the retries of other recently refused tokens.
     package mutating func tried(isTaken: Bool, now: Int64) -> Bool {
         guard isTaken else {
             refused += 1

@@ -34,7 +34,7 @@ package final class Dispatcher {
     private var now: Moment { context.now }
 
     /// Holds back the key's due event if its producer has lost the right to publish it, and fails the event if the hold
-    /// lasts too long. Returns true while it is held. An event that was already sent remains the key's state.
+    /// lasts too long. Returns true while it is held. An event that was already sent is not affected.
     private func withhold(_ keyState: KeyState) -> Bool {
         guard context.rights != nil else { return false }
         // Usually the record was accepted on this node under the current rights, and needs no second look.

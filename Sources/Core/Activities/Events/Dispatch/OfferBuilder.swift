@@ -93,14 +93,14 @@ final class OfferBuilder {
 
     private var now: Moment { context.now }
 
-    /// Hands a record to the lanes once it and its intent are committed.
+    /// Offers an event to the subscribers' lanes once its record, and its intent row if it needs one, are committed.
     ///
     /// While a key has two records, each gets an intent even without an alert, so that a restart knows which of them
     /// may have been sent. `isRelease` is false for subscribers that joined late or missed the release.
     func offer(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber], isRelease: Bool = false) {
         guard !subscribers.isEmpty else { return }
-        // Leave the key's tokenless mark alone for a settled event, which gets no second outcome that could set the
-        // mark again. In that case, `ReportHandler` clears it when APNs accepts the push.
+        // For a settled event, keep listing the key as having no token, because no second outcome could list it again.
+        // `ReportHandler` takes it off that list when APNs accepts the push.
         if !event.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()

@@ -51,7 +51,7 @@ package struct PriorityAllowance {
 
     /// How many events of priority 10 a key may send in an hour; nil if they are counted but never demoted.
     private let perHour: Int?
-    /// Each key's counts for its current hour, indexed by `KeyState.tickets.first`.
+    /// Each key's counts for its current hour, keyed by `KeyState.tickets.first`.
     private var hours: NumberMap<Hour> = NumberMap()
     private var apps: [App] = []
 

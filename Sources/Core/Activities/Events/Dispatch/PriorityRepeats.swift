@@ -98,7 +98,8 @@ package final class PriorityRepeats {
         }
     }
 
-    /// Marks the state as pending again for the tokens that need a repeat. Returns false if some have to wait.
+    /// Has the state offered again, at priority 10, to the tokens that need that. Returns false if some have to wait,
+    /// because the first push is unfinished, their hourly allowance is used up, or the shard is moving.
     private func repeatState(_ state: StoredEvent, of keyState: KeyState) -> Bool {
         // Until the event is settled, a second offer would count in its receipt.
         guard state.isSettled, context.shards.releases(keyState.shard) else { return false }

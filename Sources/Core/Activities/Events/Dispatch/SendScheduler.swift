@@ -21,7 +21,7 @@ package final class SendScheduler {
     init(context: OwnerContext, admission: AdmissionSettings) {
         self.context = context
         var admission = admission
-        // Leave room for every key, even adopted ones beyond `keysMax`, so that a release request never fails.
+        // Leave room for every key, even loaded ones beyond `keysMax`, so that a release request never fails.
         admission.ticketsMax = Int(Int32.max)
         self.admission = Admission(settings: admission)
         priorities = PriorityAllowance(perHour: admission.priority10PerHour)

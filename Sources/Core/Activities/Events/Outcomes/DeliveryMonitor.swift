@@ -90,7 +90,7 @@ package final class DeliveryMonitor {
         noteUnsent(keyState, since: now.bootMilliseconds)
     }
 
-    /// Counts an adopted key as unsent if APNs did not know its channel. Its event is settled, but the devices lack
+    /// Counts a newly loaded key as late if APNs did not know its channel. Its event is settled, but the devices lack
     /// the state until the channel is back or replaced, which sends it again.
     func noteChannelBehind(_ keyState: KeyState) {
         guard keyState.isChannel, let newest = keyState.newest, !newest.isExpired(now: now),
@@ -237,8 +237,8 @@ package final class DeliveryMonitor {
         keyState.isUsed && keyState.timestamps.last > now.wallSeconds + Self.futureSeconds
     }
 
-    /// Records adopted keys whose timestamps are far in the future. The timestamps stay in force, because devices may
-    /// have received them and would drop any lower one.
+    /// Records the newly loaded keys whose timestamps are far in the future. The timestamps stay in force, because
+    /// devices may have received them and would drop any lower one.
     package func noteFutureTimestamps(_ adoptions: [Adoption]) {
         var found: Set<KeyState> = keysInFuture.filter { hasFutureTimestamp($0, now: now) }
         for adoption in adoptions where context.shards.owns(adoption.shard) {
@@ -249,8 +249,8 @@ package final class DeliveryMonitor {
         keysInFuture = found
     }
 
-    /// How many adopted keys still have timestamps far in the future, the name of one of them, and how many seconds
-    /// that one is ahead; nil if there are none.
+    /// How many loaded keys still have timestamps far in the future, the name of one of them, and how many seconds that
+    /// one is ahead; nil if there are none.
     package func timestampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
         let found: Set<KeyState> = keysInFuture.filter { hasFutureTimestamp($0, now: now) }
         guard let keyState = found.min() else { return nil }

@@ -88,7 +88,8 @@ package final class Settler {
         if event.isExpired(now: now) { giveUp(event, of: keyState, as: .expired) }
     }
 
-    /// Stops offering an event. It is settled once the lanes have reported on the offers that they already have.
+    /// Stops offering an event, and counts `outcome` for the subscribers that still lack it. It is settled once the
+    /// lanes have reported on the offers that they already have.
     func giveUp(_ event: StoredEvent, of keyState: KeyState, as outcome: EventOutcome) {
         guard !event.isSettled, !event.isPushToStart else { return }
         guard !event.isUnoffered, !event.isDeserted else { return conclude(event, of: keyState, outcome) }

@@ -45,9 +45,9 @@ final class Conflation {
         return freed.map { .rewinding(to: $0) } ?? .reusing(unused)
     }
 
-    /// Retires the *standing* event, which is the current state while the newest event is scheduled for later. Call it
-    /// when that one is due or is replaced by an unscheduled one. Returns the standing event's timestamp for reuse if
-    /// it is dropped unsent.
+    /// Drops the *standing* event, which is the current state while the newest event is scheduled for later. An alert
+    /// or important event stays until it is delivered. Call it when the newest event is due or is replaced by an
+    /// unscheduled one. Returns the standing event's timestamp for reuse if it is dropped unsent.
     @discardableResult func endStanding(_ keyState: KeyState) -> Int64? {
         guard let standing = keyState.endStanding() else { return nil }
         // An important record or an alert stays in the protected slot until it has reached its subscribers.

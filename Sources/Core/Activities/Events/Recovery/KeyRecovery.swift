@@ -117,8 +117,8 @@ package final class KeyRecovery {
         return current.stands || dueAt >= now.wallMilliseconds - Self.missedMilliseconds
     }
 
-    /// Expires the key's newest record if it was accepted before `cutoff`, because devices may show a newer state that
-    /// the cluster has lost.
+    /// After data loss or a restore, expires the key's newest record if it was accepted before `cutoff`, because
+    /// devices may show a newer state that the cluster has lost.
     ///
     /// With a fresh timestamp the record would overwrite that state. The expiry also applies to new tokens and later
     /// owners; the next event is sent as usual. A record that is not due yet has reached no device, and is kept.

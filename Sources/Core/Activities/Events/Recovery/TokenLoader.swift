@@ -50,8 +50,8 @@ package final class TokenLoader {
         }
     }
 
-    /// Deletes the `behind` rows of tokens that are gone or have no state to catch up with. Nothing else would delete
-    /// them. A quarantined token's row is deleted when the token leaves quarantine.
+    /// Deletes the `behind` rows, which say that a token lacks the state, of tokens that are gone or have no state to
+    /// get. Nothing else would delete them. A quarantined token's row is deleted when the token leaves quarantine.
     package func removeObsoleteBehindRows(_ rows: StagedRows) {
         for (shard, destination) in rows.behind
         where context.shards.owns(shard) && tokens.quarantine[destination]?.keyState.shard != shard {
@@ -67,8 +67,8 @@ package final class TokenLoader {
         return keyState
     }
 
-    /// A token belongs to one activity, but may have rows in two shards. Removes the older registration, and returns
-    /// whether `row` is the one to keep.
+    /// A token belongs to one activity, but may have rows in two shards. Removes one of the two registrations, normally
+    /// the older, and returns whether `row` is the one to keep.
     private func isNewest(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> Bool {
         let known = tokens.active[destination]?.registeredAtMilliseconds
         let faulty = tokens.quarantine[destination]?.row.registeredAtMilliseconds

@@ -121,7 +121,7 @@ package final class TokenRejections {
         }
     }
 
-    /// Notes when a token in quarantine is to be tried again.
+    /// Schedules the next try of a quarantined token, according to why and how often it was refused.
     private func wait(for destination: Destination, _ rejection: RejectionRecord) {
         let (boot, age) = (now.bootMilliseconds, now.age(ofStored: rejection.sinceMilliseconds))
         guard rejection.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }

@@ -46,8 +46,8 @@ package final class TokenTable {
 
     /// The most entries in `sharedNotes`, which lets all tokens of one producer share a `TokenEntry.Notes` object.
     private static let sharedNotesMax = 1_024
-    /// How many tokens of keys that have left are freed in a turn, which takes a few milliseconds. It is at least as
-    /// many as a turn loads, so that they do not pile up.
+    /// How many tokens of keys that this node no longer serves are freed in a turn, which takes a few milliseconds. It
+    /// is at least as many as a turn loads, so that they do not pile up.
     static let freedPerTurn = 4_000
 
     /// The latest token of each named device, for each activity instance. A `TokenOwner` includes the `KeyState`, so a
@@ -60,7 +60,7 @@ package final class TokenTable {
     private var entries = LargeMap<ByDestination, Void>()
     private var sharedNotes: [[UInt8]: TokenEntry.Notes] = [:]
     private var hiddenCount = 0
-    /// The subscribers of keys that have left, until they are freed.
+    /// The tokens of keys that this node no longer serves, in one list for each instance, until they are freed.
     private var leaving: [[Subscriber]] = []
 
     package var count: Int { entries.count - hiddenCount }
@@ -168,7 +168,7 @@ package final class TokenTable {
         for entry in entries.all { entry.key.token.keyState.leave() }
     }
 
-    /// Frees up to `freedPerTurn` tokens of keys that have left.
+    /// Frees up to `freedPerTurn` tokens of keys that this node no longer serves.
     func freeSome() {
         guard hasMoreToFree else { return }
         for _ in 0..<Self.freedPerTurn {

@@ -111,7 +111,8 @@ package final class UpdateTokens {
 
     package func takeSignedOut() -> TokenEntry? { signedOut.removeFirst() }
 
-    /// How many update tokens a producer has registered since this node adopted their keys, in use or in quarantine.
+    /// How many update tokens, in use or in quarantine, a producer has registered with this node. Tokens that were
+    /// loaded from rows do not count.
     package func tokenCount(of producer: [UInt8]) -> Int {
         active.counts.byProducer[producer] + quarantine.countsByProducer[producer]
     }

@@ -108,7 +108,8 @@ package final class StoredEvent {
     /// already released, and never sends it.
     package var isPushToStart: Bool { record.hasAudience }
     package var isEnd: Bool { record.event == .end }
-    /// Whether the event is a start, an end, or marked as important. Such events may use the reserve of the budgets.
+    /// Whether the event is a start, an end, or marked as important. Such events may use the part of the budgets that
+    /// plain updates may not.
     package var isImportant: Bool { record.important || record.event != .update }
     /// Whether a later plain update must not replace the event, which then moves to `KeyState.protected`. True for
     /// ends, important updates, and updates that keep their alert.

@@ -37,7 +37,7 @@ extension KeyState {
     /// Whether the newest record ends the older record's instance. An end never waits behind an older record.
     package func isEndedByNewest(_ older: StoredEvent) -> Bool { hasEnded && older.record.instance == instance }
 
-    /// Whether the newest record must wait, for each subscriber, until its lane has delivered `older`.
+    /// Whether each subscriber is offered the newest record only after its lane has delivered `older`.
     ///
     /// A lane holds only one waiting item, so the newest record would replace `older`.
     func holdsBack(_ older: StoredEvent) -> Bool {

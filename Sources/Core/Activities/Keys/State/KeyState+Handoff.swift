@@ -69,7 +69,7 @@ extension KeyState {
             || protected.map { $0.isPassedOn && $0.originalSequence > originalSequence } == true
     }
 
-    /// Whether a record's alert can be passed on to the next owner.
+    /// Whether a handoff can leave an event's alert for the next owner to send to the tokens that have not had it.
     ///
     /// It must be for tokens and have an intent, and be either the newest record or a protected one that holds back the
     /// newest.

@@ -10,7 +10,7 @@ extension KeyState {
     /// next instance, in milliseconds. A producer that lost its connection resends every unacknowledged event.
     static let repetitionMilliseconds: Int64 = 60_000
 
-    /// Whether the newest instance has ended.
+    /// Whether the newest event is an end, even one that is scheduled for later.
     package var hasEnded: Bool { newest?.isEnd == true }
 
     /// When the newest record is due, if it is an end that is still to come; in milliseconds since 1970.

@@ -64,7 +64,8 @@ extension KeyState {
         subscribers.evictInstance(for: next, newest: instance, ending: protected?.record.instance)
     }
 
-    /// Detaches all subscribers from a key that this node no longer serves. Returns its tokens by instance.
+    /// Detaches all subscribers from a key that this node no longer serves. Returns one list of tokens for each
+    /// instance that has any.
     @discardableResult package func leave() -> [[Subscriber]] {
         defer { (hasLeft, subscribers) = (true, Subscribers()) }
         return subscribers.tokensByInstance

@@ -33,7 +33,8 @@ package final class KeyState {
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
     package internal(set) var stem: KeyStem
-    /// The name of the producer that created the key. Empty if the key was loaded from token rows alone.
+    /// The name of the producer that created the key or, after a load, that published its newest event. Empty if that
+    /// producer is anonymous, or the key was loaded from token rows alone.
     package internal(set) var creator: [UInt8] = []
     package internal(set) var tickets: Tickets
     private var rare: Rare?
@@ -81,7 +82,7 @@ package final class KeyState {
     package private(set) var isUsed = true
     var recordIsDirty = false
     package internal(set) var settlementIsDirty = false
-    /// The newest instance.
+    /// The number of the key's newest instance.
     package internal(set) var instance: UInt32 = 1
 
     init(key: Key, shard: UInt16, account: Account, ticket: UInt64) {

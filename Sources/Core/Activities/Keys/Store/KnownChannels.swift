@@ -37,9 +37,9 @@ package struct KnownChannels {
         }
     }
 
-    /// Marks a loaded key's channels as suspected if its current event failed with `ChannelNotRegistered`, so that the
-    /// coordinator is told again. The former owner's report may have been lost, and after an `end` no later event would
-    /// cause another.
+    /// Marks a loaded key's channels as possibly lost at APNs if its current event failed with `ChannelNotRegistered`,
+    /// so that the coordinator is told again. The former owner's report may have been lost, and after an `end` no later
+    /// event would cause another.
     mutating func resumeSuspicion(of keyState: KeyState, now: Moment) {
         guard keyState.isChannel, let current = keyState.current, !current.isExpired(now: now),
             keyState.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")

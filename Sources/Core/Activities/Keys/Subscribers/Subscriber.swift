@@ -56,7 +56,8 @@ package class Subscriber {
     package internal(set) final var registrant: UInt32 = 0
     /// The subscriber's index among the tokens of its instance.
     var position: Int32 = 0
-    /// The instance whose records it gets; nil for a subscriber of a channel key, which gets those of every instance.
+    /// The instance whose events the subscriber gets; nil for a subscriber of a channel key, which gets those of every
+    /// instance.
     package let instance: UInt32?
     /// Whether newer offers may have to wait for the one in `flight`. While true, the subscriber is counted in that
     /// event's `heldSubscribers`.
@@ -131,7 +132,8 @@ package class Subscriber {
 
     package final func hasUnderWay(_ event: StoredEvent) -> Bool { flight?.storedEvent === event }
 
-    /// Whether the subscriber's lane has `event` and has not given way, so that a newer offer could replace it there.
+    /// Whether the subscriber's lane has `event` and newer offers may have to wait for it, because one could replace it
+    /// there (see `giveWay`).
     func isHeld(by event: StoredEvent) -> Bool { hasUnderWay(event) && holds }
 
     /// Whether neither `event` nor a newer one can have reached the subscriber, apart from an offer of `event` that is

@@ -61,7 +61,7 @@ package struct Subscribers {
 
     package func tokenCount(of instance: UInt32) -> Int { group(of: instance).map { groups[$0].tokens.count } ?? 0 }
 
-    /// The tokens, grouped by instance. No list is empty.
+    /// One list of tokens for each instance that has any. An index is not an instance number.
     package var tokensByInstance: [[Subscriber]] { groups.map(\.tokens) }
 
     /// An arbitrary token, for a caller that removes all of them one by one.

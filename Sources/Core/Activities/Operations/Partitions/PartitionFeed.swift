@@ -18,7 +18,7 @@ import Wire
 /// - A change counts as confirmed only once every partition has reported its position or a later one.
 /// - A held response is sent only once its change is confirmed or, after `close`, once every partition is gone. If its
 ///   deadline comes first, it is dropped without a reply.
-/// - A closed feed never reopens.
+/// - Once `close` has been called, `isOver` stays true.
 final class PartitionFeed {
     /// A response that waits until all partitions have the change at `position`.
     private struct Held {

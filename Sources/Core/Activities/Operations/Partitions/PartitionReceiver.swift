@@ -133,8 +133,8 @@ final class PartitionReceiver {
         inspector.retention.forget(keyState, unoffered: .superseded)
     }
 
-    /// Applies the message's changes after position `start`, in order, until one has to wait. Returns the position that
-    /// the partition has reached.
+    /// Applies the changes in `feed` after position `start`, in order, until one has to wait because an earlier event
+    /// is still being sent. Returns the position that the partition has reached.
     private func apply(_ feed: PartitionMessage.Feed, to keyState: KeyState, after start: Version) -> Version {
         var position: Version = start
         for (index, change) in feed.changes.enumerated() where change.position > position {
@@ -208,8 +208,8 @@ final class PartitionReceiver {
                 report: report))
     }
 
-    /// Tells the activity that this partition does not exist here. If it was told to forget the partition, that waits
-    /// until the shard's pending deletions are done.
+    /// Tells the activity that this partition does not exist here. If `message` orders the partition to be forgotten,
+    /// nothing is sent until the shard's pending deletions are done; the activity asks again.
     private func reportMissing(_ message: PartitionMessage) {
         guard
             message.feed?.isOver != true

@@ -172,7 +172,8 @@ package final class SplitActivities {
         if let feed = feeds[keyState] { feed.events.watchEarlierEvents(at: feed.position) }
     }
 
-    /// Drops the feed of a key whose shard has moved. Returns the events that still need a final receipt.
+    /// Drops the `PartitionFeed` of a split activity whose shard has moved, and tells its waiting callers to retry.
+    /// Returns the events that still need a final receipt.
     package func unload(_ keyState: KeyState) -> [StoredEvent] {
         guard let feed = feeds.removeValue(forKey: keyState) else { return [] }
         defer { for (origin, _) in feed.takeResponses() { context.outbox.refuseMoved(origin) } }
@@ -199,7 +200,8 @@ package final class SplitActivities {
 }
 
 extension OwnerContext {
-    /// Whether the parts of split activities in this shard may take and send messages now.
+    /// Whether split activities and partitions in this shard may exchange `PartitionMessage`s now. That needs a lease,
+    /// a working disk, and a shard that is served, is not being handed off, and keeps committing.
     func mayExchange(in shard: UInt16) -> Bool {
         maySend && !buffer.storeIsFailing && shards.releases(shard) && !buffer.isStuck(shard)
     }

@@ -11,7 +11,7 @@ import Wire
 
 /// Decides whether an activity is split, where its partitions lie, and what they begin with.
 struct SplitPlanner {
-    /// An activity with more start requests than this is not split, because every partition stores all of them.
+    /// An activity with more published starts than this is not split, because every partition stores all of them.
     private static let startsMax: Int = 64
     private static let usersPerChange: Int = 500
 

@@ -90,8 +90,9 @@ package final class Publisher {
         splits.respond(to: event.origin, with: .acknowledged(response), for: keyState)
     }
 
-    /// Accepts an event in a partition, after its activity has checked it. Returns false if it has to wait.
-    /// `isReplaced` means that the same message has a later update or end, so this one may be skipped.
+    /// Accepts an event in a partition, after its activity has checked it. Returns false if it has to wait, because it
+    /// would displace an event that is still being sent. `isReplaced` means that the same `PartitionMessage` has a
+    /// later update or end, so this one may be skipped.
     func repeatEvent(_ event: PublishInput, in keyState: KeyState, isReplaced: Bool) -> Bool {
         let instance: UInt32 = event.instance ?? keyState.instance
         if let newest = keyState.newest {

@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
-/// The queue of `Remains` that wait to be deleted, and its rate limit. Every replica repeats each deletion, so deleting
-/// a hundred thousand rows in one turn would cost every node its lease.
+/// The queue of forgotten keys' rows (`Remains`) that wait to be deleted, and its rate limit. Every replica repeats
+/// each deletion, so deleting a hundred thousand rows in one turn would cost every node its lease.
 struct Deletions {
     /// Most rows deleted immediately in one turn, a few milliseconds' work. Larger deletions are done in pieces.
     static let rowsPerTurn = 1_000

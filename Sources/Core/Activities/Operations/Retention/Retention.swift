@@ -43,7 +43,7 @@ package final class Retention {
 
     private var now: Moment { context.now }
 
-    /// The minimum time for which an adopted key is kept before its age is checked. By then a wrong clock has been
+    /// The minimum time for which a newly loaded key is kept before its age is checked. By then a wrong clock has been
     /// corrected or has cost the node its lease.
     private var secondLookMilliseconds: Int64 { min(600_000, context.settings.activityKeepMilliseconds / 4) }
 

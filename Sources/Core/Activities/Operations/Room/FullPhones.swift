@@ -9,7 +9,8 @@ import CarillonPrimitives
 package import CarillonRows
 import Wire
 
-/// Keeps a phone from counting as full after one of its cards has stopped (Docs/Internals/Registry.md).
+/// Keeps an iPhone from counting as *full* (showing as many cards as iOS allows) after one of its cards has stopped
+/// (Docs/Internals/Registry.md).
 ///
 /// An end does not wake the app, so the phone sends no new list after it. Each node therefore scans the full phones in
 /// rounds, and looks for stopped cards of its own activities. The registry's owner clears their `running` status, which

@@ -8,7 +8,8 @@ package struct RejectionRecord: Hashable, Sendable {
     static let layoutVersion: UInt8 = 2
 
     package var fault: TokenFault
-    /// The app's value in `OwnerSettings.appChecksums` when APNs refused the token.
+    /// The app's value in `OwnerSettings.appChecksums` when APNs refused the token. For an FCM token, a checksum of the
+    /// Firebase project.
     package var appChecksum: UInt32
     /// The time of the last refusal, or of the first for a dead token, in milliseconds since 1970.
     package var sinceMilliseconds: Int64

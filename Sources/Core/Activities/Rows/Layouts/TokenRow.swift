@@ -18,7 +18,7 @@ package struct TokenRow: Hashable {
     /// Why the token is in quarantine; nil while it is in use.
     package var fault: TokenFault?
     package var environment: Destination.Environment?
-    /// Whether a renewal has replaced the token's card, so that the token is kept only to be sent an end.
+    /// Whether the token's card has been replaced or taken away, so that the token is kept only to be sent an end.
     package var isReplaced: Bool = false
     /// The producer that registered the token on this node; not stored.
     package var producer: [UInt8] = []

@@ -31,9 +31,9 @@ package struct UnalertedRow: Hashable, Sendable {
         originalSequence == record.originalSequence && acceptedAtMilliseconds == record.acceptedAtMilliseconds
     }
 
-    /// For an alert in the protected slot: whether the owner of epoch `present` can be sure that the token was not sent
-    /// a newer state either. Only the very next owner can, because one in between may have sent the newest record and
-    /// crashed before it changed any row.
+    /// For an alert in the protected slot: whether an owner that has the shard in epoch `present` can be sure that the
+    /// token was not sent a newer state either. Only the very next owner can, because one in between may have sent the
+    /// newest record and crashed before it changed any row.
     package func holdsForProtected(in present: UInt64) -> Bool { epoch > 0 && present <= epoch &+ 1 }
 
     package var bytes: [UInt8] {

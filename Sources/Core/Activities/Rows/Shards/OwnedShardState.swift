@@ -14,12 +14,12 @@ package struct OwnedShardState {
     /// The number of the last batch that recorded recalled pushes as never sent. A handoff waits for its commit, or the
     /// next owner would assume that they may have been sent.
     package var putBack: UInt64 = 0
-    /// The ownership epoch, which is part of every new version of the shard's keys.
+    /// The shard's epoch, a number that rises with each change of owner. New events get it as their `Version.epoch`.
     package var epoch: UInt64 = 0
     /// How many replicas of the shard store an acknowledged event.
     package var replicaCount = 1
-    /// How many times this node has adopted the shard. It keeps a commit from releasing effects that were held during
-    /// an earlier ownership.
+    /// How many times this node has become the shard's owner since it started. It keeps a commit from releasing effects
+    /// that were held during an earlier ownership.
     package var adoption: UInt64 = 0
     /// The number of the last batch with rows of the shard. That may be the current turn's batch, which is not closed
     /// yet.

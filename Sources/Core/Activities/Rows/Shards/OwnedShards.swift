@@ -11,7 +11,7 @@ package import Wire
 ///   `committed` never decreases.
 /// - The seed that maps keys to shards does not change while any shard is owned.
 package final class OwnedShards {
-    /// How many nodes share the shards, including nodes that are down.
+    /// How many members of the cluster may own shards, including those that are down.
     package var membersCount = 1
     /// How many times `open` was called, that is, a shard was adopted or finished loading.
     package private(set) var openCount: Int = 0
@@ -68,7 +68,7 @@ package final class OwnedShards {
         return true
     }
 
-    /// Moves an owned shard to its next epoch, with a new replica count.
+    /// Sets the epoch and replica count of a shard that this node keeps owning. Nothing is loaded again.
     package func renew(_ shard: UInt16, epoch: UInt64, replicaCount: Int) {
         guard owns(shard) else { return }
         (states[Int(shard)].epoch, states[Int(shard)].replicaCount) = (epoch, replicaCount)

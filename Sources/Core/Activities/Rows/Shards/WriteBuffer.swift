@@ -34,8 +34,9 @@ package final class WriteBuffer {
     /// The number of effects that wait for a commit.
     package var heldBackCount: Int { gate.count }
 
-    /// How many held effects count against the node's limits and the producers' credit. Up to `stuckEffectsMax` effects
-    /// of stuck shards are not counted, because refusing or slowing other requests would not release them.
+    /// How many of the effects that wait for a commit count against the node's limits, and so can slow producers down.
+    /// Up to `stuckEffectsMax` effects of stuck shards are not counted, because refusing or slowing other requests
+    /// would not release them.
     package var backlog: Int { gate.count - min(gate.stuckCount, stuckEffectsMax) }
 
     package var hasWrites: Bool { !writes.isEmpty }

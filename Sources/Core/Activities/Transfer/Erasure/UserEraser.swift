@@ -9,7 +9,8 @@ import CarillonPrimitives
 package import CarillonRows
 
 /// Removes erased users from the shards that this node owns. The registry holds only hashes of their IDs, so each
-/// *pass* scans every table that names users. A pass follows every erasure and every adopted shard.
+/// *pass* scans every table that names users. A pass follows every erasure, and every load of a shard while there are
+/// recent erasures.
 ///
 /// These invariants hold:
 /// - An activity is changed only while its shard is neither loading nor moving. A pass that has to skip one is followed

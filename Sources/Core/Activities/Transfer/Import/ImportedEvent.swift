@@ -54,7 +54,7 @@ struct ImportedEvent {
     var sequence: UInt64 { fields.version.sequence }
 
     /// Keeps the event from ever being sent, even to later subscribers or by later owners. With `losesPlan`, a
-    /// scheduled event is marked as lost; a start stays so only until the import opens its audience.
+    /// scheduled event is marked as lost; a start loses that mark if the import's last step opens it to new devices.
     mutating func retire(losesPlan: Bool = false) {
         let isLost: Bool = wasLost || plan != nil && losesPlan
         fields.expiresAtMilliseconds = isLost ? EventRecord.lostExpiry : fields.acceptedAtMilliseconds

@@ -9,8 +9,9 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Imports audiences and start records. An audience is stored closed, because it would start every device whose record
-/// has not arrived yet. The client opens it with a second request, after the whole file is stored.
+/// Imports audiences and start records. An audience is first stored closed to new devices, because it would otherwise
+/// start every device whose record has not arrived yet. The client opens it with a second request, after the whole file
+/// is stored.
 extension RecordImporter {
     private static let states: [StartState] = (0...UInt8.max).compactMap(StartState.init)
 
@@ -44,8 +45,8 @@ extension RecordImporter {
         return true
     }
 
-    /// The time that decides whether an erasure covers `start`. A record's own time can advance without the user, for
-    /// example at a failover, so it counts only if the device is registered.
+    /// The time that decides whether an erasure covers `start`. It is 0, which any erasure covers, unless the device is
+    /// registered: a failover can advance the record's own time.
     func erasableTime(of start: TransferRecord.Start) -> Int64 {
         guard let app = context.appIndex[start.key.app] else { return start.since }
         let device: DeviceName = DeviceName(app: app, user: start.user, device: start.device)

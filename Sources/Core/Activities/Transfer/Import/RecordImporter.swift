@@ -123,7 +123,8 @@ struct RecordImporter {
         return true
     }
 
-    /// The state's events to import, the newest last. A start is marked as expired until the import opens its audience.
+    /// The state's events to import, the newest last. A start is marked as expired, so that it starts no device until
+    /// the whole file is imported.
     private func importedEvents(of state: TransferRecord.State) throws(Fault) -> [ImportedEvent] {
         let epoch: UInt64 = context.shards[context.shards.shard(of: state.key)].epoch
         var newest = try ImportedEvent(state.newest, of: state.key, epoch: epoch)

@@ -34,8 +34,8 @@ package final class KeyInspector {
         self.cards = cards
     }
 
-    /// Summarizes, for each app, the keys whose newest state has been unsent for longer than `milliseconds`. Events
-    /// that are withheld for lack of rights are left to `OwnerStatus.withheldEvents`.
+    /// Summarizes, for each app that has any, the keys whose newest state has been unsent for longer than
+    /// `milliseconds`. Events that are withheld for lack of rights are left to `OwnerStatus.withheldEvents`.
     package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         var found: [UInt16: LateStates] = [:]
         let limit = now.bootMilliseconds &- milliseconds

@@ -19,7 +19,7 @@ package struct KeyRow: Hashable, Sendable {
     package var outcome: EventOutcome?
     /// Whether its last state found no token to go to.
     package var isTokenless: Bool
-    /// Whether `outcome` holds for only some of its devices, and APNs accepted the state for others.
+    /// Whether `outcome` holds for only some of the key's devices, and APNs accepted the state for others.
     package var isPartial: Bool
     /// Why a lane has deferred its newest event; empty when none has.
     package var deferral: String

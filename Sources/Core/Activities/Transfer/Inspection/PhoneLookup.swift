@@ -185,7 +185,7 @@ package final class PhoneLookup {
         return row
     }
 
-    /// Builds the card's row, with the details that explain its reason.
+    /// Describes a device's card for `why`, with the details that belong to `explanation.reason`.
     private func card(_ pair: Pair, _ explanation: CardExplanation, cancelledAt: Int64?) -> PhoneRow.Card {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
         var card: PhoneRow.Card = PhoneRow.Card(
