@@ -17,7 +17,7 @@ public final class Poller {
     private let epoll: Int32
     private var buffer = [epoll_event](repeating: epoll_event(), count: 256)
 
-    /// Opens the epoll descriptor; traps only when the process is out of descriptors at start-up.
+    /// Opens the epoll descriptor. Traps if the process is out of descriptors, so call it only at startup.
     public init() {
         epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
         precondition(epoll >= 0, "epoll_create1: errno \(crl_errno())")

@@ -7,7 +7,7 @@ public final class Wakeup: Sendable {
     /// Becomes readable after `signal`.
     public let descriptor: Int32
 
-    /// Opens the descriptor; traps only when the process is out of descriptors at start-up.
+    /// Opens the descriptor. Traps if the process is out of descriptors, so use `ifPossible` after startup.
     public init() {
         descriptor = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
         precondition(descriptor >= 0, "eventfd: errno \(crl_errno())")

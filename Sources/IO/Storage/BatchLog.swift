@@ -13,7 +13,8 @@ import Codes
 ///   reappear.
 /// - Each slice of a sweep is one transaction, which does not change what `load` returns.
 final class BatchLog {
-    /// A pass that removes replaced entries, one slice at a time. It ignores batches written after it began.
+    /// A pass over the log that removes replaced entries, one `Slice` of adjacent batches at a time. It ignores batches
+    /// written after it began.
     struct Sweep {
         /// The number of the log's newest batch when the sweep began.
         let newest: Int64

@@ -2,11 +2,11 @@ internal import Codes
 
 /// A kind of background maintenance that the store does on its database.
 public enum Chore: Sendable {
-    /// A sweep removes replaced entries from the batches.
+    /// A sweep, which removes overwritten and deleted values from the stored batches.
     case sweeping
-    /// A checkpoint copies the write-ahead log into the database file.
+    /// A checkpoint, which copies the write-ahead log into the database file.
     case writingBack
-    /// The database is rewritten after an erasure.
+    /// A rewrite of the database file, which removes the bytes of erased users.
     case rewriting
 }
 

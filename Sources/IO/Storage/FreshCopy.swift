@@ -36,7 +36,8 @@ final class FreshCopy {
 
     deinit { unlink(database.path) }
 
-    /// Copies one slice. Returns true if the copy is now complete and durable.
+    /// Copies about `StoreSettings.sliceBytes` more of the source. Returns true if the copy is now complete and
+    /// durable.
     func step() throws(Fault) -> Bool {
         if var walk = sweep.take() {
             if try source.copySlice(&walk, to: target) { sweep = walk }

@@ -70,8 +70,8 @@ final class StoreFile {
 
     var isRewriting: Bool { freshCopy != nil }
 
-    /// Copies one slice into a `FreshCopy`, creating it if need be, and replaces the database file with it once it is
-    /// complete. After a failure, the next call starts a new copy.
+    /// Copies the next few batches into a `FreshCopy`, creating it if need be, and replaces the database file with it
+    /// once it is complete. After a failure, the next call starts a new copy.
     func rewriteSlice() throws(Fault) {
         if freshCopy == nil { freshCopy = try FreshCopy(of: batches, directory: directory, settings: settings) }
         guard let copy = freshCopy.take() else { return }

@@ -2,8 +2,8 @@
 public struct StoreSettings: Sendable, Hashable {
     /// The most batches that may be queued in memory for the writer. Beyond it, `submit` returns false.
     public var waitingBatchesMax: Int
-    /// The least total size of the stored batches at which a sweep removes replaced entries; on a nearly full volume, a
-    /// quarter of this. Above it, a sweep begins at the latest when the size has doubled since the last one.
+    /// The total size of the stored batches up to which no sweep removes their replaced entries, unless the volume is
+    /// nearly full. Above it, a sweep begins when the size has doubled since the last one.
     public var sweepBytesMin: Int
     /// How many bytes one step of a sweep reads, and the size at which a stored batch is closed. A commit may have to
     /// wait for one step, about 5 ms per MiB.
@@ -32,7 +32,8 @@ public struct StoreSettings: Sendable, Hashable {
     /// The kinds for which a corrupt value makes `load` fail. Other values are returned unchecked: they have their own
     /// checksums, and the caller handles their loss.
     public var vitalKinds: [UInt8] = []
-    /// Opens the database even if it has lost its last commits. An operator must ask for this.
+    /// Whether to open the database even if it has lost its last commits. It is set for `carillon node --restored` and
+    /// `carillon cluster recover`.
     public var acceptsLoss = false
 
     /// Creates settings. Traps unless every number is positive.

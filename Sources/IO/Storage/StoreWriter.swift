@@ -32,7 +32,8 @@ struct StoreWriter {
     private var sweepsRestUntil = Int64.min
     /// Free bytes on the volume as of some seconds ago; nil if unknown.
     var freeBytes: Int64?
-    /// The most slices that `makeRoom` sweeps after a commit has failed on a full disk.
+    /// The most sweep steps, of `StoreSettings.sliceBytes` each, that `makeRoom` runs after a commit has failed on a
+    /// full disk.
     private static let slicesForRoom = 64
     /// Commits since a checkpoint was last tried.
     private var commitsInLog = 0

@@ -48,12 +48,13 @@ public enum ListenerResponse: Sendable {
 public struct ListenerNode: Sendable {
     /// Where requests to the core go.
     public let asked: Mailbox<ListenerRequest>
-    /// Checks whether the named caller may have this many concurrent requests and body bytes. Returns the fault of the
-    /// limit that it would reach, or nil.
+    /// Counts a request against the named caller's rate, and checks its requests (`connections`) and body bytes in
+    /// progress. Returns the fault of an exceeded limit, or nil. With `connections` 0, only the bytes are checked.
     public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> Fault?
     /// Counts, for the metrics, a batch request refused because the named caller has too many batch items in progress.
     public let batchRefused: @Sendable (_ name: String) -> Void
-    /// Counts a request that was refused because the named caller has used up its `WorkBudget`.
+    /// Counts a request that was refused because the named caller has used up its share of the web loop's time
+    /// (`WorkBudget`).
     public let workRefused: @Sendable (_ name: String) -> Void
     /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
     public let linter: @Sendable (_ owner: AccessTokens.Owner, _ target: Target) -> Result<PayloadLinter, Fault>

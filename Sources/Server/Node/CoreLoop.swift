@@ -195,8 +195,8 @@ actor CoreLoop {
 
     func refuseEvents() { gateway.refuseEvents() }
 
-    /// Refuses new events, and ends the loop once no more results arrive and every submitted batch is durable. After
-    /// `milliseconds` it ends regardless.
+    /// Refuses new events, and ends the loop once the lanes report nothing more and every submitted batch is durable.
+    /// After `milliseconds` it ends regardless.
     func finish(withinMilliseconds milliseconds: Int64) {
         refuseEvents()
         phase = .finishing(by: Clock.bootMilliseconds() + milliseconds)

@@ -67,7 +67,7 @@ extension CoreLoop {
             )
         } status: {
             // Probes need no authentication, so `DocumentShelf` bounds the cost of rendering the status. It never
-            // refuses that document, so the fallback is not used.
+            // refuses that document, so `?? []` is not reached.
             documents.document(DocumentQuery(sequence: 0), gateway, asker: 0, now: now) ?? []
         }
         guard producers.acceptsRequests(now: now), web.hasRequests else { return }

@@ -37,8 +37,8 @@ enum LostQuorum {
 
         var hasLog: Bool { progress.term > 0 }
 
-        /// Whether this node counts `other` as a voter. If it does not know that node's ID, it assumes so if `other`
-        /// has a log.
+        /// Whether `self` counts `other` as a voter. If `self` has no member with the ID of `other`, the result is
+        /// whether `other` has a Raft log.
         func acceptsVote(of other: Node) -> Bool {
             let id: String? = other.cluster["node"]?["id"]?.string
             return members.first { $0["id"]?.string == id }?["is_voter"]?.bool ?? other.hasLog

@@ -7,7 +7,7 @@ public struct NodeResponse: Sendable {
     public let name: String
     /// The node's document, or why there is none.
     public let result: Result<JSONValue, Fault>
-    /// The status document that another node fetched from this one, if this one did not respond directly.
+    /// The status document that a peer fetched from the node `name`, if that node did not respond directly.
     public var relayed: JSONValue?
 
     /// Creates a response from a node's name and result.

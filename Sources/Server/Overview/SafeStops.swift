@@ -85,7 +85,7 @@ public struct SafeStops: Sendable {
         .voteDamaged, .historiesDiffer, .nodeLeftBehind, .diskFailing, .directoryGone,
     ]
 
-    /// The number of shards that cannot be served without this node, according to their owners.
+    /// The number of shards that cannot be served without the node `name`, according to their owners.
     private static func needed(_ name: String, _ documents: [JSONValue]) -> Int64 {
         documents.flatMap { $0["copies"]?["needed"]?.array ?? [] }.reduce(0) { sum, row in
             row["node"]?.string == name && row["is_removed"]?.bool != true ? sum + (row["shards"]?.integer ?? 0) : sum

@@ -22,7 +22,7 @@ public struct Page: Sendable {
         case phones
     }
 
-    /// The path of the first page; all other pages and the assets are under `root`.
+    /// The path of the overview page; all other pages and the assets are under `root`.
     static let home = "/"
     static let root = "/console/"
 
@@ -87,7 +87,7 @@ public struct Page: Sendable {
         return places
     }
 
-    /// The questions to ask before rendering, given the nodes that respond.
+    /// The queries for the documents that this page needs besides the nodes' status. `nodes` names the live nodes.
     public func questions(_ nodes: [String]) -> [Question] {
         switch view {
         case .now: nodes.map { Question(.waiting, of: $0) }

@@ -23,7 +23,7 @@ struct ClientSlot {
     var bodyOffset = 0
     /// The value of `TLSChannel.staged` just after the request's last byte was staged, or `notStaged` before that.
     var endPosition = ClientSlot.notStaged
-    /// The request's header template, kept until the HEADERS frame is encoded. Nil while the slot is free.
+    /// The request's header template, from which its HEADERS frame is encoded. Nil while the slot is free.
     var template: RequestTemplate?
     var body: [UInt8] = []
     var headers = HeaderBlock()

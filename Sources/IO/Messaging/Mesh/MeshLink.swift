@@ -1,4 +1,4 @@
-/// The outgoing connection to one peer on one plane: a write-only DEALER.
+/// The outgoing connection to one peer on one `MeshPlane` (control or data): a write-only DEALER.
 ///
 /// libzmq reconnects by itself, but it gives up for good when the peer refuses our key, and it does not notice address
 /// changes. So a link that stays unreachable is dialled again.
@@ -133,7 +133,7 @@ final class MeshLink {
     }
 
     /// Replaces the peer's public keys, and returns the next step. Returns nil, changing nothing, if `keys` lacks the
-    /// key that the link was dialled with.
+    /// key that the link was dialled with; the caller must then replace the link.
     func take(_ keys: [PublicKey]) -> Step? {
         guard keys != self.keys else { return .nothing }
         if let dialledKey, !keys.contains(dialledKey) { return nil }

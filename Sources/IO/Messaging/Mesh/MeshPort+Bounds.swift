@@ -7,8 +7,8 @@ extension MeshPort {
     /// The interval at which `keepBounds` checks how much each connection has queued in libzmq.
     private static let boundsMilliseconds: Int64 = 100
 
-    /// Adds the message that the plane has just received to its connection's count of bytes read. A connection's first
-    /// message also identifies its peer.
+    /// Adds the message just received on `plane` (control or data) to its connection's count of bytes read. A
+    /// connection's first message also identifies its peer.
     func countForItsConnection(_ plane: MeshPlane) {
         let inlet = self[plane]
         let message = inlet.buffer

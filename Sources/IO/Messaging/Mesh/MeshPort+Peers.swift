@@ -70,7 +70,7 @@ extension MeshPort {
         carryOut(link.look(now: now, isHeard: entry.isHeard), name, link, now)
     }
 
-    /// Creates, replaces or drops the link of a plane to match the peer's current endpoint and keys.
+    /// Creates, replaces or drops the peer's `MeshLink` for `plane`, to match the peer's current endpoint and keys.
     private func update(_ name: String, _ entry: Peer, _ plane: MeshPlane, _ now: Int64) throws(Fault) {
         let keys = senders.keys(of: entry.certificate)
         guard let text = entry.endpoints[plane], settings.security == nil || !keys.isEmpty else {

@@ -60,7 +60,7 @@ public final class MeshPort {
         }
     }
 
-    /// The listening socket of one plane, with its connections and counters.
+    /// The listening socket of one `MeshPlane` (control or data), with its connections and counters.
     ///
     /// It is a DEALER, because a ROUTER keeps a routing identity for each peer, and libzmq 4.3 mishandles two
     /// connections with the same one: it either never reads the new one, or stops reading the old one and aborts at
@@ -137,10 +137,10 @@ public final class MeshPort {
 
     subscript(plane: MeshPlane) -> Inlet { plane == .control ? control : data }
 
-    /// The endpoint on which a plane listens, with the actual port if port 0 was configured.
+    /// The endpoint on which the control or data socket listens, with the actual port if port 0 was configured.
     public func endpoint(_ plane: MeshPlane) -> String { self[plane].endpoint }
 
-    /// The cumulative message and connection counters of a plane.
+    /// The cumulative message and connection counters of the control or the data sockets.
     public func statistics(_ plane: MeshPlane) -> MeshStatistics {
         readMonitor(plane)
         return self[plane].statistics

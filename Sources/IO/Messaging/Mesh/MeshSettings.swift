@@ -56,7 +56,8 @@ public struct MeshSettings: Sendable {
     }
 }
 
-/// The two planes between nodes. They share neither ports nor queues, so a heartbeat never waits behind bulk data.
+/// The two kinds of traffic between nodes. They share neither ports nor queues, so a heartbeat never waits behind bulk
+/// data.
 public enum MeshPlane: Sendable, Hashable, CaseIterable {
     /// Membership, consensus, leases.
     case control

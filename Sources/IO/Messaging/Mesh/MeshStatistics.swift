@@ -1,4 +1,4 @@
-/// The cumulative counters of one plane of the mesh.
+/// The cumulative counters of the control or the data connections between nodes (one `MeshPlane`).
 public struct MeshStatistics: Sendable, Equatable {
     /// Messages received and passed to the caller.
     public var received: UInt64 = 0

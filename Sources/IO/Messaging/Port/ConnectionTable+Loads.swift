@@ -17,8 +17,8 @@ extension ConnectionTable {
                     acceptedAt: entry.acceptedAt,
                     waitingBytes: Int(clamping: bytes.received - read + max(0, entry.sentBytes - bytes.confirmed)))
             }
-            // This connection has delivered no message, so an earlier sample is reported. Bytes that arrived since then
-            // may be a valid message that could not be read yet.
+            // This connection has delivered no message, so the bytes of its previous `Sight` (sample) are reported.
+            // Bytes that arrived since then may be a valid message that could not be read yet.
             let sight = Sight(takenBytes: taken(descriptor, of: bytes.received), messages: messages)
             let former = look(at: descriptor, sight, isEmpty: isEmpty)
             return ProducerPort.Load(
@@ -40,7 +40,7 @@ extension ConnectionTable {
         return entry.readBytes
     }
 
-    /// How many of the received bytes libzmq has taken from the kernel.
+    /// How many of a connection's `receivedBytes` libzmq has already read from the kernel.
     private func taken(_ descriptor: Int32, of receivedBytes: Int64) -> Int64 {
         receivedBytes - (Descriptor.unreadBytes(descriptor) ?? receivedBytes)
     }

@@ -21,7 +21,8 @@ public final class AllowList: Sendable {
         fileprivate var byKey: [[UInt8]: Certificate] = [:]
         fileprivate var faultsByKey: [[UInt8]: Fault] = [:]
         fileprivate var byFile: [CertificateDirectory.File: Certificate] = [:]
-        /// A readable file could not be opened, for example for lack of descriptors, so the load must be retried.
+        /// Whether a certificate file could not be opened for a passing reason, such as a lack of descriptors, so the
+        /// next reload must read all files again.
         fileprivate var isIncomplete = false
 
         /// The role of the certificate with this `Certificate.userID`. Nil if no allowed certificate has that name and

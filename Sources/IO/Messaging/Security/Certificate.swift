@@ -9,7 +9,7 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
     public enum Role: String, Sendable, CaseIterable {
         /// Can publish, query and register.
         case producer
-        /// Can read the cluster's status, but no payloads.
+        /// Can read the cluster's status. Sees payloads only if `[reader.NAME]` allows it.
         case reader
         /// Can do what producers and readers can, and administer the cluster.
         case admin
@@ -51,7 +51,8 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
         String(decoding: characters.prefix(40).map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
     }
 
-    /// Whether a certificate may have this name.
+    /// Whether `name` is valid for a certificate: 1 to 64 letters, digits, dots, dashes and underscores, neither
+    /// beginning with a dot nor ending in `.next`.
     public static func isName(_ name: String) -> Bool {
         (1...64).contains(name.utf8.count)
             && name.utf8.allSatisfy { byte in

@@ -20,9 +20,9 @@ public final class Socket {
     public enum SendResult: Sendable, Equatable {
         /// libzmq has taken the message.
         case sent
-        /// The peer's queue is full, or no peer is connected.
+        /// The peer's queue is full or, for `send(_:to:)` on a DEALER, no peer is connected.
         case full
-        /// No peer has this routing identity.
+        /// No peer has this routing identity or, for a send with a `SendFlight`, libzmq accepts no message now.
         case unreachable
         /// Any other error, with libzmq's message.
         case failed(String)

@@ -11,7 +11,8 @@ public struct SocketOptions: Sendable {
     public var receiveHighWater: Int32 = 0
     /// Largest frame; a peer that sends a larger one is disconnected before it is stored.
     public var frameBytesMax: Int64 = 65_536
-    /// Most frames of a message, the routing identity not counted; longer messages are read to their end and dropped.
+    /// The most frames that are kept of a received message, not counting the routing identity. Further frames are
+    /// dropped, and `Socket.receive` returns `tooManyFrames`.
     public var framesMax: Int = 3
     /// The interval between ZMTP heartbeat pings, or 0 for none. A nonzero `receiveHighWater` disables them too.
     public var heartbeatMilliseconds: Int32 = 5000

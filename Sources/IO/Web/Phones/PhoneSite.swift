@@ -114,7 +114,8 @@ final class PhoneSite: HTTPHandler {
         request.exchange.respond(reply)
     }
 
-    /// Times out requests and forgets idle devices. Call it about once a second.
+    /// Times out requests that the core has not answered, and forgets the quotas of idle devices. Call it about once a
+    /// second.
     func look(now: Int64) {
         for (number, request) in pending where request.deadline < now {
             pending[number] = nil

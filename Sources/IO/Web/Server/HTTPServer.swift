@@ -92,7 +92,7 @@ public final class HTTPServer {
     /// The libmicrohttpd instances that use an earlier TLS certificate. Each runs until its last connection closes.
     private var former: [OpaquePointer] = []
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
-    /// How many calls of `look` in a row have found a client waiting, with none accepted in between.
+    /// How many calls of `look` in a row have found a client waiting to be accepted, with none accepted in between.
     private var deafLooks = 0
     /// Whether `run` must be called even if no descriptor is ready, as after a connection was resumed.
     var isDue = true

@@ -19,7 +19,7 @@ public final class HTTPStream {
     private(set) var unread: Range<Int>
     private var isSuspended = false
     private var hasEnded = false
-    /// Whether the stream's client is gone.
+    /// Whether libmicrohttpd is done with the request, because the stream has ended or its client is gone.
     var isOver = false
 
     init(

@@ -30,9 +30,8 @@ final class APISite: HTTPHandler {
 
     /// The most bytes that the bodies of all API requests in progress may have together.
     private static let bytesMax = 256 << 20
-    /// The most requests that a caller may have in progress and still have refused ones held for a retry
-    /// (`HeldRequests`). Beyond it, refusals are returned at once, so that held requests do not use up the caller's
-    /// limit.
+    /// While a caller has at most this many requests in progress, those that the core refuses may wait in `held` for a
+    /// retry. Beyond it, refusals are returned at once, so that waiting requests do not use up the caller's limit.
     private static let heldRequestsMax: Int = 128
     /// The most callers whose recent receipts are kept in `memories`, for replay when a receipt stream reconnects.
     private static let memoriesMax = 1000
@@ -142,7 +141,8 @@ final class APISite: HTTPHandler {
         return name.contains(".") && !name.utf8.allSatisfy { $0 == UInt8(ascii: ".") || (0x30...0x39).contains($0) }
     }
 
-    /// Charges one connection and the announced body size to the caller's account, or refuses the request.
+    /// Adds one request and its announced body size to the caller's `Account`, or refuses the request if that exceeds a
+    /// limit.
     private func open(_ exchange: HTTPExchange, _ call: APIRequest, _ owner: AccessTokens.Owner) -> HTTPOpening {
         if let refusal = overspent(owner.name) { return .refuse(refusal) }
         var size = call.bodyBytesMax
@@ -192,7 +192,8 @@ final class APISite: HTTPHandler {
         return nil
     }
 
-    /// Returns a refusal, and counts it in the metrics, if the caller has used up its `WorkBudget`. Otherwise nil.
+    /// Returns a refusal, and counts it in the metrics, if the caller has used up its share of the web loop's time
+    /// (`WorkBudget`). Otherwise nil.
     private func overspent(_ name: String) -> HTTPResponse? {
         guard let refusal = budget.refusal(for: name, now: arrivals.turnBegan) else { return nil }
         node.workRefused(name)

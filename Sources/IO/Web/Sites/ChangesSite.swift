@@ -35,8 +35,8 @@ final class ChangesSite {
     private static let numbers: Range<Int64> = 1 << 51..<1 << 52
     /// How long a poll may take before it is repeated, in milliseconds.
     private static let timeoutMilliseconds: Int64 = 10_000
-    /// How long streams stay open without word from the owner, in milliseconds. Then they end, so that their clients
-    /// try another node instead of showing an old state.
+    /// How long streams stay open without a response from the key's owner, in milliseconds. Then they end, so that
+    /// their clients try another node instead of showing an old state.
     private static let silenceMilliseconds: Int64 = 20_000
 
     private let node: ListenerNode

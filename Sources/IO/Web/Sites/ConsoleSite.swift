@@ -209,7 +209,8 @@ final class ConsoleSite {
         }
     }
 
-    /// Takes the serving node's status, which lists the members, and asks the page's remaining questions.
+    /// Takes the serving node's status, which lists the members, and then queries the nodes for the other documents
+    /// that the page needs.
     private func meet(_ document: JSONValue, _ exchange: HTTPExchange, _ visit: Visit) {
         visit.own = document
         ownName = document["node"]?.string ?? ""

@@ -69,7 +69,8 @@ final class ProbeSite: HTTPHandler {
                 200, Array(node.metrics(document).utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
     }
 
-    /// Responds to the liveness or readiness probe that waited for this pulse from the core.
+    /// Responds to the liveness or readiness probe that waited for the core's `ListenerResponse.pulse` with this
+    /// `number`.
     func take(_ number: Int64, isReady: Bool, isLive: Bool) {
         for question in questions.removeValue(forKey: number) ?? [] {
             let isWell = question.probe == .live ? isLive : isReady && !isStopping

@@ -1,7 +1,7 @@
 /// Splits a reloaded configuration into changes that apply at once and changes that need a restart.
 ///
-/// Rights, apps, schemas, provider keys and cluster ceilings apply at once. Everything else decides how threads,
-/// sockets and disks were set up, so it waits for a restart.
+/// Rights, apps, schemas, provider keys and `cluster_per_second` limits apply at once. Everything else decides how
+/// threads, sockets and disks were set up, so it waits for a restart.
 ///
 /// Invariants:
 /// - Every running app keeps its index in `settings.apps`. New apps are appended, and a removed app stays until the

@@ -55,7 +55,8 @@ public struct AppSettings: Sendable, Hashable {
     package var phoneKeys: [String] = []
     /// Whether each start's attributes get a `carillon` object with the activity's name, instance and generation.
     public var identifyCards: Bool = false
-    /// The name of a string attribute of each start to which the card's identity is also appended; empty for none.
+    /// The name of a string attribute of each start, to whose value the activity's name, instance and generation are
+    /// also appended; empty for none.
     package var cardAttribute: String = ""
     /// Whether `identifyCards` is set, or implied by renewal, `cardAttribute` or sending to Android.
     package var tracksCards: Bool {

@@ -8,7 +8,7 @@ public struct KeySettings: Sendable, Hashable {
         case reader
         /// Is a node of the cluster.
         case node
-        /// Manages channels and reads everything.
+        /// May do what producers and readers may, and administers the cluster.
         case admin
     }
 

@@ -6,7 +6,7 @@ public struct LimitSettings: Sendable, Hashable {
     public var tokensPerActivity = 2_000_000
     /// The maximum number of update tokens on a node.
     public var updateTokens = 3_000_000
-    /// The maximum number of push-to-start and notification tokens.
+    /// The maximum number of push-to-start and notification tokens, of all producers together.
     public var deviceTokens = 5_000_000
     /// The maximum number of start records that a node keeps for starts to topics: one for each device and activity.
     public var topicStarts: Int = 20_000_000

@@ -1,6 +1,6 @@
 /// `[membership]`: how nodes find out who is alive (SWIM with suspicion and Lifeguard).
 public struct MembershipSettings: Sendable, Hashable {
-    /// Milliseconds between two probes of a node.
+    /// Milliseconds between two of the pings with which a node checks that the other members are alive.
     public var probeMilliseconds = 500
     /// Milliseconds that a node waits for the ack of its direct probe before it asks other nodes to probe the target.
     public var ackTimeoutMilliseconds = 250

@@ -56,7 +56,7 @@ final class AuditLog: Sendable {
         log.warning("connection refused", fields(of: fault, from: address, leftOut))
     }
 
-    /// Logs a `hello`; `refusal` is nil if a session was opened.
+    /// Logs a caller's request to open a session (`hello`); `refusal` is nil if it was opened.
     func session(_ who: Who, client: String, refusal: Code?) {
         let leftOut = pace.withLock {
             $0.take("session \(who.user)", perMinute: AuditPace.sessionsPerMinute, now: Clock.bootMilliseconds())

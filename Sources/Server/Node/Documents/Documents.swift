@@ -9,7 +9,8 @@ internal import LiveActivity
 internal import Loops
 internal import Wire
 
-/// Renders the JSON documents that admins may ask for, caches them, and limits their share of the core's time.
+/// Renders the JSON documents that admins, readers and probes ask for, caches them, and limits their share of the
+/// core's time.
 final class Documents {
     private let core: NodeCore
     private let reloader: Reloader

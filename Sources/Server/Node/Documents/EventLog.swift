@@ -58,8 +58,9 @@ struct EventLog {
         return found
     }
 
-    /// How many events each key had, by the key's ticket and highest count first, with the length of the period
-    /// counted. That is the last minute, or less if older events have been evicted.
+    /// How many events each key had, by its ticket (the number that stands for the key in the lanes) and highest count
+    /// first, with the length of the period counted. That is the last minute, or less if older events have been
+    /// evicted.
     func busiest(now: Int64) -> (windowMilliseconds: Int64, counts: [(key: UInt64, value: Int)]) {
         let since = max(evictedAt, now - 60_000)
         var counts: [UInt64: Int] = [:]

@@ -5,7 +5,8 @@ import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// Drains and planned moves as this node sees them: `cluster.rebalance` in the status document.
+/// The nodes that an operator is draining, and the planned moves of shards, as this node sees them: `cluster.rebalance`
+/// in the status document.
 struct RebalanceView {
     private let isPaused: Bool
     private var isCopying: Bool = false

@@ -55,7 +55,7 @@ struct SentStates {
         keep(state)
     }
 
-    /// Marks a state as accepted by APNs for at least one destination.
+    /// Marks a state as accepted by APNs or FCM for at least one token or channel.
     mutating func taken(ticket: UInt64, sequence: UInt64) {
         if let place = places[Self.identity(ticket, sequence)] { former[Int(place)]?.isTaken = true }
     }
@@ -73,12 +73,14 @@ struct SentStates {
         next += 1
     }
 
-    /// The last state that APNs or FCM accepted for the key with this ticket; nil if none is in the history.
+    /// The last state that APNs or FCM accepted for the key whose `PushItem.ticket` is `ticket`; nil if none is in the
+    /// history.
     func last(of ticket: UInt64) -> State? {
         states(of: ticket).last
     }
 
-    /// The states that APNs or FCM accepted for the key with this ticket, oldest first: the latest `toldMax` at most.
+    /// The states that APNs or FCM accepted for the key whose `PushItem.ticket` is `ticket`, oldest first: the latest
+    /// `toldMax` at most.
     func states(of ticket: UInt64) -> [State] {
         var found: [State] = []
         for number in (oldest..<next).reversed() {

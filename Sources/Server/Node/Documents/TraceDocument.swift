@@ -34,7 +34,8 @@ struct TraceDocument {
             }.suffix(Self.stepsMax / 2)
             room -= notes.count + own.count
             guard room >= 0 else { break }
-            // The key is normally in the Ingest note. After a failover there is none, so look the key up by its ticket.
+            // The key is normally in the Ingest note. After a failover there is none, so look the key up by the
+            // `PushItem.ticket` of its pushes.
             let known: Key? = notes.compactMap(\.key).first ?? sent.keys.compactMap(key).first
             groups.append(Group(notes: notes, responses: Array(own), key: known))
         }

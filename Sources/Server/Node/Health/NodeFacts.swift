@@ -23,7 +23,8 @@ struct NodeFacts {
         var roundTrip: Int64?
         /// The member's clock minus this node's, in milliseconds; nil when it was not measured.
         var clockOffset: Int64?
-        /// For how many more milliseconds a flapping member may own no shards. Only the coordinator knows this.
+        /// For how many more milliseconds the member may own no shards because it keeps failing and returning; nil if
+        /// it may. Only the coordinator knows this.
         var flapMilliseconds: Int64?
     }
 
@@ -50,7 +51,8 @@ struct NodeFacts {
         var replaced: (connection: UInt64, reason: String)?
         /// The number of the last channel management connection that was replaced within five minutes, and the reason.
         var managementReplaced: (connection: UInt64, reason: String)?
-        /// For how long APNs has refused all of the app's requests, why, and whether several destinations are affected.
+        /// For how long APNs has refused all of the app's requests, and why. `isWide` says that this has hit several
+        /// tokens or channels, or several events of one channel.
         var refused: (milliseconds: Int64, reason: String, isWide: Bool)?
         /// The app's channels that no longer exist at APNs and have no replacement yet: their number, the name of the
         /// first, and for how long they have been missing.
@@ -105,9 +107,10 @@ struct NodeFacts {
     var refoundedMilliseconds: Int64?
     /// The nodes that must connect before the cluster is bootstrapped; empty once there is a cluster.
     var awaitedVoters: [String] = []
-    /// Nodes that have seen a newer data directory of this node than the one it is using.
+    /// The peers that stay out of the cluster because they know that this node runs on an old copy of its data
+    /// directory.
     var witnesses: [String] = []
-    /// Whether the coordinator's Raft log lacks entries that this node holds as committed.
+    /// Whether the coordinator's Raft log conflicts with entries that this node holds as committed.
     var isContradicted = false
     /// Whether a coordinator with a newer release sent a Raft entry or snapshot that this node cannot decode.
     var isLeftBehind = false
@@ -134,7 +137,7 @@ struct NodeFacts {
     /// The text of the `dataGivenUp` health condition without the node's name; nil if it has not recently discarded
     /// data.
     var givenUp: String?
-    /// Whether this node was started with `--restored`.
+    /// Whether an operator declared, with `--restored`, that this run of the node starts from a backup.
     var isRestored = false
     /// Whether the data directory, or a file in it, was moved, deleted or truncated after the node opened it.
     var directoryIsGone = false
@@ -169,8 +172,8 @@ struct NodeFacts {
     /// Producers whose events have been held back for too long, because this node's configuration does not authorize
     /// them.
     var withheld: [WithheldEvents] = []
-    /// For each app, how many of its update tokens on this node APNs or FCM refuses, and how many it has in all. Tokens
-    /// reported as dead are in neither count.
+    /// For each app with update tokens on this node, how many of them APNs or FCM refuses, and how many there are in
+    /// all. Dead tokens, and those quarantined in the app's other environment, are in neither count.
     var tokens: [(app: String, refused: Int, all: Int)] = []
     /// How many keys recently had their last state rejected or expire, and the names of some of them.
     var missed: (count: Int, names: [String]) = (0, [])
@@ -183,8 +186,8 @@ struct NodeFacts {
     var clockSkewSeconds: Int64 = 0
     /// The keys whose `aps.timestamp` lies far in the future: their number, one's name, and its lead in seconds.
     var timestampsAhead: (keyCount: Int, first: String, seconds: Int64)?
-    /// How many ZeroMQ connections were recently closed for using too much memory, and the callers suspected of the
-    /// last one. Nil if there were none.
+    /// How many ZeroMQ connections this node has ever closed for using too much memory, and the callers suspected of
+    /// the last one. Nil if there was none in the past day.
     var floods: (count: Int, names: [String])?
     /// The callers whose CURVE key is blocked because too many of its connections set their own ZeroMQ routing ID (see
     /// `HiddenConnections`).

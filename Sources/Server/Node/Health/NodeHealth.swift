@@ -11,8 +11,8 @@ internal import Wire
 struct NodeHealth {
     /// How long devices may lack their newest state before that is reported, in milliseconds.
     static let lateMilliseconds: Int64 = 15_000
-    /// The most delayed keys or destinations that are reported as a problem of "a few devices". More than this count as
-    /// a problem of the whole app, however large it is.
+    /// Up to this many late keys or destinations may be reported as a problem of "a few devices". More count as a
+    /// problem of the whole app, however large it is.
     private static let fewDestinationsMax = 100
     /// How long housekeeping of the database may keep failing before that is reported, in milliseconds.
     private static let housekeepingMilliseconds: Int64 = 60_000
@@ -20,7 +20,8 @@ struct NodeHealth {
     private static let commitMilliseconds: Int64 = 250
     /// A volume with at least this many free bytes is not reported as filling up, however large it is.
     private static let roomMin: Int64 = 10 << 30
-    /// How long `cluster-refounded` is reported after the bootstrap, in milliseconds.
+    /// For how many milliseconds after a bootstrap the warning `cluster-refounded` (see
+    /// `NodeFacts.refoundedMilliseconds`) is reported.
     private static let refoundedMilliseconds: Int64 = 86_400_000
     /// A node's clock is reported as wrong when it is off by more milliseconds than this. Such a node gets no lease.
     private static let clockMilliseconds: Int64 = 2_000

@@ -18,12 +18,12 @@ struct ReplicaCount {
 
     init(wanted: Int) { self.wanted = wanted }
 
-    /// Adds one shard to the counts. `inStep` lists its in-sync replicas, including the owner. `isMoving` means that
-    /// the other replicas only have to confirm the epoch of a planned move, so they do not count as missing.
+    /// Adds one shard to the counts. `inStep` lists its in-sync replicas, including the owner. `isMoving` says that the
+    /// shard is in a planned move between healthy nodes, so the other replicas do not count as missing.
     mutating func add(_ entry: ShardEntry, inStep: [NodeID], isMoving: Bool = false) {
         if (isMoving ? entry.replicas : inStep).count < wanted { short += 1 }
         for node in entry.replicas where !isMoving && !inStep.contains(node) { lacking[node, default: 0] += 1 }
-        // A new owner needs this many replicas to form both a read quorum and a write quorum.
+        // A new owner needs this many replicas, both to recover the shard's rows and to commit new ones.
         let enough = max(entry.replicasNeeded, ShardEntry.readsNeeded(of: entry.replicas.count))
         func needs(_ replicas: Int) -> Bool { !entry.former.isEmpty || inStep.count - replicas < enough }
         let places = inStep.compactMap { zones[$0] }

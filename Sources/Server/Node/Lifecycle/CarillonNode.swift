@@ -66,10 +66,10 @@ package final class CarillonNode: Sendable {
     /// Starts the node `name` of the configuration: recovers the data on disk, connects to APNs and opens the ports. If
     /// it throws, nothing is left running.
     ///
-    /// `isRestored` says that the data directories of all nodes come from backups. `whenOver` is called when the node
-    /// must restart: call `abandon` and start it again. If its data directory turned out to be outdated, call
-    /// `putAside` in between and start with `hasBegunAnew`. `readSettings` is called for each reload; if it is nil, the
-    /// configuration never changes.
+    /// `isRestored` is the operator's declaration (`--restored`) that all nodes' data directories come from backups.
+    /// `whenOver` is called when the node must restart: call `abandon` and start it again. If its data directory turned
+    /// out to be outdated, call `putAside` in between and start with `hasBegunAnew`. `readSettings` is called for each
+    /// reload; if it is nil, the configuration never changes.
     package static func start(
         _ settings: Settings, name: String, log: Logger, isRestored: Bool = false, hasBegunAnew: Bool = false,
         readSettings: ReadSettings? = nil, simulator: SimulatorAccess.Control? = nil,

@@ -22,7 +22,8 @@ package enum NodeCheck {
         package var running: Fault?
     }
 
-    /// Checks the files, keys, ports and disk of the node `name`, which may be running.
+    /// Checks the files, keys, ports and disk of the node `name`, which may be running. `isRestored` checks for a start
+    /// with `--restored`, which requires a database but accepts one that has lost its last commits.
     package static func findings(_ settings: Settings, name: String, isRestored: Bool = false) -> Findings {
         var findings = Findings()
         guard let node = settings.node(name) else {

@@ -7,7 +7,7 @@ package struct RecoveryReport: Sendable, Hashable {
     package let records: Int
     /// The number of keys whose newest event had no outcome yet, and is sent again.
     package let unsettled: Int
-    /// How many of the `unsettled` events are sent again without their alert, because it may have been shown already.
+    /// How many events without an outcome are sent again without their alert, because it may have been shown already.
     package let quieted: Int
     /// Channels in use.
     package let channels: Int

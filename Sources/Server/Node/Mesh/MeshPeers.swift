@@ -16,7 +16,8 @@ struct MeshPeers {
     /// For each connection to a second process using a member's name, when it was last used, in milliseconds since
     /// boot.
     var duplicates: [String: Int64] = [:]
-    /// For each node name, the highest generation that this node has connected to. It rises when that node restarts.
+    /// For each node name, the highest `Incarnation.generation` that this node has connected to. That number rises
+    /// whenever the named node restarts.
     private var generations: [String: UInt64] = [:]
     /// The header of the last control message from each connected member, by name.
     private var headers: [String: MeshHeader] = [:]

@@ -203,7 +203,7 @@ final class MeshTransport {
 
     // MARK: Connections
 
-    /// Ensures that the mesh knows a member's address; returns false if its name now belongs to another node.
+    /// Ensures that the mesh knows a member's address; returns false if the member's name now belongs to another node.
     private func connect(_ member: Member, now: Moment) -> Bool {
         guard peers.isNew(member) else { return true }
         switch core.dial(member) {

@@ -47,7 +47,7 @@ final class ProducerListener {
     /// Whether the last wait let the producers' messages accumulate into a batch.
     private var isGathering = false
     private(set) var receipts: UInt64 = 0
-    /// Receipts that found their producer's queue full.
+    /// The number of receipts that could not be sent, as when their producer's queue was full or it had disconnected.
     private(set) var receiptsDropped: UInt64 = 0
 
     init(

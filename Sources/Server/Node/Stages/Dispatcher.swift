@@ -34,8 +34,8 @@ final class Dispatcher {
     private var released = OfferBacklog()
     /// The offers that were taken from `released` but have not fit into a sending thread's mailbox yet.
     private var offers: [LaneOffer] = []
-    /// The tickets of keys that this node no longer owns, until the sending threads have been told to drop their
-    /// pushes.
+    /// The tickets (`PushItem.ticket`) of keys that this node has forgotten or no longer owns, until the sending
+    /// threads have been told to drop those keys' pushes.
     private var withdrawn: [UInt64] = []
     private var reportBatch: [[LaneReport]] = []
     private var reported: ReportBacklog = ReportBacklog()
@@ -54,7 +54,7 @@ final class Dispatcher {
         queueLimit = settings.limits.dispatchQueue
     }
 
-    /// Whether the last turn received no result from APNs.
+    /// Whether the last turn received neither a report from the lanes nor a response to a channel operation.
     var isIdle: Bool { !hadReports && channelBatch.isEmpty }
 
     /// Whether offers wait for the sending threads.
@@ -101,8 +101,8 @@ final class Dispatcher {
         }
     }
 
-    /// Drops the offers of the keys with these tickets, which this node no longer owns, here and in the sending
-    /// threads. If a thread's mailbox is full, the next call tries again.
+    /// Drops the offers with these tickets (`PushItem.ticket`), here and in the sending threads, because this node has
+    /// forgotten their keys or no longer owns them. If a thread's mailbox is full, the next call tries again.
     func withdraw(_ tickets: [UInt64]) {
         if !tickets.isEmpty {
             let gone = Set(tickets)
@@ -114,7 +114,8 @@ final class Dispatcher {
         if apns.withdraw(tickets: withdrawn) { withdrawn = [] }
     }
 
-    /// Runs a channel operation at APNs on another thread. The response comes back through a mailbox.
+    /// Runs a channel operation at APNs on another thread. `takeChannelResponses` later gives the core the response,
+    /// with `intent` as the number of the request.
     func manage(_ intent: UInt64, _ app: UInt16, _ operation: ChannelOperation) {
         let (apns, responses) = (apns, channelResponses)
         Task.detached(executorPreference: tasks) {
@@ -154,7 +155,7 @@ final class Dispatcher {
     }
 }
 
-/// APNs' response to a `manage` effect.
+/// APNs' response to a channel operation (`NodeEffect.manage`), with the number of that request in `intent`.
 private struct ChannelResult: Sendable {
     let intent: UInt64
     let response: ChannelAnswer

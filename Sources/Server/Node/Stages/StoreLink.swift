@@ -50,8 +50,8 @@ final class StoreLink {
         store.rewrite()
     }
 
-    /// Raises the database's layout number to match the cluster's feature level, so that an older release refuses to
-    /// open it.
+    /// Raises the database's format version to match the cluster's `FeatureLevel` (which new features are in use), so
+    /// that an older release refuses to open the database.
     func follow(_ level: FeatureLevel) {
         guard level > self.level else { return }
         self.level = level
@@ -124,7 +124,7 @@ extension DiskState {
 /// The store's result for submitted batches.
 enum Commit: Sendable {
     /// The result of one transaction, which covers all batches up to `upTo` that were not reported before. They are all
-    /// durable if `failure` is nil, and otherwise none is.
+    /// durable if `failure` is nil, and otherwise none is known to be.
     case transaction(upTo: UInt64, failure: Fault?)
     /// The store's queue was full: nothing of this batch will be written.
     case refused(batch: UInt64)

@@ -35,7 +35,7 @@ struct WebhookQueue<Message> {
     private let pauses: [Int64] = [0, 1_000, 5_000, 30_000, 120_000, 600_000]
     /// Each pause is lengthened by one of these percentages, so that messages that failed together spread out.
     private let jitters: [Int64] = [0, 3, 6, 9, 12, 15, 18, 21]
-    /// After this many server or network errors in a row, the receiver gets one request a second.
+    /// After this many attempts in a row got HTTP 429, 5xx or no response, the receiver gets one request a second.
     private let errorsMax: Int = 16
     private let retryAfterSecondsMax: Int = 600
 
@@ -110,8 +110,8 @@ struct WebhookQueue<Message> {
         return false
     }
 
-    /// Drops messages that are past their lifetime, at most 1,000 per level, because the core thread may be waiting for
-    /// the queue's lock.
+    /// Drops messages that are past their lifetime, at most 1,000 from each FIFO of `levels`, because the core thread
+    /// may be waiting for the queue's lock.
     private mutating func dropExpired(now: Int64) {
         for level in levels.indices {
             for _ in 0..<1_000 {

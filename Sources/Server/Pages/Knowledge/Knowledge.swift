@@ -5,7 +5,7 @@ internal import Wire
 
 /// The data from which a page is rendered.
 public struct Knowledge: Sendable {
-    /// The document that a question asked for, or why there is none.
+    /// The document that a `Question`, a page's query to a node, asked for, or why there is none.
     public typealias Response = Result<JSONValue, Fault>
 
     /// The name of the node that serves the page.
@@ -51,20 +51,21 @@ public struct Knowledge: Sendable {
         return android.contains { app == nil || $0.text("app") == app } ? .either : .ios
     }
 
-    /// The successful responses to the matching questions, sorted by node name.
+    /// The documents that the nodes returned for the queries that `isMeant` selects, sorted by node name.
     func responses(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
         responses.filter { isMeant($0.key) }.compactMap { question, response in
             (try? response.get()).map { (question.node ?? own, $0) }
         }.sorted { $0.node < $1.node }
     }
 
-    /// The nodes that responded to none of the matching questions, so their data is missing.
+    /// The nodes that returned a document for none of the queries that `isMeant` selects, so their data is missing.
     func silent(where isMeant: (Question) -> Bool) -> [String] {
         let heard = responses(where: isMeant).map(\.node)
         return nodes.map(\.name).filter { !heard.contains($0) }
     }
 
-    /// Whether a node has refused a question because queries have used up their share of its time.
+    /// Whether `node` has refused one of the page's queries as `overloaded`, as when queries have used up their share
+    /// of that node's time.
     func isBusy(_ node: String) -> Bool {
         responses.contains { question, response in
             guard case .failure(let fault) = response else { return false }
