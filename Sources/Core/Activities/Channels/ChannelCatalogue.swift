@@ -168,7 +168,8 @@ package final class ChannelCatalogue {
         guard let app = entries[key]?.app else { return }
         formers[key] = former
         entries[key]?.alsoServed = former.served
-        // Check at once, because the settings may have been corrected since the row was written.
+        // Ask APNs at once whether the former channels exist. A wrong setting, such as the environment, may have made
+        // them look lost, and may have been corrected since.
         lines[app, default: Line()].searches[key] = Search(dueAt: .min)
     }
 

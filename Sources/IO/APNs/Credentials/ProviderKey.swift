@@ -70,7 +70,7 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
         pem { PEM_write_bio_PKCS8PrivateKey($0, pointer, nil, nil, 0, nil, nil) }
     }
 
-    /// The public key in PEM, which the simulator checks signatures with.
+    /// The public key in PEM. Comparing it shows whether two provider keys are the same.
     public func publicPEM() -> [UInt8] {
         pem { PEM_write_bio_PUBKEY($0, pointer) }
     }

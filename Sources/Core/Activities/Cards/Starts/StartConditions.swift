@@ -130,9 +130,10 @@ final class StartConditions {
         if !withheldStarts.isEmpty { withheldStarts[ObjectIdentifier(start)] = nil }
     }
 
-    /// Whether this published start's attributes may be sent again, with the activity's present state, to repeat, renew
-    /// or restart a card. That needs a state that may still be sent, an activity that is not abandoned, the producer's
-    /// rights, and a payload that fits.
+    /// Whether this start's attributes may be sent again with the activity's current state, to repeat, renew or restart
+    /// a card. False if that state is retired (unless it is a cancelled start), the activity has been idle for 72 hours
+    /// with nothing scheduled, the producer has lost its rights, or the payload would not fit. Also false if the card
+    /// follows the producer's own channel and the only known state is the start's.
     func mayStartAgain(_ request: StartRequest) -> Bool {
         let keyState: KeyState = request.keyState
         guard let state = keyState.current, !state.isRetired || state.isCancelled, !isAbandoned(request.plan),

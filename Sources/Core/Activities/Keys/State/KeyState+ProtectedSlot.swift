@@ -71,11 +71,13 @@ extension KeyState {
         case stands
     }
 
-    /// Decides whether the newest record is dropped or moves to the protected slot when `next` arrives.
+    /// Decides what becomes of the newest record when `next` arrives. It moves to the protected slot if subscribers
+    /// still wait for it and it is important, an end or an alert (`kept`), or if it is an update that stays current
+    /// because `next` is scheduled for later (`stands`).
     ///
-    /// An important record or an end is kept while subscribers wait for it. If two records compete for the slot, the
-    /// older one keeps it until the lanes have it. An end takes the slot at once, and keeps it until all its tokens
-    /// have it. An alert is kept too, unless one of those records has the slot or a newer alert arrives.
+    /// It is dropped if the slot is not available. An end holds the slot until its tokens have it, and for at least a
+    /// minute after it was accepted. Another record holds it until the lanes have it, but yields at once to an end. A
+    /// mere alert yields to all of these, and to a newer alert.
     package func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
         if isOvertaken(by: next, now: now) { return .replaced }

@@ -60,7 +60,7 @@ package final class KeyTable {
         return true
     }
 
-    /// Makes a ticket for the key's next instance.
+    /// Makes a new ticket, the number by which the lanes will know the key's next instance (see `Tickets`).
     func makeTicket(for keyState: KeyState) -> UInt64 { makeTicket(slot: keyState.slot) }
 
     /// A ticket has a serial number in its high 32 bits and the key's slot in the low 32.
