@@ -9,8 +9,7 @@ package struct LeaseSettings: Hashable, Sendable {
     /// How long beyond one heartbeat the coordinator may stay silent before the voters are asked in turn instead.
     package var timeoutMilliseconds: Int64
 
-    package init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, timeoutMilliseconds: Int64 = 450)
-    {
+    package init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, timeoutMilliseconds: Int64 = 450) {
         self.heartbeatMilliseconds = heartbeatMilliseconds
         self.marginMilliseconds = marginMilliseconds
         self.timeoutMilliseconds = timeoutMilliseconds
