@@ -2,6 +2,7 @@
 // bytes that can be changed while the process runs: by how many seconds its wall clock is off, and whether its disk
 // refuses writes (1), lets them hang (2), refuses those to the database itself but not to its log (3), or takes 0.8 s
 // for each flush (4). Clocks that count from the start of the machine go on as they are.
+// An optional third number is the seconds that the machine has been suspended, which move its wall and boot clocks.
 // Neither memory nor locks are asked for here: allocators look at the clock while they are being made.
 #define _GNU_SOURCE
 #include <errno.h>
@@ -17,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CLOCK_OFF, DISK, NUMBERS };
+enum { CLOCK_OFF, DISK, SUSPENDED, NUMBERS };
 enum { DISK_REFUSES = 1, DISK_HANGS = 2, DISK_TAKES_LOG = 3, DISK_CRAWLS = 4 };
 
 static int64_t number(int which) {
@@ -37,6 +38,7 @@ static int64_t number(int which) {
 int clock_gettime(clockid_t clock, struct timespec *now) {
     int result = (int)syscall(SYS_clock_gettime, clock, now);
     if (result == 0 && clock == CLOCK_REALTIME) now->tv_sec += number(CLOCK_OFF);
+    if (result == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_BOOTTIME)) now->tv_sec += number(SUSPENDED);
     return result;
 }
 
