@@ -13,7 +13,7 @@ export interface Request {
 
 type Echo = { id?: string; activity?: string; channel?: string; topic?: string; user?: string };
 
-const USER_AGENT = "carillon-client/0.4.0 (TypeScript)";
+const USER_AGENT = "carillon-client/0.5.0 (TypeScript)";
 
 /** The refused lines of a device batch. */
 export interface LineErrors {
