@@ -1,9 +1,9 @@
-"""Upgrades three nodes of 0.3 during a match, then adds Android fans to it. Run it with Tests/Scripts/upgrade.sh."""
+"""Upgrades three nodes of 0.4 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
-import shutil
 import sys
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -19,6 +19,7 @@ from singles import Singles
 FANS = range(20_000)
 ANDROID_FANS = range(20_000, 22_000)
 FIRST_RIDER = 30_000
+TIMELINE_SECONDS = 3
 
 
 def check(condition: bool, claim: str) -> None:
@@ -40,81 +41,76 @@ def start_riders(producer: Producer, stop: threading.Event) -> range:
 
 
 class Match:
-    """A running activity whose fans all have update tokens."""
+    """A running activity whose fans have update tokens or Android cards."""
 
     def __init__(self, producer: Producer, record: Record) -> None:
         self._producer: Producer = producer
         self._record: Record = record
         self._goals: int = 0
-        self._fans: int = len(FANS)
         producer.post_all("devices", workload.batches(lambda number: workload.device(number, True), FANS))
         producer.publish("match", workload.start(), workload.AUDIENCE)
         wait_for("the start", lambda: producer.funnel("match")["accepted"] == len(FANS), pause=0.2)
         producer.post_all("activities/match/tokens", workload.batches(workload.update_token, FANS))
+        producer.post_all("devices", workload.batches(workload.android_device, ANDROID_FANS))
+        wait_for("Android's starts", lambda: producer.funnel("match")["on_android"] == len(ANDROID_FANS), pause=0.2)
 
     def score(self) -> None:
+        self._producer.publish("match", workload.update(self._goals + 1))
+        self._await_goal()
+
+    def score_by_timeline(self, retry_seconds: float) -> None:
+        entry = {"at_ms": int((time.time() + TIMELINE_SECONDS) * 1000), "payload": workload.update(self._goals + 1)}
+        body = workload.encode({"payload": workload.update(self._goals), "timeline": [entry]})
+        self._producer.request("activities/match/events", body, f"timeline-{self._goals}", retry_seconds)
+        self._await_goal()
+
+    def _await_goal(self) -> None:
         self._goals += 1
-        record, goals = self._record, self._goals
-        self._producer.publish("match", workload.update(goals))
-        wait_for("the goal", lambda: record.reached[goals] - record.has_reached_channel(goals) == self._fans)
-        print(f"ok: goal {goals} reached {self._fans} fans", flush=True)
-
-    def add_android_fans(self) -> None:
-        self._producer.post_all("devices", workload.batches(workload.android_device, ANDROID_FANS))
-        wait_for("their starts", lambda: self._producer.funnel("match")["on_android"] == len(ANDROID_FANS), pause=0.2)
-        self._fans += len(ANDROID_FANS)
+        record, goals, fans = self._record, self._goals, len(FANS) + len(ANDROID_FANS)
+        wait_for("the goal", lambda: record.reached[goals] - record.has_reached_channel(goals) == fans)
+        print(f"ok: goal {goals} reached {fans} fans", flush=True)
 
 
-def accepted_mutes(producer: Producer, seconds: float) -> int:
+def accepted_timelines(match: Match) -> int:
     accepted = 0
     for _ in NAMES:
         with contextlib.suppress(Refused):
-            producer.request("devices", b'{"user":"quiet","device":"phone","muted":true}', seconds=seconds)
+            match.score_by_timeline(retry_seconds=0)
             accepted += 1
     return accepted
 
 
-def replace(nodes: Nodes, name: str, binary: Path, wipes: bool = False) -> None:
+def replace(nodes: Nodes, name: str, binary: Path) -> None:
     nodes.run(f"status --may-stop {name} --within 120s")
     nodes.stop([name], kill=False)
-    if wipes:
-        shutil.rmtree(nodes.directory / "data" / name)
     nodes.binary = binary
     nodes.start_node(name)
 
 
-def upgrade(nodes: Nodes, producer: Producer, match: Match, old: Path, new: Path) -> None:
+def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
+    """The first node is rolled back once, with its data."""
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        check(accepted_mutes(producer, seconds=0) == 0, "muting is refused while a node runs 0.3")
-        replace(nodes, name, binary, wipes=binary == old)
+        check(accepted_timelines(match) == 0, "timelines are refused while a node runs 0.4")
+        replace(nodes, name, binary)
         print(f"{name} runs {binary}", flush=True)
         match.score()
         nodes.wait_until_healthy()
-    check(accepted_mutes(producer, seconds=30) == len(NAMES), "muting works after the upgrade")
-
-
-def turn_on_android(nodes: Nodes, key_file: Path) -> None:
-    file = nodes.directory / "cluster.toml"
-    file.write_text(file.read_text().replace("[app.football]\n", f'[app.football]\nfcm_key_file = "{key_file}"\n'))
-    for name in NAMES:
-        replace(nodes, name, nodes.binary)
-        wait_for(f"{name} to return", lambda: nodes.run("members").count("alive") == len(NAMES), pause=0.2)
-    nodes.wait_until_healthy()
+    match.score_by_timeline(retry_seconds=30)
+    print("ok: timelines work after the upgrade")
 
 
 def main(old: Path, new: Path) -> None:
     with contextlib.ExitStack() as stack:
         providers = MockFCM(stack)
-        nodes, record, stop = Nodes(stack, old, providers, {}, phones="plain"), providers.record, threading.Event()
+        android = {"CARILLON_APP_FOOTBALL_FCM_KEY_FILE": str(providers.key_file)}
+        nodes = Nodes(stack, old, providers, android, phones="plain")
+        record, stop = providers.record, threading.Event()
         producer = Producer(stack, nodes)
         match = Match(producer, record)
         with Singles(producer, record).running() as latencies, ThreadPoolExecutor(1) as thread:
             starts = thread.submit(start_riders, producer, stop)
             try:
-                upgrade(nodes, producer, match, old, new)
-                turn_on_android(nodes, providers.key_file)
-                match.add_android_fans()
-                match.score()
+                upgrade(nodes, match, old, new)
             finally:
                 stop.set()
         print(f"ok: {len(latencies)} updates delivered, the slowest in {max(latencies):.1f} s")
@@ -124,9 +120,9 @@ def main(old: Path, new: Path) -> None:
         check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
         replace(nodes, "n3", old)
-        wait_for("0.3 to exit", lambda: "n3" not in nodes.pids)
+        wait_for("0.4 to exit", lambda: "n3" not in nodes.pids)
         match.score()
-        print("ok: 0.3 refuses to start on the upgraded node, and the cluster still delivers")
+        print("ok: 0.4 refuses to start on the upgraded node, and the cluster still delivers")
 
 
 if __name__ == "__main__":
