@@ -6,11 +6,13 @@
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards
-#   --scenarios   instead, the long scenarios on real nodes: faults, sabotage, load, retention, Kubernetes and packaging
+#   --scenarios   instead, the long tests: more seeds and kills, faults, sabotage, load, retention, Kubernetes, packaging
 # CARILLON_BINARY names the program, otherwise a release build is made.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 if [ "$*" = --scenarios ]; then
+    CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
+        --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests'
     Deploy/faults.sh
     Deploy/faults.sh sickness
     Tests/Scripts/sabotage.sh drop-last reorder double-ring

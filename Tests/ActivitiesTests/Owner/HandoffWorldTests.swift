@@ -1,18 +1,10 @@
-import Glibc
+import CarillonCoreFixtures
 import Testing
 
 /// Alerts at handoffs in a seeded world. `CARILLON_SEED=n` replays one seed, `CARILLON_SEEDS=n` runs more of them.
 @Suite struct HandoffWorldTests {
     private static let usualSeeds: UInt64 = 40
-
-    private static func environment(_ name: String) -> UInt64? {
-        getenv(name).flatMap { UInt64(String(cString: $0)) }
-    }
-
-    private static var seeds: [UInt64] {
-        if let one = environment("CARILLON_SEED") { return [one] }
-        return Array(1...(environment("CARILLON_SEEDS") ?? usualSeeds))
-    }
+    private static let seeds = Seeds.chosen(usually: usualSeeds)
 
     @Test func alertsSoundOnceAndStatesKeepTheirOrder() {
         let seeds = Self.seeds

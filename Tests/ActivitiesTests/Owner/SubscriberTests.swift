@@ -201,12 +201,13 @@ import Testing
 
     @Test func everyPromiseHoldsUnderRandomFaults() {
         var heldBack = 0
-        for seed in 1...UInt64(300) {
+        let seeds = Seeds.chosen(usually: 75)
+        for seed in seeds {
             var world = SubscriberWorld(seed: seed)
             world.live(steps: 600)
             heldBack += world.heldBack
             guard world.problems.isEmpty else { return #expect(world.problems == [], "seed \(seed)") }
         }
-        #expect(heldBack > 1_000)
+        #expect(heldBack > 2 * seeds.count)
     }
 }

@@ -1,4 +1,4 @@
-import Glibc
+import CarillonCoreFixtures
 import Testing
 import Wire
 
@@ -7,14 +7,7 @@ import Wire
 /// The promises of consensus in a seeded world. `CARILLON_SEED=n swift test --filter ConsensusWorldTests` replays one
 /// seed, `CARILLON_SEEDS=n` runs more of them.
 @Suite struct ConsensusWorldTests {
-    private static func environment(_ name: String) -> UInt64? {
-        getenv(name).flatMap { UInt64(String(cString: $0)) }
-    }
-
-    private static var seeds: [UInt64] {
-        if let one = environment("CARILLON_SEED") { return [one] }
-        return Array(1...(environment("CARILLON_SEEDS") ?? 60))
-    }
+    private static let seeds = Seeds.chosen(usually: 15)
 
     private static let activeMilliseconds: Int64 = 4_000
 

@@ -1,20 +1,12 @@
 import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonMembership
-import Glibc
 import Testing
 import Wire
 
 /// Membership in a seeded world. `CARILLON_SEED=n` replays one seed, `CARILLON_SEEDS=n` runs more of them.
 @Suite struct MembershipWorldTests {
-    private static func environment(_ name: String) -> UInt64? {
-        getenv(name).flatMap { UInt64(String(cString: $0)) }
-    }
-
-    private static var seeds: [UInt64] {
-        if let one = environment("CARILLON_SEED") { return [one] }
-        return Array(1...(environment("CARILLON_SEEDS") ?? 4))
-    }
+    private static let seeds = Seeds.chosen(usually: 4)
 
     private static let cluster = NodeID(high: 7, low: 7)
 

@@ -1,11 +1,12 @@
+import CLinux
 import Testing
 
 /// What a run of the kill test is made of.
 struct KillPlan: Sendable, CustomTestStringConvertible {
     /// `strict` or `equal`: what devices do with a timestamp that equals the one they show.
     let timestampReading: String
-    /// How often the node is killed under load; three more follow at the close.
-    let kills: Int
+    /// How often the node is killed under load; three more follow at the close. `CARILLON_KILLS` overrides it.
+    let kills = getenv("CARILLON_KILLS").flatMap { Int(String(cString: $0)) } ?? 8
     var channels = 150
     var activities = 50
     var tokensPerActivity = 2

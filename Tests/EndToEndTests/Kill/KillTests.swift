@@ -14,9 +14,7 @@ extension EndToEnd {
     @Suite(.serialized) struct KillTests {
         @Test(
             .timeLimit(.minutes(8)),
-            arguments: [
-                KillPlan(timestampReading: "strict", kills: 27), KillPlan(timestampReading: "equal", kills: 22),
-            ])
+            arguments: [KillPlan(timestampReading: "strict"), KillPlan(timestampReading: "equal")])
         func everyAcknowledgedKeyReachesItsNewestState(plan: KillPlan) async throws {
             let seed = SplitMix64.seedOfThisRun()
             print("kill test, \(plan.testDescription): CARILLON_SEED=\(seed) repeats it")
