@@ -31,6 +31,8 @@ public struct HTTPCaller: Sendable, Hashable {
     public var sinceMilliseconds: Int64?
     /// The index of the phone listener's thread that waits for the response. Nil for a caller of the HTTP API.
     package var phoneThread: Int?
+    /// Whether the core may serve this caller's more urgent requests first (`PhoneRequest.mayWait`).
+    package var mayWait: Bool = false
 }
 
 /// What the core sends to the web loop.

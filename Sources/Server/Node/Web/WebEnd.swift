@@ -51,7 +51,8 @@ final class WebEnd {
         asked.take(into: &batch)
         for request in batch {
             switch request {
-            case .message(let message, let caller): waiting.append((message, caller), from: caller.owner.name)
+            case .message(let message, let caller):
+                waiting.append((message, caller), from: caller.owner.name, mayWait: caller.mayWait)
             case .pulse(let number):
                 let (isReady, isLive) = probe()
                 responses.post(.pulse(number: number, isReady: isReady, isLive: isLive))
