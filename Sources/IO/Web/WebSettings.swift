@@ -1,3 +1,4 @@
+import CarillonAPI
 import Loops
 
 /// Where and how a node is reached over HTTP.
@@ -24,6 +25,7 @@ public struct WebSettings: Sendable {
         /// How long requests from phones are collected before they go to the core together, while they arrive steadily.
         /// 0 disables this batching.
         package var gatherMilliseconds: Int64 = 0
+        var delayMillisecondsMax: Int64 = PhoneLoad.delayMillisecondsMax
         package var identityFiles: (certificate: String, key: String)?
 
         package init(_ place: Place, requestsPerMinute: Int, tokensPerDay: Int) {
