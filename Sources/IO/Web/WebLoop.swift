@@ -28,6 +28,9 @@ actor WebLoop {
     private static let lookMilliseconds: Int64 = 1000
     /// The longest that the loop keeps sending pending responses when the node stops.
     private static let endMilliseconds: Int64 = 500
+    /// While phones' requests are batched, the longest that a response waits to be sent, and that a batch which is due
+    /// waits for the requests that are still being read.
+    private static let gatherStepMilliseconds: Int64 = 10
 
     nonisolated let thread: LoopThread
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
@@ -53,6 +56,9 @@ actor WebLoop {
     private var batch: [ListenerResponse] = []
     private var lookAt: Int64 = 0
     private var stopCheckAt: Int64 = .max
+    /// When this thread next passes the phones' requests to the core. Each thread keeps its own time, so that the first
+    /// to finish reading does not leave the others' requests for the next batch.
+    private var batchDueAt: Int64 = 0
     /// Consecutive turns in which a server reported that it was busy although no descriptor was ready.
     private var restlessTurns = 0
     /// Turns since the process was last found to have a free descriptor.
@@ -160,13 +166,14 @@ actor WebLoop {
         return isBusyStill
     }
 
-    /// Passes the phones' queued requests to the core. While they are being batched, it sleeps until the next batch is
-    /// due, so that one wake-up serves all sockets. Returns whether the next turn should start without waiting.
+    /// Passes the phones' queued requests to the core once all that have arrived are read, which takes several turns.
+    /// While they are being batched, it sleeps between turns, so that one wake-up serves many sockets and responses.
+    /// Returns whether the next turn should start without waiting.
     private func gather(in intake: PhoneIntake, isBusy: Bool) -> Bool {
         let now: Int64 = Clock.bootMilliseconds()
-        let due: Int64 = intake.flush(now: now)
-        guard !isBusy, due > now else { return isBusy }
-        Clock.sleep(milliseconds: due - now)
+        if now >= batchDueAt + (isBusy ? Self.gatherStepMilliseconds : 0) { batchDueAt = intake.flush(now: now) }
+        guard !isBusy, batchDueAt > now else { return isBusy }
+        Clock.sleep(milliseconds: min(batchDueAt - now, Self.gatherStepMilliseconds))
         return true
     }
 

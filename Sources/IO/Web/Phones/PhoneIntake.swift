@@ -23,7 +23,7 @@ final class PhoneIntake: Sendable {
     init(_ settings: WebSettings.Phones, connections: Int, core: Mailbox<ListenerRequest>) {
         threads = settings.threads
         quotas = Lock(PhoneQuotas(requestsPerMinute: settings.requestsPerMinute, tokensPerDay: settings.tokensPerDay))
-        load = Lock(PhoneLoad(connections: connections))
+        load = Lock(PhoneLoad(connections: connections, delayMillisecondsMax: settings.delayMillisecondsMax))
         let window: Int64 = settings.gatherMilliseconds
         queue = Lock(Queue(gathering: Gathering(milliseconds: window, measureMilliseconds: 10 * window)))
         self.core = core
@@ -38,17 +38,17 @@ final class PhoneIntake: Sendable {
         }
     }
 
-    /// Posts the queued requests to the core, unless their batching window is still open. Returns when the next batch
-    /// is due, in milliseconds since boot. Call it after every turn, and again at that time.
+    /// Posts the queued requests to the core. Returns when the next batch is due, in milliseconds since boot, which is
+    /// `now` unless requests are being batched.
     func flush(now: Int64) -> Int64 {
         queue.withLock { queue in
-            guard !queue.requests.isEmpty, now >= queue.gathering.until else { return queue.gathering.until }
+            guard !queue.requests.isEmpty else { return max(now, queue.gathering.until) }
             // Posting under the lock keeps the batches in order, and is safe because it never waits for room.
             queue.isBlocked = !core.post(queue.requests)
             guard !queue.isBlocked else { return now }
             queue.gathering.took(queue.requests.count, isAll: true, now: now)
             queue.requests.removeAll(keepingCapacity: true)
-            return queue.gathering.until
+            return max(now, queue.gathering.until)
         }
     }
 }
