@@ -45,7 +45,7 @@ import Wire
     @Test func theOldCardIsUpdatedUntilTheNewTokenComesAndThenEnded() {
         var stadium = flight()
         #expect(
-            stadium.starts.count { $0.has(#"{"activity":"order","instance":1,"generation":1,"channel":true}"#) } == 1)
+            stadium.starts.count { $0.has(#""order","instance":1,"generation":1,"channel":true,"sent_at_ms":"#) } == 1)
         stadium.deliver(Stadium.event("1"))
         stadium.run(after: age - 60_000)
         #expect(stadium.cards == ["ann1", "bob1"])

@@ -22,6 +22,8 @@ struct CardLabel {
     /// The name of a string attribute to which the label is also appended (`card_attribute`), for attribute types that
     /// cannot have a `carillon` property.
     let attribute: String?
+    /// When the start was composed, in milliseconds since 1970. A phone that gets it promptly need not report the card.
+    var sentAt: Int64?
 
     /// Returns the start's payload with this label in its attributes. With `isQuiet`, its alert text and sound are
     /// removed.
@@ -30,7 +32,8 @@ struct CardLabel {
         if var attributes = RawObject(aps["attributes"] ?? []) {
             let name: String = JSONValue.string(activity).line
             let numbers: String = #""instance":\#(instance),"generation":\#(generation)"#
-            attributes["carillon"] = Array(#"{"activity":\#(name),\#(numbers),"channel":\#(isOnChannel)}"#.utf8)
+            let time: String = sentAt.map { #","sent_at_ms":\#($0)"# } ?? ""
+            attributes["carillon"] = Array(#"{"activity":\#(name),\#(numbers),"channel":\#(isOnChannel)\#(time)}"#.utf8)
             if let attribute, let text = Self.text(of: attributes[attribute]) {
                 attributes[attribute] = Array(JSONValue.string(appended(to: text)).line.utf8)
             }
@@ -49,7 +52,7 @@ struct CardLabel {
         return root.bytes
     }
 
-    /// Whether the start fits into a push in every language and generation.
+    /// Whether the start fits into a push in every language and generation, leaving out `sentAt`.
     static func fits(_ start: [UInt8], activity: String, targets: StartTargets?, attribute: String?) -> Bool {
         let longest: [UInt8]? = targets?.alerts.map(\.json).max { $0.count < $1.count }
         let texts: Int = start.count + (longest?.count ?? 0) + 9 * activity.utf8.count + (attribute?.utf8.count ?? 0)
@@ -97,6 +100,9 @@ struct CardLabel {
             return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
         }.joined()
         let separator: String = text.unicodeScalars.contains("#") ? "&" : "#"
-        return "\(text)\(separator)carillon=\(instance):\(generation):\(isOnChannel ? "channel" : "token"):\(name)"
+        // Kits up to 0.4 read only the last field, and take everything after its third colon for the name.
+        let time: String = sentAt.map { "carillon_sent_at_ms=\($0)&" } ?? ""
+        return
+            "\(text)\(separator)\(time)carillon=\(instance):\(generation):\(isOnChannel ? "channel" : "token"):\(name)"
     }
 }

@@ -136,20 +136,30 @@ struct StartComposer {
             update != nil || refreshed != nil || variant.alert != nil || variant.subscription != .unchanged
                 || variant.generation > 0 || variant.isQuiet
         else { return nil }
-        return StartPayload(
-            start: labeled(refreshed ?? Array(request.storedEvent.record.payload), variant), update: update,
-            alert: variant.alert.map { request.targets.alerts[$0].json }, subscription: variant.subscription)
+        let start: [UInt8] = refreshed ?? Array(request.storedEvent.record.payload)
+        func build(_ label: CardLabel?) -> StartPayload? {
+            let labeled: [UInt8] =
+                label?.added(to: start, isQuiet: variant.isQuiet)
+                ?? (variant.isQuiet ? CardLabel.silenced(start) : start)
+            return StartPayload(
+                start: labeled, update: update, alert: variant.alert.map { request.targets.alerts[$0].json },
+                subscription: variant.subscription)
+        }
+        let plain: CardLabel? = label(for: variant)
+        guard var timed = plain, timed.isOnChannel, timed.generation == 1 else { return build(plain) }
+        // A start that then waits or is retried keeps this time. That is safe, since it can only make a phone report.
+        timed.sentAt = now.wallMilliseconds
+        return build(timed) ?? build(plain)
     }
 
-    private func labeled(_ start: [UInt8], _ variant: Variant) -> [UInt8] {
-        guard variant.generation > 0 else { return variant.isQuiet ? CardLabel.silenced(start) : start }
+    private func label(for variant: Variant) -> CardLabel? {
+        guard variant.generation > 0 else { return nil }
         let isOnChannel: Bool =
             variant.subscription == .unchanged
             ? request.options.followsChannel : ![.token, .neither].contains(variant.subscription)
-        let label = CardLabel(
+        return CardLabel(
             activity: request.keyState.key.name, instance: request.plan.instance, generation: variant.generation,
             isOnChannel: isOnChannel, attribute: cardAttribute)
-        return label.added(to: start, isQuiet: variant.isQuiet)
     }
 
     private func item(_ payload: [UInt8], _ layout: PayloadLayout, _ variant: Variant) -> PushItem {
