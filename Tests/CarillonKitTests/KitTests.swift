@@ -101,6 +101,7 @@ import Testing
         for (hours, uploads) in [(47.0, 1), (2.0, 2)] {
             await app.advance(hours * 3600)
             try await app.launch()
+            await app.advance(2)
             #expect(app.startTokens.count == uploads)
         }
     }

@@ -14,6 +14,9 @@ public import Foundation
     private let hold: BackgroundHold
     private let listTimer: SettlingTimer
     private let checkTimer: SettlingTimer
+    private var silence: Silence
+    /// Whether old and refused reports are to be sent again with the next ones.
+    private var repeatsOldReports: Bool = false
     private var tracker: ActivityTracker?
     private var uploader: Uploader?
     private var hasLoggedMissingUser: Bool = false
@@ -23,6 +26,7 @@ public import Foundation
         self.transport = transport
         store = Store(file: file)
         restoreCheck = RestoreCheck(phone: phone, store: store)
+        silence = Silence(launchingWith: store.state)
         hold = BackgroundHold(phone: phone)
         (listTimer, checkTimer) = (SettlingTimer(phone: phone), SettlingTimer(phone: phone))
     }
@@ -105,7 +109,10 @@ public import Foundation
         uploader = Uploader(
             transport: transport, phone: phone, store: store, refresh: { [weak self] in self?.refresh() },
             onResponse: { [weak self] in await self?.handle($1, to: $0) }, onError: report)
-        let opened: @MainActor () -> Void = { [weak self] in self?.resume(isSpread: false) }
+        let opened: @MainActor () -> Void = { [weak self] in
+            self?.silence.noteOpened()
+            self?.resume(isSpread: false)
+        }
         phone.observe(foreground: opened, settings: opened)
         resume(isSpread: true)
     }
@@ -153,7 +160,7 @@ public import Foundation
     }
 
     private func resume(isSpread: Bool) {
-        store.state.outbox.expire(now: phone.now)
+        repeatsOldReports = true
         store.state.omitsStatuses = nil
         listCardsSoon(isSpread: isSpread)
         synchronize()
@@ -166,7 +173,12 @@ public import Foundation
             guard let self else { return }
             logMissingUser()
             tracker?.reconcile()
-            store.state.outbox.put(store.state.cardList(now: phone.now))
+            silence.noteSettled()
+            if !isSilent {
+                queueChanges()
+                store.state.outbox.put(store.state.cardList(now: phone.now))
+                silence.noteListed(store.state)
+            }
             synchronize()
         }
     }
@@ -200,10 +212,22 @@ public import Foundation
     private func refresh() {
         restoreCheck.run()
         tracker?.read()
-        store.state.queueChanges(phone.settings, now: phone.now)
+        let isSilent: Bool = self.isSilent
+        if !isSilent { queueChanges() }
         do { try store.save() } catch { Task { onError(error) } }
         tracker?.beginRemovals()
-        if tracker != nil, !store.state.outbox.contains(store.state.cardList(now: phone.now)) { listCardsSoon() }
+        // A silent phone must still find out what became of a card that iOS no longer lists.
+        let needsList: Bool =
+            isSilent ? store.state.cards.hasMissing : !store.state.outbox.contains(store.state.cardList(now: phone.now))
+        if tracker != nil, needsList { listCardsSoon() }
         hold.wait(for: store.state.awaited)
+    }
+
+    private var isSilent: Bool { silence.holds(store.state, phone.settings, now: phone.now) }
+
+    private func queueChanges() {
+        if repeatsOldReports { store.state.outbox.expire(now: phone.now) }
+        repeatsOldReports = false
+        store.state.queueChanges(phone.settings, now: phone.now)
     }
 }

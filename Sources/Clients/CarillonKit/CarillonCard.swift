@@ -8,10 +8,29 @@ public struct CarillonCard: Codable, Hashable, Sendable {
     public let generation: Int
     /// Whether the card gets its updates from a channel, and so has no update token.
     public let channel: Bool
+    /// When the server sent the start. Only a first start on a channel has it, and comparisons ignore it.
+    var sentAtMilliseconds: Int64?
+
+    private enum CodingKeys: String, CodingKey {
+        case activity, instance, generation, channel
+        case sentAtMilliseconds = "sent_at_ms"
+    }
 
     /// Makes a label for previews and tests. `start` labels the cards that it starts.
     public init(activity: String, instance: Int? = nil, generation: Int = 0, channel: Bool = false) {
         (self.activity, self.instance, self.generation, self.channel) = (activity, instance, generation, channel)
+    }
+
+    public static func == (one: CarillonCard, other: CarillonCard) -> Bool {
+        (one.activity, one.instance, one.generation, one.channel)
+            == (other.activity, other.instance, other.generation, other.channel)
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(activity)
+        hasher.combine(instance)
+        hasher.combine(generation)
+        hasher.combine(channel)
     }
 
     /// The server keeps no record of a card that the app itself subscribed to a channel.

@@ -4,7 +4,8 @@ extension String {
     /// The card named at the end of a string attribute, as the server writes it with `card_attribute`.
     ///
     /// Use it to implement `CarillonAttributes` for a type whose stored properties you cannot change. The form is
-    /// `#carillon=INSTANCE:GENERATION:token:NAME`, or `channel` for `token`. Setting it keeps the text before that.
+    /// `#carillon=INSTANCE:GENERATION:token:NAME`, or `channel` for `token`, and the field `carillon_sent_at_ms` may
+    /// precede it. Setting it keeps the text before those.
     public var carillonCard: CarillonCard? {
         get { cardSuffix?.card }
         set {
@@ -14,9 +15,12 @@ extension String {
                 card.instance.map { String($0) } ?? "", String(card.generation), card.channel ? "channel" : "token",
                 card.activity.pathSegment,
             ]
-            self += (unicodeScalars.contains("#") ? "&" : "#") + "carillon=" + fields.joined(separator: ":")
+            let time: String = card.sentAtMilliseconds.map { "\(Self.timeField)\($0)&" } ?? ""
+            self += (unicodeScalars.contains("#") ? "&" : "#") + time + "carillon=" + fields.joined(separator: ":")
         }
     }
+
+    private static let timeField: String = "carillon_sent_at_ms="
 
     private var cardSuffix: (start: Index, card: CarillonCard)? {
         guard let start = unicodeScalars.lastIndex(where: { $0 == "#" || $0 == "&" }) else { return nil }
@@ -26,8 +30,13 @@ extension String {
             let generation = UInt16(fields[2]), ["token", "channel"].contains(fields[3]),
             let name = fields[4].removingPercentEncoding, !name.isEmpty
         else { return nil }
-        let card: CarillonCard = CarillonCard(
+        var card: CarillonCard = CarillonCard(
             activity: name, instance: Int(fields[1]), generation: Int(generation), channel: fields[3] == "channel")
-        return (start, card)
+        guard let before = unicodeScalars[..<start].lastIndex(where: { $0 == "#" || $0 == "&" }),
+            case let field = String(unicodeScalars[before..<start].dropFirst()), field.hasPrefix(Self.timeField),
+            let time = Int64(field.dropFirst(Self.timeField.count))
+        else { return (start, card) }
+        card.sentAtMilliseconds = time
+        return (before, card)
     }
 }

@@ -50,6 +50,9 @@ struct CardLedger: Codable, Equatable {
     /// For each name, the newest running card, or else the one that stopped last.
     var current: [Entry] { Self.lastOfEachName(entries.filter { $0.status != .replaced && $0.status != .disowned }) }
 
+    /// Whether a card that counts as running is not in iOS's list.
+    var hasMissing: Bool { entries.contains { $0.status == .running && $0.isMissing == true } }
+
     /// What the server is told: the running cards, each name's newest, and those that were refused. It repeats a start
     /// that is missing here.
     func listed(now: Date) -> [Entry] {
@@ -61,6 +64,16 @@ struct CardLedger: Codable, Equatable {
         return Array(
             all.sorted { $0.stoppedAt ?? .distantFuture > $1.stoppedAt ?? .distantFuture }.prefix(Self.reportedCardsMax)
         )
+    }
+
+    /// Whether the server has yet to learn of a card that was taken away, rather than ended or eight hours old.
+    func hasUnreportedRemoval(now: Date) -> Bool {
+        listed(now: now).contains { entry in
+            guard let stoppedAt = entry.stoppedAt, entry.reportedAt == nil else { return false }
+            let hasExpired: Bool =
+                entry.status == .removed && stoppedAt.timeIntervalSince(entry.firstSeen) >= Self.systemLimit
+            return entry.mustRemove || entry.status != .ended && !hasExpired
+        }
     }
 
     mutating func noteListAccepted(now: Date) {

@@ -23,6 +23,7 @@ struct Outbox: Codable, Equatable {
     private var entries: [Entry] = []
 
     var pending: [Entry] { entries.filter { $0.settledAt == nil } }
+    var settled: [Entry] { entries.filter { $0.settledAt != nil } }
 
     func isAccepted(_ report: Report) -> Bool { acceptanceTime(of: report) != nil }
 

@@ -31,13 +31,18 @@ extension Store.State {
 
     func cardList(now: Date) -> Report { .cards(cards.listed(now: now), withStatuses: omitsStatuses != true) }
 
+    /// Whether a card may have been started for a former user. Only its check removes such a card.
+    func mayHaveStrayCard(now: Date) -> Bool {
+        now.timeIntervalSince(signOutAcceptedAt ?? .distantPast) < Self.storedStartTime
+    }
+
     /// Asks the server about each running card. Only the app can end one that has no update token. A token that
     /// was registered just now has had the same answer by push, unless its start may have been the former user's.
     mutating func queueChecks(in environment: PushEnvironment, now: Date) {
         guard user != nil, omitsStatuses != true else { return }
         // A check would refuse a guest's card until a token has moved it to the user.
         if guestChoices != nil, outbox.pending.contains(where: \.report.decidesOwner) { return }
-        let mayBeStray: Bool = now.timeIntervalSince(signOutAcceptedAt ?? .distantPast) < Self.storedStartTime
+        let mayBeStray: Bool = mayHaveStrayCard(now: now)
         for entry in cards.entries where entry.status == .running && entry.card.isKnownToServer {
             let registeredAt: Date? = Report.activity(entry, in: environment).flatMap(outbox.acceptanceTime)
             let isFresh: Bool = abs(now.timeIntervalSince(registeredAt ?? .distantPast)) <= Self.freshTokenTime
