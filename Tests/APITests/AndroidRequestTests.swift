@@ -25,13 +25,13 @@ import Wire
         let claims: PhoneClaims = try PhoneToken(jwt).claims(for: "a", nowMilliseconds: 0)
         let call: PhoneRequest = try PhoneRequest(HTTPRequest(method: "POST", target: "/v1/apps/a/devices", body: []))
         let body: [UInt8] = Array(#"{"fcm_token":"dQw4w9WgXcQ:APA91b-x"}"#.utf8)
-        guard case .devices(let request) = try call.message(body: body, claims, sequence: 1),
+        guard case .devices(let request) = try PhoneChain(call, body: body).message(claims, sequence: 1),
             case .update(let lines) = request.action
         else { throw Fault(.internalTrouble) }
         let line: DeviceLine = try DeviceLine(try #require(lines[0]))
         #expect(line.isAndroid && line.user == Array("u".utf8) && line.device == Array("d".utf8))
         #expect(throws: APIRequest.Refused.self) {
-            try call.message(body: Array(#"{"fcm_token":"short"}"#.utf8), claims, sequence: 2)
+            try PhoneChain(call, body: Array(#"{"fcm_token":"short"}"#.utf8)).message(claims, sequence: 2)
         }
         var quotas: PhoneQuotas = PhoneQuotas(requestsPerMinute: 2, tokensPerDay: 1)
         let refusals: [Bool] = (0..<3).map { _ in

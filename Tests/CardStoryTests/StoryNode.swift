@@ -147,14 +147,27 @@ import Wire
 
     /// Serves a phone's request as the phone listener does, once it has verified the JWT.
     func serve(_ request: HTTPRequest, of claims: PhoneClaims, respond: @escaping (HTTPResponse) -> Void) {
-        lastNumber += 1
         do {
-            let call = try PhoneRequest(request)
-            ask(try call.message(body: request.body, claims, sequence: lastNumber), as: ProducerProtocol.phoneCaller) {
-                respond($0.map { PhoneRequest.response($0, isAboutCard: call.isAboutCard) } ?? HTTPResponse(503, []))
-            }
+            serve(try PhoneChain(PhoneRequest(request), body: request.body), of: claims, respond: respond)
         } catch {
             respond(error.response)
+        }
+    }
+
+    private func serve(_ chain: PhoneChain, of claims: PhoneClaims, respond: @escaping (HTTPResponse) -> Void) {
+        let finish: (HTTPResponse) -> Void = { [self] response in
+            var rest = chain
+            if let whole = rest.finish(with: response) { return respond(whole) }
+            timeline.after(1) { [self, rest] in serve(rest, of: claims, respond: respond) }
+        }
+        lastNumber += 1
+        do {
+            ask(try chain.message(claims, sequence: lastNumber), as: ProducerProtocol.phoneCaller) {
+                guard let message = $0 else { return respond(HTTPResponse(503, [])) }
+                finish(PhoneRequest.response(message, isAboutCard: chain.call.isAboutCard))
+            }
+        } catch {
+            finish(error.response)
         }
     }
 

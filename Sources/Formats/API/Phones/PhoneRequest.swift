@@ -34,6 +34,13 @@ package struct PhoneRequest {
         (self.app, self.call, self.action) = (app, call, action)
     }
 
+    /// The POST to `path` below this request's `/v1/apps/APP/`. Nil if phones have no such route.
+    func sibling(path: String) -> PhoneRequest? {
+        let segment: String = app.utf8.map { ($0 < 16 ? "%0" : "%") + String($0, radix: 16) }.joined()
+        let other: PhoneRequest? = try? PhoneRequest(HTTPRequest(method: "POST", target: "/v1/apps/\(segment)/\(path)"))
+        return other?.app == app ? other : nil
+    }
+
     package var registersUpdateToken: Bool { action == .register }
     package var isAboutCard: Bool { action == .restart || action == .check }
     package var signsOut: Bool { action == .signOut }
@@ -43,7 +50,7 @@ package struct PhoneRequest {
 
     /// Converts the request to the `ProducerMessage` that the core handles. Throws if the body is invalid, or names a
     /// user, device, activity or topic that the JWT's `claims` do not allow.
-    package func message(body: [UInt8], _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
+    func message(body: JSONValue, _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
         for (kind, name) in call.members.dropFirst() {
             try Self.require(Array(name.utf8), in: claims.activities, claim: "activities", field: kind)
         }
@@ -56,14 +63,8 @@ package struct PhoneRequest {
         return try item.get()
     }
 
-    /// Parses the body's JSON fields and sets `user` and `device` from `claims`. Throws if the body names another.
-    private static func fields(of body: [UInt8], _ claims: PhoneClaims) throws(Refused) -> [JSONValue.Member] {
-        var json: JSONValue = .object([])
-        do throws(JSONFault) {
-            if !body.isEmpty { json = try JSONValue(parsing: body.span) }
-        } catch {
-            throw Refused(HTTPResponse(invalidJSON: error, in: body))
-        }
+    /// The body's fields, with `user` and `device` from `claims`. Throws if the body names another.
+    private static func fields(of json: JSONValue, _ claims: PhoneClaims) throws(Refused) -> [JSONValue.Member] {
         guard var fields = json.object else { throw refusal(.malformed, "Expected one JSON object") }
         for (name, own) in [("user", claims.user), ("device", claims.device)] {
             if let given = json[name], given != .null, given.identifier != own {

@@ -9,14 +9,16 @@ import Wire
 final class PhoneSite: HTTPHandler {
     private struct Pending {
         let exchange: HTTPExchange
-        let call: PhoneRequest
+        var chain: PhoneChain
         let phone: PhoneClaims
-        let deadline: Int64
+        var deadline: Int64
     }
 
     /// How many gateway sessions the phone threads share out, with at least two for each thread. Several are needed
     /// because a session allows only 256 outstanding requests.
     private static let sessions: Int = 8
+    /// How long the requests in `then` may delay the response to the first one.
+    private static let followersMilliseconds: Int64 = 5_000
 
     let intake: PhoneIntake
     private let node: ListenerNode
@@ -61,19 +63,34 @@ final class PhoneSite: HTTPHandler {
         }
         exchange.isKnown = true
         let now: Int64 = Clock.bootMilliseconds()
-        return intake.quotas.withLock { $0.chargeRequest(phone, now: now) }
-            ?? submit(call, of: phone, exchange, now: now)
+        if let refusal = intake.quotas.withLock({ $0.chargeRequest(phone, now: now) }) { return refusal }
+        do { try exchange.decodeBody() } catch { return HTTPResponse(refusing: error.code, error.detail) }
+        let chain: PhoneChain
+        do { chain = try PhoneChain(call, body: exchange.request.body) } catch { return error.response }
+        let deadline: Int64 = now + APICall.timeoutMilliseconds
+        return submit(Pending(exchange: exchange, chain: chain, phone: phone, deadline: deadline), now: now)
     }
 
-    private func submit(
-        _ call: PhoneRequest, of phone: PhoneClaims, _ exchange: HTTPExchange, now: Int64
-    ) -> HTTPResponse? {
-        do { try exchange.decodeBody() } catch { return HTTPResponse(refusing: error.code, error.detail) }
+    /// Responds to the phone, unless `response` lets the next request of its chain begin.
+    private func finish(_ finished: Pending, with response: HTTPResponse) {
+        var request: Pending = finished
+        if let whole = request.chain.finish(with: response) { return request.exchange.respond(whole) }
+        let (mayWait, phone, now) = (request.chain.call.mayWait, request.phone, Clock.bootMilliseconds())
+        request.deadline = min(request.deadline, now + Self.followersMilliseconds)
+        guard intake.load.withLock({ $0.begin(mayWait: mayWait) }) else {
+            return finish(request, with: refuseForOverload(request.exchange))
+        }
+        let limit: HTTPResponse? = intake.quotas.withLock { $0.chargeRequest(phone, now: now) }
+        guard let refusal = limit ?? submit(request, now: now) else { return }
+        intake.load.withLock { $0.end() }
+        finish(request, with: refusal)
+    }
+
+    private func submit(_ request: Pending, now: Int64) -> HTTPResponse? {
+        let (call, phone, exchange) = (request.chain.call, request.phone, request.exchange)
         lastNumber += 1
         let message: ProducerMessage
-        do { message = try call.message(body: exchange.request.body, phone, sequence: lastNumber) } catch {
-            return error.response
-        }
+        do { message = try request.chain.message(phone, sequence: lastNumber) } catch { return error.response }
         if let refusal = intake.quotas.withLock({ $0.chargeStorage(for: call, phone, now: now) }) { return refusal }
         let owner: AccessTokens.Owner = owners[Int(lastNumber) % owners.count]
         let caller = HTTPCaller(owner: owner, address: "", sinceMilliseconds: now, phoneThread: thread)
@@ -82,8 +99,7 @@ final class PhoneSite: HTTPHandler {
             return refuseForOverload(exchange)
         }
         exchange.isCharged = true
-        let deadline: Int64 = now + APICall.timeoutMilliseconds
-        pending[lastNumber] = Pending(exchange: exchange, call: call, phone: phone, deadline: deadline)
+        pending[lastNumber] = request
         return nil
     }
 
@@ -105,13 +121,13 @@ final class PhoneSite: HTTPHandler {
     func take(response: GatewayMessage) {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
         intake.load.withLock { $0.end() }
-        intake.quotas.withLock { $0.settle(request.call, request.phone, by: response) }
-        guard !PhoneRequest.isOverload(response) else { return request.exchange.respond(spreadRefusal()) }
-        let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.call.isAboutCard)
+        intake.quotas.withLock { $0.settle(request.chain.call, request.phone, by: response) }
+        guard !PhoneRequest.isOverload(response) else { return finish(request, with: spreadRefusal()) }
+        let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.chain.call.isAboutCard)
         if reply.status >= 500, let limit = PhoneRequest.sharedLimit(in: response) {
             request.exchange.noteTurnedAway(limit.detail)
         }
-        request.exchange.respond(reply)
+        finish(request, with: reply)
     }
 
     /// Times out requests that the core has not answered, and forgets the quotas of idle devices. Call it about once a
@@ -120,7 +136,7 @@ final class PhoneSite: HTTPHandler {
         for (number, request) in pending where request.deadline < now {
             pending[number] = nil
             intake.load.withLock { $0.end() }
-            request.exchange.respond(HTTPResponse(refusing: .noAnswer))
+            finish(request, with: HTTPResponse(refusing: .noAnswer))
         }
         intake.quotas.withLock { $0.sweep(now: now) }
     }
