@@ -170,6 +170,24 @@ class OneNodeTests(unittest.TestCase):
         self.expect(413, token, body=" " * 70_000)
         self.assertEqual(self.nodes.devices("anna") + self.nodes.devices("ben"), [])
 
+    def test_requests_in_then_are_served_in_order_until_one_fails(self) -> None:
+        token, line = sign("thea"), "POST activities/match%2Fthen/tokens"
+        follow = {"path": "devices", "body": {"add_topics": ["team.red"]}}
+        check = {"path": "activities/match%2Fthen/cards/check", "body": {"generation": 0}}
+        leave = {"path": "devices", "body": {"remove_topics": ["team.red"]}}
+        for then in ({}, [{"path": "devices"}], [leave | {"path": "users/erase"}], [follow] * 17):
+            self.assertEqual(self.expect(400, token, line, {"token": "7e01", "then": then})["field"], "then")
+        self.expect(403, token, body={"user": "ben", "then": [follow]})
+        self.assertEqual(self.nodes.devices("thea"), [])
+        foreign = check | {"path": "activities/order%2F1/cards/check"}
+        results = self.expect(200, token, line, {"token": "7e01", "then": [follow, check, foreign, leave]})["then"]
+        self.assertEqual([result["status"] for result in results], [200, 200, 403])
+        self.assertTrue(results[1]["body"]["keep"])
+        self.assertEqual(self.nodes.devices("thea")[0]["topics"], ["team.red"])
+        last = self.expect(200, token, body={"then": [follow] * 16})["then"][-1]
+        self.assertEqual((last["status"], last["body"]["field"]), (429, "phone_requests_per_minute"))
+        self.assertGreater(last["body"]["retry_ms"], 0)
+
     def test_a_phone_changes_only_its_own_device_and_topics(self) -> None:
         for device in ("d", "pad"):
             self.nodes.call(f"POST {APP}/devices", {"user": "cleo", "device": device, "topics": ["staff", "team.blue"]})

@@ -34,7 +34,7 @@ import Foundation
         send: @escaping @MainActor (CarillonRequest, @escaping Reply) -> Void
     ) {
         (self.timeline, self.handset, self.container) = (timeline, handset, container)
-        kit = Carillon(phone: self, file: self) { [self] request in
+        kit = Carillon(phone: self, file: self, isDirect: true) { [self] request in
             guard kit != nil else { throw CancellationError() }
             defer { (timeline.resumingCount, timeline.isKitBusy) = (timeline.resumingCount - 1, true) }
             return try await withCheckedThrowingContinuation { continuation in

@@ -80,6 +80,14 @@ import Foundation
         session = nil
     }
 
+    private static func acceptedList(in request: CarillonRequest, _ response: CarillonResponse) -> [Report.Card]? {
+        guard response.status == 200,
+            let body = try? JSONDecoder().decode(Report.Body.self, from: request.body ?? Data())
+        else { return nil }
+        return body.cards
+            ?? zip(body.then ?? [], response.followers).first { $0.body.cards != nil && $1.status == 200 }?.0.body.cards
+    }
+
     private func send(_ request: CarillonRequest, reply: @escaping AppProcess.Reply) {
         guard handset.isOnline else { return timeline.after(5) { reply(.failure(URLError(.notConnectedToInternet))) } }
         guard request.user == session || request.user == cachedUser,
@@ -94,11 +102,9 @@ import Foundation
             node.serve(message, of: claims) { [self] response in
                 let body = String(decoding: message.body, as: UTF8.self)
                 timeline.trace("phone \(handset.index) \(request.path) \(body) -> \(response.status) \(response.text)")
-                if response.status == 200, body.contains(#""cards""#) {
-                    onReport(body.components(separatedBy: #""running""#).count - 1)
-                }
+                let answer = CarillonResponse(status: Int(response.status), body: Data(response.body))
+                if let list = Self.acceptedList(in: request, answer) { onReport(list.count { $0.status == .running }) }
                 timeline.after(30) { [self] in
-                    let answer = CarillonResponse(status: Int(response.status), body: Data(response.body))
                     reply(handset.isOnline ? .success(answer) : .failure(URLError(.networkConnectionLost)))
                 }
             }

@@ -53,7 +53,7 @@ import Testing
         let app = try await TestApp(isRelayed: isRelayed)
         try app.publishStart("&instance=7")
         try await app.wait { app.updateTokens.count == 1 }
-        #expect(app.sent.last?.instance.int == 7)
+        #expect(app.sent.compactMap(\.instance.int) == [7])
         #expect(try app.activity().starts[0].state.string == "joined")
         try app.phone.act("swipe")
         try await app.wait { try app.activity().funnel.dismissed.int == 1 }

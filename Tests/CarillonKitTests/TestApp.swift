@@ -21,8 +21,11 @@ import Testing
     /// Whether requests reach the node under a path that it does not serve.
     var manglesPaths: Bool = false
     var errors: [any Error] = []
-    /// The bodies of the requests that reached the node.
+    /// The bodies of the reports that the node has tried, each by itself.
     var sent: [JSON] = []
+    /// The requests that reached the node.
+    var requests: [CarillonRequest] = []
+    var jwtCount: Int = 0
     private(set) var kit: Carillon!
     private let app: String
     private let isRelayed: Bool
@@ -57,12 +60,15 @@ import Testing
         let url = try #require(URL(string: Backend.run("url").string ?? ""))
         let direct = DirectConnection(url: url, app: app) { [weak self] in try self?.sign(device: $0) ?? "" }
         let mangled = DirectConnection(url: url.appendingPathComponent("live"), app: app) { _ in "jwt" }
-        kit = Carillon(phone: phone, file: JSONStateFile(url: file)) { [weak self] request in
+        kit = Carillon(phone: phone, file: JSONStateFile(url: file), isDirect: !isRelayed) { [weak self] request in
             guard let self, !isOffline else { throw URLError(.notConnectedToInternet) }
             if let response = try intercept?() ?? firewall?(request) { return response }
             if manglesPaths { return try await mangled.send(request) }
             let response = try await isRelayed ? relay(request) : direct.send(request)
-            if let body = request.body { sent.append(try JSON(parsing: body)) }
+            requests.append(request)
+            if let body = try request.body.map(JSON.init(parsing:)) {
+                sent += [body] + body.then.array.prefix(response.followers.count).map(\.body)
+            }
             return response
         }
         kit.onError = { [weak self] in self?.errors.append($0) }
@@ -81,6 +87,9 @@ import Testing
         phone.advance(seconds)
         await settle()
     }
+
+    /// Lets the timers of the list and the checks run out.
+    func idle() async { for _ in 0..<8 { await advance(2) } }
 
     func wait(at location: SourceLocation = #_sourceLocation, until condition: () throws -> Bool) async throws {
         let deadline = Date() + 30
@@ -146,6 +155,7 @@ import Testing
 
     private func sign(device: String) throws -> String? {
         guard hasSession else { throw CancellationError() }
+        jwtCount += 1
         let claims: [String: Any] = [
             "app": app, "sub": user, "device": device, "exp": Int(Date().timeIntervalSince1970) + jwtLifetime,
             "topics": topicPrefixes, "activities": ["match/"],

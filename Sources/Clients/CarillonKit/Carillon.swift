@@ -10,6 +10,7 @@ public import Foundation
     private let phone: any Phone
     private let store: Store
     private let transport: Transport
+    private let isDirect: Bool
     private let restoreCheck: RestoreCheck
     private let hold: BackgroundHold
     private let listTimer: SettlingTimer
@@ -17,12 +18,15 @@ public import Foundation
     private var silence: Silence
     /// Whether old and refused reports are to be sent again with the next ones.
     private var repeatsOldReports: Bool = false
+    /// The IDs of the cards whose checks were queued with the latest list.
+    private var checkedWithList: Set<String> = []
     private var tracker: ActivityTracker?
     private var uploader: Uploader?
     private var hasLoggedMissingUser: Bool = false
 
-    init(phone: any Phone, file: any StateFile, transport: @escaping Transport) {
-        self.phone = phone
+    /// `isDirect` says that `transport` leads to the phone listener, and not to a relay.
+    init(phone: any Phone, file: any StateFile, isDirect: Bool = false, transport: @escaping Transport) {
+        (self.phone, self.isDirect) = (phone, isDirect)
         self.transport = transport
         store = Store(file: file)
         restoreCheck = RestoreCheck(phone: phone, store: store)
@@ -107,7 +111,8 @@ public import Foundation
         let changed: @MainActor () -> Void = { [weak self] in self?.synchronize() }
         tracker = ActivityTracker(sources: sources, phone: phone, store: store, onChange: changed, onError: report)
         uploader = Uploader(
-            transport: transport, phone: phone, store: store, refresh: { [weak self] in self?.refresh() },
+            transport: transport, isDirect: isDirect, phone: phone, store: store,
+            refresh: { [weak self] in self?.refresh() },
             onResponse: { [weak self] in await self?.handle($1, to: $0) }, onError: report)
         let opened: @MainActor () -> Void = { [weak self] in
             self?.silence.noteOpened()
@@ -172,15 +177,36 @@ public import Foundation
         listTimer.schedule(spreadOver: isSpread ? 10 : 0) { [weak self] in
             guard let self else { return }
             logMissingUser()
-            tracker?.reconcile()
-            silence.noteSettled()
-            if !isSilent {
-                queueChanges()
-                store.state.outbox.put(store.state.cardList(now: phone.now))
-                silence.noteListed(store.state)
+            tracker?.read()
+            if combines, store.state.expectsToken(now: phone.now) {
+                listCardsSoon(isSpread: false)
+            } else {
+                tracker?.reconcile()
+                silence.noteSettled()
+                if !isSilent { queueList(withChecks: combines && store.state.checksMayJoinList(now: phone.now)) }
             }
             synchronize()
         }
+    }
+
+    private func queueList(withChecks: Bool) {
+        queueChanges()
+        store.state.outbox.put(store.state.cardList(now: phone.now))
+        checkedWithList =
+            withChecks ? store.state.queueJoiningChecks(in: phone.settings.environment, now: phone.now) : []
+        silence.noteListed(store.state)
+    }
+
+    /// Queues the changes. A new card's update token takes the list along, which otherwise waits for its timer.
+    private func queueNews() {
+        // Before the 48-hour refresh is queued, which looks like a change of the device's owner.
+        let mayCheck: Bool = store.state.checksMayJoinList(now: phone.now)
+        queueChanges()
+        guard combines, store.state.listMayJoinToken(now: phone.now) else { return }
+        tracker?.reconcile()
+        queueList(withChecks: mayCheck)
+        hold.wait(for: store.state.awaited)
+        listTimer.cancel()
     }
 
     private func logMissingUser() {
@@ -196,9 +222,10 @@ public import Foundation
         guard response.outcome == .accepted else { return }
         if let id = report.checkedID { await tracker?.follow(CardVerdict(response: response.body), for: id) }
         guard report.body.cards?.isEmpty == false || report.body.endTopics != nil else { return }
+        if report.body.endTopics != nil { checkedWithList = [] }
         checkTimer.schedule { [weak self] in
             guard let self else { return }
-            store.state.queueChecks(in: phone.settings.environment, now: phone.now)
+            store.state.queueChecks(in: phone.settings.environment, except: checkedWithList, now: phone.now)
             synchronize()
         }
     }
@@ -213,7 +240,7 @@ public import Foundation
         restoreCheck.run()
         tracker?.read()
         let isSilent: Bool = self.isSilent
-        if !isSilent { queueChanges() }
+        if !isSilent { queueNews() }
         do { try store.save() } catch { Task { onError(error) } }
         tracker?.beginRemovals()
         // A silent phone must still find out what became of a card that iOS no longer lists.
@@ -223,6 +250,7 @@ public import Foundation
         hold.wait(for: store.state.awaited)
     }
 
+    private var combines: Bool { uploader?.combines == true }
     private var isSilent: Bool { silence.holds(store.state, phone.settings, now: phone.now) }
 
     private func queueChanges() {

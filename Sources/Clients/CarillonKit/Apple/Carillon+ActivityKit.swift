@@ -22,12 +22,17 @@
             url: URL, app: String, token: @escaping @Sendable (_ device: String) async throws -> String
         ) {
             let connection = DirectConnection(url: url, app: app, token: token)
-            self.init(relay: { try await connection.send($0) })
+            self.init(isDirect: true) { try await connection.send($0) }
         }
 
         /// Sends every request through your backend. If `relay` throws, the request is retried.
         public convenience init(relay: @escaping @Sendable (CarillonRequest) async throws -> CarillonResponse) {
-            self.init(phone: SystemPhone(), file: JSONStateFile(url: SystemPhone.prepareStateFile()), transport: relay)
+            self.init(isDirect: false, transport: relay)
+        }
+
+        private convenience init(isDirect: Bool, transport: @escaping Transport) {
+            let file = JSONStateFile(url: SystemPhone.prepareStateFile())
+            self.init(phone: SystemPhone(), file: file, isDirect: isDirect, transport: transport)
             onError = { SystemPhone.log($0) }
         }
 

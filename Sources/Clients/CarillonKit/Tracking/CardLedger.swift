@@ -53,6 +53,13 @@ struct CardLedger: Codable, Equatable {
     /// Whether a card that counts as running is not in iOS's list.
     var hasMissing: Bool { entries.contains { $0.status == .running && $0.isMissing == true } }
 
+    /// Whether a missing card is young enough to be running, or to have been swiped away.
+    func hasDoubtful(now: Date) -> Bool {
+        entries.contains {
+            $0.status == .running && $0.isMissing == true && now.timeIntervalSince($0.firstSeen) < Self.systemLimit
+        }
+    }
+
     /// What the server is told: the running cards, each name's newest, and those that were refused. It repeats a start
     /// that is missing here.
     func listed(now: Date) -> [Entry] {

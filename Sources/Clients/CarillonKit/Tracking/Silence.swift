@@ -20,7 +20,7 @@ struct Silence {
     /// The server forgets a notification token after 180 days, so a phone whose app is never opened still reports.
     private static let longestTime: TimeInterval = 30 * 24 * 3_600
     /// The server holds starts back until a list shows fewer running cards than this.
-    private static let fullCount: Int = 5
+    static let fullCount: Int = 5
 
     private var stage: Stage = .launching
     /// The IDs of the cards that an earlier launch has seen, or that were listed.

@@ -14,7 +14,7 @@ public struct CarillonResponse: Sendable {
 
     /// A result of the phone listener or the HTTP API is empty, or has one of these.
     private static let resultFields: Set<String> = [
-        "ignored", "accepted", "devices", "keep", "instance", "channel_id",
+        "ignored", "accepted", "devices", "keep", "instance", "channel_id", "then",
     ]
     /// An unknown path, method, encoding or app: the request has not arrived as it was meant.
     private static let misroutedCodes: Set<String> = ["CRL-W103", "CRL-W104", "CRL-W108", "CRL-P102"]
@@ -40,12 +40,27 @@ public struct CarillonResponse: Sendable {
         }
     }
 
+    /// The responses to the requests in `then` that the server has tried.
+    var followers: [CarillonResponse] {
+        (object?["then"] as? [[String: Any]] ?? []).map { result in
+            let fields: [String: Any] = result["body"] as? [String: Any] ?? [:]
+            var response = CarillonResponse(
+                status: result["status"] as? Int ?? 0,
+                body: (try? JSONSerialization.data(withJSONObject: fields)) ?? Data(),
+                retryAfter: (fields["retry_ms"] as? Int).map { TimeInterval($0) / 1_000 })
+            response.isRelayed = isRelayed
+            return response
+        }
+    }
+
     func field(_ name: String) -> String? { object?[name] as? String }
 
-    func check(_ request: CarillonRequest) throws {
+    func check(_ request: CarillonRequest) throws { try check(method: request.method, path: request.path) }
+
+    func check(method: String, path: String) throws {
         let outcome: Outcome = self.outcome
         guard outcome != .accepted else { return }
-        var parts: [String] = ["\(request.method) \(request.path) failed with status \(status)."]
+        var parts: [String] = ["\(method) \(path) failed with status \(status)."]
         parts += ["code", "title", "detail"].compactMap(field)
         if outcome == .intercepted { parts.append("Check the URL, and any proxy, firewall or portal.") }
         throw CarillonError(parts.joined(separator: " "), status: status)

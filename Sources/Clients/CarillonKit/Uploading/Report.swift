@@ -18,6 +18,13 @@ struct Report: Codable, Equatable {
         var instance, generation: Int?
         var addTopics, removeTopics, endTopics, muteTopics, unmuteTopics: [String]?
         var cards: [Card]?
+        var then: [Follower]?
+    }
+
+    /// A report in another one's request.
+    struct Follower: Codable, Equatable {
+        let path: String
+        let body: Body
     }
 
     static let signOutPath: String = "devices/remove"
@@ -130,10 +137,12 @@ struct Report: Codable, Equatable {
         return Report(subject: subject(of: card), path: path, body: body)
     }
 
-    func request(user: String, device: String) throws -> CarillonRequest {
+    func request(user: String, device: String, then followers: [Report] = []) throws -> CarillonRequest {
         var body = body
         (body.user, body.device) = (user.isEmpty ? nil : user, device)
+        if !followers.isEmpty { body.then = followers.map { Follower(path: $0.path, body: $0.body) } }
         let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         encoder.keyEncodingStrategy = .convertToSnakeCase
         return CarillonRequest(method: "POST", path: path, body: try encoder.encode(body), user: user, device: device)
     }

@@ -38,7 +38,7 @@ extension Store.State {
 
     /// Asks the server about each running card. Only the app can end one that has no update token. A token that
     /// was registered just now has had the same answer by push, unless its start may have been the former user's.
-    mutating func queueChecks(in environment: PushEnvironment, now: Date) {
+    mutating func queueChecks(in environment: PushEnvironment, except skipped: Set<String> = [], now: Date) {
         guard user != nil, omitsStatuses != true else { return }
         // A check would refuse a guest's card until a token has moved it to the user.
         if guestChoices != nil, outbox.pending.contains(where: \.report.decidesOwner) { return }
@@ -46,7 +46,7 @@ extension Store.State {
         for entry in cards.entries where entry.status == .running && entry.card.isKnownToServer {
             let registeredAt: Date? = Report.activity(entry, in: environment).flatMap(outbox.acceptanceTime)
             let isFresh: Bool = abs(now.timeIntervalSince(registeredAt ?? .distantPast)) <= Self.freshTokenTime
-            if mayBeStray || !isFresh { outbox.put(.check(entry)) }
+            if mayBeStray || !isFresh, !skipped.contains(entry.id) { outbox.put(.check(entry)) }
         }
     }
 

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Sends the outbox one report at a time, so that an old token cannot overtake a new one, and retries with backoff.
+/// Sends the outbox one request at a time, so that an old token cannot overtake a new one, and retries with backoff.
 @MainActor final class Uploader {
     private static let delayMax: TimeInterval = 300
     /// After so many intercepted rounds the delay grows further, since a relay that refuses with a page never relents.
@@ -9,6 +9,8 @@ import Foundation
     /// Failures that say nothing about the request.
     private static let offlineCodes: [URLError.Code] = [.notConnectedToInternet, .cannotFindHost, .cannotConnectToHost]
     private let transport: Transport
+    /// Whether the transport leads to the phone listener. A relay checks and forwards only single reports.
+    private let isDirect: Bool
     private let phone: any Phone
     private let store: Store
     private let refresh: @MainActor () -> Void
@@ -19,24 +21,31 @@ import Foundation
     private var interceptedRounds: Int = 0
     private var latestRetry: Int = 0
     private var isThrottled: Bool = false
+    /// Whether a combined request was rejected, so that reports go singly until the outbox is empty.
+    private var isCautious: Bool = false
 
     /// `refresh` brings the outbox up to date and saves it. It is called before and after each request.
     /// `onResponse` gets the final responses to the reports of the current user.
     init(
-        transport: @escaping Transport, phone: any Phone, store: Store, refresh: @escaping @MainActor () -> Void,
+        transport: @escaping Transport, isDirect: Bool, phone: any Phone, store: Store,
+        refresh: @escaping @MainActor () -> Void,
         onResponse: @escaping @MainActor (Report, CarillonResponse) async -> Void,
         onError: @escaping @MainActor (any Error) -> Void
     ) {
-        (self.phone, self.store) = (phone, store)
+        (self.isDirect, self.phone, self.store) = (isDirect, phone, store)
         self.transport = transport
         self.refresh = refresh
         self.onResponse = onResponse
         self.onError = onError
     }
 
-    /// Sends at once, even during a backoff, because the app may soon be suspended. Only `Retry-After` defers it.
+    /// Whether reports that are queued together will share a request.
+    var combines: Bool { isDirect && !isCautious && store.state.outbox.mayCombine(now: phone.now) }
+
+    /// Sends at once, even during a backoff, because the app may soon be suspended. `Retry-After` defers all but a new
+    /// update token.
     func begin() {
-        guard task == nil, !isThrottled else { return }
+        guard task == nil, !isThrottled || nextParcel() != nil else { return }
         task = Task {
             repeat { refresh() } while await sendNext()
             task = nil
@@ -46,31 +55,62 @@ import Foundation
     /// Waits until the outbox is empty or the rest must be retried later.
     func finish() async { await task?.value }
 
+    private func nextParcel() -> Parcel? {
+        let open: [Outbox.Entry] = store.state.sendable.filter { $0.isPassed != true }
+        if isThrottled { return Parcel.urgent(among: open).first.map(Parcel.init(single:)) }
+        return combines ? Parcel(combining: open) : open.first.map(Parcel.init(single:))
+    }
+
+    /// Returns whether to look for another request at once.
     private func sendNext() async -> Bool {
-        let sendable: [Outbox.Entry] = store.state.sendable
-        guard let entry = sendable.first(where: { $0.isPassed != true }),
-            let user = entry.report.formerUser ?? store.state.user
-        else {
-            if !sendable.isEmpty { endRound(after: nil) }
+        if store.state.sendable.isEmpty { isCautious = false }
+        guard let parcel = nextParcel(), let user = parcel.first.report.formerUser ?? store.state.user else {
+            if !store.state.sendable.isEmpty, !isThrottled { endRound(after: nil) }
             return false
         }
-        var response: CarillonResponse?
+        let order: [Outbox.Entry] = store.state.sendable
+        let response: CarillonResponse
         do {
-            let request = try entry.report.request(user: user, device: store.state.device)
-            response = try await transport(request)
-            try response?.check(request)
+            response = try await transport(parcel.request(user: user, device: store.state.device))
+        } catch {
+            return goesOn(afterFailureOf: parcel.first, user: user, nil, error) || isThrottled
+        }
+        if parcel.mayBeTooMuch(for: response) {
+            if response.field("field") == "then" { store.state.outbox.combiningRefusedAt = phone.now }
+            isCautious = true
+            return true
+        }
+        // In the outbox's order, or a start token would make it repeat the update token that has passed it.
+        let results: [UUID: CarillonResponse] = parcel.results(in: response)
+        let answered: [(entry: Outbox.Entry, result: CarillonResponse)] = order.compactMap { entry in
+            results[entry.id].map { (entry, $0) }
+        }
+        for (entry, result) in answered where result.outcome == .accepted {
             store.state.outbox.settle(entry.id, isAccepted: true, now: phone.now)
             (backoff, interceptedRounds) = (1, 0)
-        } catch {
-            onError((error as? DirectConnection.MissingToken)?.cause ?? error)
-            guard response?.outcome == .refused || lacksCredentials(ofFormer: user, response, error) else {
-                return continues(after: entry, response, error)
-            }
-            store.state.outbox.settle(entry.id, isAccepted: false, now: phone.now)
+            await pass(result, to: entry.report, of: user)
         }
-        if let response, entry.report.formerUser == nil, user == store.state.user {
-            await onResponse(entry.report, response)
+        guard let (entry, result) = answered.first(where: { $0.result.outcome != .accepted }) else { return true }
+        do { try result.check(method: "POST", path: entry.report.path) } catch {
+            guard goesOn(afterFailureOf: entry, user: user, result, error) else { return isThrottled }
         }
+        if result.outcome == .refused { await pass(result, to: entry.report, of: user) }
+        return true
+    }
+
+    private func pass(_ response: CarillonResponse, to report: Report, of user: String) async {
+        if report.formerUser == nil, user == store.state.user { await onResponse(report, response) }
+    }
+
+    /// Reports a failure, drops the report if that is final, and returns whether the next one can be sent at once.
+    private func goesOn(
+        afterFailureOf entry: Outbox.Entry, user: String, _ response: CarillonResponse?, _ error: any Error
+    ) -> Bool {
+        onError((error as? DirectConnection.MissingToken)?.cause ?? error)
+        guard response?.outcome == .refused || lacksCredentials(ofFormer: user, response, error) else {
+            return continues(after: entry, response, error)
+        }
+        store.state.outbox.settle(entry.id, isAccepted: false, now: phone.now)
         return true
     }
 
