@@ -72,6 +72,13 @@ import Wire
         expect(why(card: listed), isWell: true, "The card is subscribed on a channel.")
     }
 
+    @Test func aSilentPhoneOnAChannelIsNormal() {
+        let card: JSONValue = ["reason": "awaiting-phone", "is_on_channel": true, "reported_at_ms": 1]
+        let start: JSONValue = ["name": match([:]), "start": ["user": "ann", "device": "new", "state": "channel"]]
+        let found: Answer = why(["found": [row(card), start], "devices": [["user": "ann", "device": "new"]]])
+        expect(found, isWell: true, "That is normal. APNs accepted")
+    }
+
     @Test func theUnrelatedTopicsOfAnOlderNodeAreLeftOut() {
         let found: Answer = why([
             "devices": [["user": "ann", "device": "new", "seen_at_ms": 1]],

@@ -72,18 +72,8 @@ struct CardStatus {
 
     private var present: Finding? {
         switch reason {
-        case "shown":
-            let update: Finding = Finding.progress(of: key, now: now)
-            let own: String = device.platform == .android ? "FCM" : "update"
-            let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
-            let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
-            // A card on a channel has no update token, so nothing confirms that it exists until the app reports its
-            // cards.
-            let fact: String =
-                isOnChannel && card["reported_at_ms"] == nil
-                ? "The device was started \(way)\(muted). It has not listed its cards, so the card is unconfirmed."
-                : "The card is subscribed \(way)\(muted)."
-            return updateProblem ?? Finding(isCause: false, fact: "\(fact) \(update.fact)", advice: update.advice)
+        case "shown": return subscribed(isListed: !isOnChannel || card["reported_at_ms"] != nil)
+        case "awaiting-phone" where isOnChannel && start?.text("state") == "channel": return subscribed(isListed: false)
         case "renewing":
             return Finding(
                 isCause: false,
@@ -104,6 +94,19 @@ struct CardStatus {
                     advice: "APNs retires the token when the card or the app is removed. \(Self.restart)")
         default: return nil
         }
+    }
+
+    /// A card on a channel has no update token, and the kit does not list one whose start arrived promptly.
+    private func subscribed(isListed: Bool) -> Finding {
+        let update: Finding = Finding.progress(of: key, now: now)
+        let own: String = device.platform == .android ? "FCM" : "update"
+        let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
+        let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
+        let fact: String =
+            isListed
+            ? "The card is subscribed \(way)\(muted)."
+            : "The device was started \(way)\(muted), so the card is unconfirmed until the app opens. That is normal."
+        return updateProblem ?? Finding(isCause: false, fact: "\(fact) \(update.fact)", advice: update.advice)
     }
 
     private var updateProblem: Finding? {
@@ -145,7 +148,7 @@ struct CardStatus {
                 isCause: false,
                 fact: "\(sent) the start of \(key.link) \(age) ago. The phone has not confirmed the card yet.",
                 advice: isOnChannel
-                    ? "It does when the app next runs."
+                    ? "That is normal on a channel. It does when the app opens."
                     : "It has sent no update token, and may be offline or locked. \(Words.allowPrompt)")
             return (isOnChannel ? updateProblem : rejection) ?? waiting
         case "start-lost":
