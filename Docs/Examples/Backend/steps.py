@@ -76,6 +76,9 @@ class Steps:
         """A start on a channel wakes the app"""
         if int(self._phone.settings()["os_version"].split(".")[0] or 0) < 18:
             raise Untested("Channels need iOS 18.")
+        # The kit does not report a card on a channel that runs alone.
+        if all(self._phone.record(card)["state"] == "none" for card in (1, 2)):
+            self._phone.start(1)
         tell("Open the app for five seconds. Then force-quit it again, and lock the phone.")
         return self._wake(3, on_channel=True)
 
