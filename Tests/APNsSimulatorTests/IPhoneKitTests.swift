@@ -27,11 +27,31 @@ import Testing
         return count
     }
 
-    private mutating func start(_ name: String, channel: String?) throws {
-        let json = #"{"carillon":{"activity":"\#(name)","instance":1,"generation":1,"channel":\#(channel != nil)}}"#
+    private mutating func start(_ name: String, channel: String?, sentAt: Int64? = nil) throws {
+        let rest = #""channel":\#(channel != nil)"# + (sentAt.map { #","sent_at_ms":\#($0)"# } ?? "")
+        let json = #"{"carillon":{"activity":"\#(name)","instance":1,"generation":1,\#(rest)}}"#
         _ = try world.startActivity(
             CardAttributes(type: "Match", json: Array(json.utf8)), state: Array("{}".utf8), channel: channel,
             bundleID: Self.bundle, device: 0, now: now)
+    }
+
+    @Test(arguments: [5_000, 5_001] as [Int64]) mutating func aPromptCardOnAChannelIsNotListed(delay: Int64) throws {
+        let change = try ProfileChange(ControlMembers([:]))
+        var kit = try IPhoneKit(bundleID: Self.bundle, attributesType: nil, change, in: &world, now: now)
+        kit.behavior.channelStartWakesApp = true
+        let channel = try world.addChannel(bundleID: Self.bundle, policy: .mostRecent, nowMilliseconds: now)
+        var counts: [Int?] = [run(&kit), run(&kit)]
+        try start("a", channel: channel, sentAt: now - delay)
+        counts += [run(&kit), run(&kit)]
+        try start("b", channel: channel, sentAt: now)
+        counts.append(run(&kit))
+        #expect(counts == [0, nil, delay > 5_000 ? 1 : nil, nil, 2])
+    }
+
+    @Test func theTimeInAStringAttributeIsRead() {
+        let json = #"{"url":"app://a#carillon_sent_at_ms=77&carillon=1:1:channel:a%2F7"}"#
+        let card = CardIdentity(CardAttributes(type: "Match", json: Array(json.utf8)))
+        #expect(card?.activity == "a/7" && card?.sentAt == 77)
     }
 
     @Test mutating func aCardOnAChannelIsNoticedOnlyWhenTheAppRuns() throws {

@@ -13,6 +13,7 @@ struct AppOutbox {
     private var backoff: Int64 = 0
 
     var count: Int { pending.count }
+    var lastAcceptedAt: Int64? { settled.values.compactMap(\.acceptedAt).max() }
     /// The latest failure that no later success has made up for.
     var problem: String? { problems.last?.text }
 

@@ -9,6 +9,8 @@ struct CardIdentity: Equatable {
     /// 0 if the app started the card.
     let generation: Int64
     let isOnChannel: Bool
+    /// When the start was sent, in milliseconds since 1970. Only a first start on a channel says so.
+    private(set) var sentAt: Int64?
 
     /// The server keeps no record of a card that the app itself subscribed to a channel.
     var isKnownToServer: Bool { !isOnChannel || generation > 0 }
@@ -21,7 +23,7 @@ extension CardIdentity {
         if let card = all["carillon"], let name = card["activity"]?.string {
             self.init(
                 activity: name, instance: card["instance"]?.integer, generation: card["generation"]?.integer ?? 0,
-                isOnChannel: card["channel"]?.bool ?? false)
+                isOnChannel: card["channel"]?.bool ?? false, sentAt: card["sent_at_ms"]?.integer)
             return
         }
         let texts: [String] = (all.object ?? []).compactMap(\.value.string)
@@ -29,9 +31,10 @@ extension CardIdentity {
         self = first
     }
 
-    /// The form is `#carillon=INSTANCE:GENERATION:token:NAME`, or `channel` for `token`.
+    /// The form is `#carillon=INSTANCE:GENERATION:token:NAME`, or `channel` for `token`. The time may precede it.
     private init?(suffixOf text: String) {
-        let suffix: Substring = text.split { $0 == "#" || $0 == "&" }.last ?? ""
+        let parts: [Substring] = text.split { $0 == "#" || $0 == "&" }
+        let suffix: Substring = parts.last ?? ""
         let fields: [Substring] = suffix.split(maxSplits: 4, omittingEmptySubsequences: false) { "=:".contains($0) }
         guard fields.count == 5, fields[0] == "carillon", let generation = Int64(fields[2]) else { return nil }
         let pieces: [Substring] = fields[4].split(separator: "%", omittingEmptySubsequences: false)
@@ -42,5 +45,7 @@ extension CardIdentity {
         }
         (activity, instance) = (String(decoding: name, as: UTF8.self), Int64(fields[1]))
         (self.generation, isOnChannel) = (generation, fields[3] == "channel")
+        let time: [Substring] = parts.dropLast().last?.split(separator: "=") ?? []
+        sentAt = time.count == 2 && time[0] == "carillon_sent_at_ms" ? Int64(time[1]) : nil
     }
 }

@@ -19,6 +19,9 @@ struct IPhoneKit {
     private static let settlingMilliseconds: Int64 = 2_000
     /// A token that was registered this recently has had the latest state by push.
     private static let freshTokenMilliseconds: Int64 = 20_000
+    /// A start that arrives this soon is not reported, unless a request of the last `crossingMilliseconds` crossed it.
+    private static let promptMilliseconds: Int64 = 5_000
+    private static let crossingMilliseconds: Int64 = 60_000
 
     let device: Int
     var behavior: Behavior = Behavior()
@@ -30,6 +33,8 @@ struct IPhoneKit {
     private var awakeUntil: Int64
     private var listAt: Int64?
     private var checkAt: Int64?
+    /// The list that is not sent, because its only news is a card that arrived promptly.
+    private var withheldList: AppRequest?
 
     /// Adds the phone to `world`. Without an attributes type, its push-to-start token is for every type.
     init(bundleID: String, attributesType: String?, _ change: ProfileChange, in world: inout SimulatedAPNs, now: Int64)
@@ -60,6 +65,7 @@ struct IPhoneKit {
     mutating func run(_ world: inout SimulatedAPNs, _ outbox: inout AppOutbox, isOpened: Bool, now: Int64) {
         guard let phone: Device = world.device(device) else { return }
         if isOpened || isWoken(byNewCardsOf: phone, world, now: now) { wake(now: now) }
+        let known: Int = seen
         if isOpened || behavior.startWakesApp && now < awakeUntil { addNewCards(of: phone, world, now: now) }
         observeCards(of: phone, world, isOpened: isOpened, now: now)
         let profile: JSONValue = [
@@ -75,6 +81,8 @@ struct IPhoneKit {
             if entry.status == .running, getsUpdates { removeDuplicates(of: entry, &world, now: now) }
         }
         for request in tokens { outbox.putIfChanged(request) }
+        if seen > known, mayStaySilent(about: phone.activities[known], outbox, now: now) { withheldList = ledger.list }
+        if isOpened || outbox.count > 0 { withheldList = nil }
         listAndCheck(&outbox, isOpened: isOpened, now: now)
     }
 
@@ -134,9 +142,18 @@ struct IPhoneKit {
         try? world.endActivity(index, by: .app, immediately: true, now: now)
     }
 
+    /// Follows the kit's `Silence`. This app has reported the ends of earlier cards already.
+    private func mayStaySilent(about index: Int, _ outbox: AppOutbox, now: Int64) -> Bool {
+        guard ledger.running.map(\.index) == [index], let card = ledger.running.first?.card, let sentAt = card.sentAt,
+            card.isOnChannel, card.generation == 1
+        else { return false }
+        return abs(now - sentAt) <= Self.promptMilliseconds
+            && now - (outbox.lastAcceptedAt ?? now) >= Self.crossingMilliseconds
+    }
+
     private mutating func listAndCheck(_ outbox: inout AppOutbox, isOpened: Bool, now: Int64) {
         let list: AppRequest = ledger.list
-        if listAt == nil, isOpened || !outbox.contains(list) {
+        if listAt == nil, isOpened || !outbox.contains(list) && list != withheldList {
             listAt = now + Self.settlingMilliseconds
             // An app that lists its cards is running, and so sees all of them.
             wake(now: now)
