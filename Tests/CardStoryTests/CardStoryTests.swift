@@ -24,11 +24,34 @@ import Testing
         }
     }
 
+    @Test(
+        .enabled(if: given == nil),
+        arguments: [
+            // Days later, and with an ended card.
+            ("a1 ends; phone 0 terminates the app; after 50 h, a2 starts for topic red; a2 updates", 2),
+            ("a1 ends; a2 starts for topic red; a2 ends; a3 starts for topic red", 3),
+            ("phone 0 swipes a1 away; a2 starts for topic red", 1),
+            // Several kick-offs in a tunnel. Only the last start arrives, and its report brings the others.
+            (
+                """
+                a1 ends; phone 0 goes offline for 4 min; a2 starts for topic red; a3 starts for topic red
+                a4 starts for topic red; after 5 min, a2 updates
+                """, 1
+            ),
+        ])
+    func aPhoneIsSilentOnlyWithoutNews(steps: String, silences: Int) async throws {
+        let opening = "iOS 18; phone 0 signs in as alice; phone 0 follows red; after 2 min, a1 starts for topic red"
+        let outcome = await StoryRun.play(try Story(text: "\(opening); \(steps)"))
+        #expect(outcome.failure == nil && outcome.tally.checked[.silences] == silences, "\(outcome)")
+        #expect(outcome.tally.excused.isEmpty)
+    }
+
     @Test(.enabled(if: given == nil)) func everyPhoneShowsTheRightCards() async throws {
-        let seeds = try (Self.environment["CARILLON_STORIES"] ?? "1..36,500003..500006").split(separator: ",").flatMap {
-            let bounds = $0.split(separator: "..").compactMap { UInt64($0) }
-            return Array(try #require(bounds.first)...#require(bounds.last))
-        }
+        let seeds = try (Self.environment["CARILLON_STORIES"] ?? "1..36,901..903,500003..500006").split(separator: ",")
+            .flatMap {
+                let bounds = $0.split(separator: "..").compactMap { UInt64($0) }
+                return Array(try #require(bounds.first)...#require(bounds.last))
+            }
         var (tally, failures, kinds) = (Tally(), 0, Set<String?>())
         for seed in seeds {
             let story = StoryWriter.story(seed: seed)
@@ -46,6 +69,7 @@ import Testing
         print("stories: \(failures) of \(seeds.count) failed. \(tally)")
         guard seeds.count >= Self.sampleMin, failures == 0 else { return }
         for check in Tally.Check.allCases where check != .entries || seeds.contains(where: StoryWriter.hasPlans) {
+            if check == .silences, !seeds.contains(where: StoryWriter.isMatchDay) { continue }
             #expect(tally.checked[check] ?? 0 > 0, "no \(check.rawValue) were checked")
         }
         for excuse in Excuse.allCases {

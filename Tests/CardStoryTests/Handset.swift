@@ -18,6 +18,10 @@ import Foundation
         /// When the app first saw it.
         var seenAt: Int64?
         var skippedAt: Int64?
+        /// How long its start took from APNs to the phone.
+        var delay: Int64 = 0
+        /// Whether it woke the app, which has listed no cards since.
+        var isUnreported = false
 
         init(id: String, _ attributes: Push.Content.Attributes, channel: String?, now: Int64) {
             (self.id, run, label, self.channel, startedAt) = (id, attributes.run, attributes.carillon, channel, now)
@@ -124,6 +128,7 @@ import Foundation
         lastCard += 1
         let card = Card(id: "card\(lastCard)", attributes, channel: push.content.channel, now: timeline.now)
         (card.number, card.timestamp) = (push.content.state?.number ?? 0, push.content.timestamp ?? 0)
+        card.delay = timeline.now - push.acceptedAt
         if card.channel == nil, isAllowed { card.token = issueToken() }
         cards.append(card)
         timeline.trace("phone \(index) shows \(card.id) of run \(card.run), token \(card.token ?? "-")")

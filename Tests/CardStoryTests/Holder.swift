@@ -25,6 +25,7 @@
         handset.onEvent = { [weak self] in self?.hear($0) }
         app.onReport = { [weak self] in
             self?.inspector.starts.noteList(runningCount: $0)
+            for card in self?.handset.cards ?? [] { card.isUnreported = false }
             self?.noteReport()
         }
     }
@@ -41,6 +42,7 @@
         case .started(let card):
             inspector.starts.noteArrival(of: card.run)
             if card.channel == nil || wakesForChannels { wakeApp() }
+            if card.channel != nil, wakesForChannels { watchSilence(after: card) }
         case .newToken: wakeApp()
         case .alert(let push):
             if let match = backend.matches.match(of: push) { inspector.alerts.checkSound(push, of: match) }
@@ -54,6 +56,18 @@
         timeline.after(timeline.draw(10...500)) { [self] in
             app.wake()
             noteAppRuns()
+        }
+    }
+
+    /// A phone that was right stays under inspection while it is silent. One whose start was late may have lost others,
+    /// so its silence is judged as if it had reported.
+    private func watchSilence(after card: Handset.Card) {
+        let (count, revision) = (app.requestCount, person.revision)
+        timeline.after(15 * Time.second) { [self] in
+            guard app.requestCount == count, person.revision == revision, person.user != nil else { return }
+            guard card.delay <= 5 * Time.second else { return noteReport() }
+            card.isUnreported = true
+            if person.settledSince != nil { inspector.referee.count(.silences) }
         }
     }
 

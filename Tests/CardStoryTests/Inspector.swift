@@ -102,7 +102,8 @@
             let text = "shows \(cards.count) cards of \(match.name)"
             referee.report(.surplusCard, of: match, text, visible: excuse(forTwins: cards))
         } else if let card = cards.first, expectation == .noCard {
-            let excuse: Excuse? = card.seenAt == nil ? .asleep : awaitsCheck(match, card) ? .allowPrompt : nil
+            let excuse: Excuse? =
+                card.seenAt == nil ? .asleep : awaitsCheck(match, card) ? .allowPrompt : overtaking(match, card)
             referee.report(.surplusCard, of: match, "shows an unwanted card of \(match.name)", visible: excuse)
         } else if let card = cards.first {
             referee.count(.cards)
@@ -155,8 +156,13 @@
     private func hasMissed(_ match: Match, _ card: ShownCard) -> Excuse? {
         if awaitsCheck(match, card) { return .allowPrompt }
         if let time = card.skippedAt, timeline.now < time + 5 * Time.minute { return .idlePhone }
-        let wasOvertaken = abs(match.lastEventAt - card.startedAt) < 5 * Time.second
-        return card.seenAt == nil && wasOvertaken ? .asleep : nil
+        return overtaking(match, card)
+    }
+
+    /// A broadcast that passed the card's start is made up for only by the next one, or by the app's check.
+    private func overtaking(_ match: Match, _ card: ShownCard) -> Excuse? {
+        guard abs(match.lastEventAt - card.startedAt) < 5 * Time.second else { return nil }
+        return card.seenAt == nil ? .asleep : card.isUnreported ? .silence : nil
     }
 
     /// A card without a token learns of a change only from the check that follows a report.

@@ -11,6 +11,7 @@ enum Excuse: String, CaseIterable {
     /// The app did not run between the cause and something else that explains a missing card.
     case unobserved = "a swipe or switch that the app could not observe"
     case asleep = "a start that did not wake the app"
+    case silence = "an event that overtook the start of a silent phone"
     case idlePhone = "the wait for a repeat at priority 10"
 
     /// How many flaws it may excuse in 1,000 screens: at least twice the measured rate.
@@ -23,6 +24,7 @@ enum Excuse: String, CaseIterable {
         case .failover: 5
         case .unobserved: 10
         case .asleep: 25
+        case .silence: 10
         case .idlePhone: 10
         }
     }
@@ -34,7 +36,7 @@ enum Excuse: String, CaseIterable {
         case .startBudget, .cardLimit, .rateLimit: [.missingCard, .missedAlert, .unwantedAlert].contains(flaw)
         case .unobserved: flaw != .oldState
         // These hold only as long as a card shows their cause, so they are never granted for a time.
-        case .allowPrompt, .asleep, .idlePhone: false
+        case .allowPrompt, .asleep, .silence, .idlePhone: false
         }
     }
 }
@@ -47,6 +49,7 @@ struct Tally: CustomStringConvertible {
         case endedCards = "ended cards"
         case waitingCards = "cards that wait on full phones"
         case starts, alerts, fallbacks, reasons, erasures
+        case silences = "silent phones"
         case entries = "timeline entries"
     }
 

@@ -10,6 +10,8 @@ import Foundation
     private(set) var process: AppProcess?
     /// Whether the backend has changed the user since the last launch.
     private(set) var hasNewSession = false
+    /// How many requests the kit has attempted.
+    private(set) var requestCount = 0
     private let timeline: Timeline
     private let handset: Handset
     private let node: StoryNode
@@ -89,6 +91,7 @@ import Foundation
     }
 
     private func send(_ request: CarillonRequest, reply: @escaping AppProcess.Reply) {
+        requestCount += 1
         guard handset.isOnline else { return timeline.after(5) { reply(.failure(URLError(.notConnectedToInternet))) } }
         guard request.user == session || request.user == cachedUser,
             let claims = PhoneClaims.story(user: request.user, device: request.device, now: timeline.now)

@@ -16,11 +16,14 @@ struct StoryWriter {
     /// The backend uses timelines and `replace` in the second half of each million seeds.
     static func hasPlans(seed: UInt64) -> Bool { seed % 1_000_000 >= 500_000 }
 
+    static func isMatchDay(seed: UInt64) -> Bool { seed % 1_000 >= 900 }
+
     /// Every fourth story splits its activities, every eighth over three nodes. Every third is crowded.
     static func story(seed: UInt64) -> Story {
         var writer = StoryWriter(random: SplitMix64(seed: seed), story: Story(seed: seed), isCrowded: seed % 3 == 0)
         writer.writeSetting()
         if seed % 4 == 3 { writer.split() }
+        if isMatchDay(seed: seed) { return writer.matchDays() }
         writer.writeOpening()
         for _ in 0..<30 + writer.random.below(20) { writer.writeScene() }
         return writer.story
@@ -39,6 +42,34 @@ struct StoryWriter {
     private mutating func split() {
         story.splitThreshold = pick([1, 2])
         if story.seed % 8 == 7 { story.traits.insert(.threeNodes) }
+    }
+
+    /// Fans on channels, who often have one card at a time and so stay silent, and who pass through tunnels.
+    private mutating func matchDays() -> Story {
+        (story.phones, names) = ([18, 18], ["a1", "a2", "a3"])
+        story.traits.remove(.channelStartsDoNotWake)
+        for (index, user) in ["alice", pick(["bruno", ""])].enumerated() {
+            for action in [PhoneAction.signIn(user), .allow, .follow("red")] { add(.phone(index, action), after: 0) }
+        }
+        for _ in 0..<6 {
+            if chance(60) { add(.phone(pick([0, 1]), .terminate), after: 2 * Time.minute) }
+            let isInTunnel = chance(40)
+            if isInTunnel {
+                add(.phone(0, .goOffline(minutes: pick([3, 10]), opensAfterwards: false)), after: pause())
+            }
+            for (index, name) in names.prefix(isInTunnel ? pick([2, 3]) : pick([1, 1, 1, 2])).enumerated() {
+                let delay = index == 0 ? 2 * Time.minute : pick([0, 20, 57, 90]) * Time.second
+                add(.backend(name, .start(.topic("red"), inMinutes: 0, fallback: chance(60))), after: delay)
+                if !running.contains(name) { running.append(name) }
+            }
+            if chance(30) { add(.backend("a1", .update(.alert)), after: random.below(2 * Time.second)) }
+            for _ in 0..<random.below(4) { writeScene() }
+            add(.wait, after: 10 * Time.minute)
+            for name in running { add(.backend(name, .end(pick(Alerting.allCases))), after: Time.minute) }
+            running = []
+            add(.wait, after: pick([5, 100, 540]) * Time.minute)
+        }
+        return story
     }
 
     private mutating func writeOpening() {

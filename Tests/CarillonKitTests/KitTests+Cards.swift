@@ -129,6 +129,13 @@ extension KitTests {
         await app.kit.signOut()
     }
 
+    @Test func theKitReadsTheTimeOfAFirstStartOnAChannel() async throws {
+        let app = try await TestApp(ios: 18)
+        let before = Int64(Date().timeIntervalSince1970 * 1_000)
+        try await app.startByPush()
+        #expect(app.phone.activities.first?.card?.sentAtMilliseconds ?? 0 >= before)
+    }
+
     @Test func aStartWhoseAttributeCannotHoldTheCardIsRefused() async throws {
         let app = try await TestApp(app: "plugin")
         let cases: [(Any, String)] = [(7, "must be a string"), (String(repeating: "a", count: 3670), "shorten")]
