@@ -37,6 +37,9 @@ final class LoneNode {
     /// The receipts that connections were sent.
     private(set) var receipts: [EventReport] = []
 
+    /// The requests that the gateway passed to the core.
+    var requests: [OwnerInput] = []
+
     /// The last response that a connection was sent.
     private(set) var lastResponse: GatewayMessage?
     /// Whether APNs accepts what the core offers. Otherwise it never responds.
@@ -49,10 +52,11 @@ final class LoneNode {
             settings: NodeCoreSettings(core: owner, clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "", data: "", producers: ""), random: 1)
         let scores = AccessControl.Grant(apps: ["shop"], prefixes: ["match/"], devices: [], starts: ["fan-"])
+        let phones = AccessControl.Grant(apps: ["shop"], prefixes: [""], devices: [""], starts: [])
         var settings = GatewaySettings(
             node: "n1", software: "test", cluster: "test", apps: ["shop"],
             access: AccessControl(
-                producers: ["scores": scores],
+                producers: ["scores": scores, ProducerProtocol.phoneCaller: phones],
                 admins: ["ops": .init(apps: ["*"], prefixes: [""], devices: [""], starts: [""])], insecure: false),
             linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
         change(&settings)
@@ -123,6 +127,20 @@ final class LoneNode {
             gateway.take(.success(message), from: Connection(number: 1), core, now: now) { nil }
         }
         return responses()
+    }
+
+    /// Hands in phones' requests on connection 2, and gives what all connections hear within one turn.
+    func take(ofPhones messages: [ProducerMessage], turnMilliseconds: Int64 = 10) -> [String] {
+        let phones = Visitor(user: ProducerProtocol.phoneCaller, credential: "phones", role: .producer)
+        _ = gateway.greet(phones, on: Connection(number: 2), client: "test", sequence: 0, now: now)
+        for message in messages {
+            gateway.take(.success(message), from: Connection(number: 2), core, now: now) { nil }
+        }
+        gateway.watch(core, now: now)
+        obey()
+        turn(milliseconds: turnMilliseconds)
+        defer { heard = [] }
+        return heard
     }
 
     /// Hands in a batch as it was read, with items that no encoder writes.
@@ -262,6 +280,7 @@ final class LoneNode {
             case .receipt(let response, _):
                 if case .receipt(let report) = response.message { receipts.append(report) }
             case .input(let input):
+                if case .request(let request) = input { requests.append(request) }
                 core.handle(input, now: now)
                 carryOut()
             case .command(let command, let refusal):

@@ -126,6 +126,10 @@ extension Gateway {
             return respond(.nack(nack), to: session.connection)
         }
         let call = Call(caller: .session(session.serial), user: session.userBytes, audited: audited)
+        if case .devices(let devices) = request, takeRoutineList(devices, from: session, call, core, now: now) {
+            return
+        }
+        guard !call.user.isOfPhones else { return gather(request, call, core, now: now) }
         carry(request, call, core, now: now)
     }
 

@@ -43,6 +43,7 @@ package struct Gateway {
     var movedEvents = MovedEvents()
     var newChannels = NewChannels()
     var listRelay: ListRelay = ListRelay()
+    var phoneQueue: PhoneQueue
     /// The live members to which this node has no connection. Requests for them go through a relay.
     package var gaps = MeshGaps()
     /// Decides when a listener leaves messages unread for a moment under steady load, so that it reads more at once.
@@ -70,6 +71,7 @@ package struct Gateway {
         apps = Self.indices(of: settings.apps)
         sessions = SessionTable(capacity: settings.sessionsMax)
         gathering = Gathering(milliseconds: settings.gatherMilliseconds)
+        phoneQueue = PhoneQueue(gatherMilliseconds: settings.gatherMilliseconds)
         backpressure = Backpressure(waitingMax: settings.waitingMax, fullCredit: settings.credit)
     }
 
@@ -173,9 +175,10 @@ package struct Gateway {
     }
 
     /// Handles everything that is due or has timed out, such as waits for a new channel, for another node, or for the
-    /// replication of this node's own writes. Call it once per turn.
+    /// replication of this node's own writes. Call it once per turn, and carry out its effects before the core's `endTurn`.
     package mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
+        watchPhones(core, now: now)
         takeSteps(core, now: now)
         watchNewChannels(core, now: now)
         relayLists(core, now: now)
@@ -189,7 +192,8 @@ package struct Gateway {
     /// When `watch` next has work, in milliseconds since boot.
     package var nextDeadline: Int64? {
         guard completeSteps.isEmpty else { return 0 }
-        let next: Int64 = min(requests.nextDeadline ?? .max, forwards.nextDeadline ?? .max, listRelay.deadline ?? .max)
+        let batches: Int64 = min(listRelay.deadline ?? .max, phoneQueue.deadline ?? .max)
+        let next: Int64 = min(requests.nextDeadline ?? .max, forwards.nextDeadline ?? .max, batches)
         return next == .max ? nil : next
     }
 
@@ -198,7 +202,7 @@ package struct Gateway {
     /// The number of open sessions.
     package var sessionCount: Int { sessions.count }
     /// The number of pending requests, excluding the gateway's own queries about moved events.
-    package var requestCount: Int { requests.count - movedEvents.askedCount }
+    package var requestCount: Int { requests.count + phoneQueue.count - movedEvents.askedCount }
     /// The number of requests that were forwarded to other nodes and wait for a response.
     package var forwardCount: Int { forwards.count }
     /// How many publishes each session may currently have unanswered.

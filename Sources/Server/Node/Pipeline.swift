@@ -30,6 +30,7 @@ extension CoreLoop {
         dispatcher.takeChannelResponses { core.handle($0, now: now) }
         dispatcher.watchReach { core.handle($0, now: now) }
         gateway.watch(core, now: now)
+        carryOutGateway(now: now)  // Route: the phones' requests that have been gathered
         for (request, peer) in readiness.check(core, now: now) { mesh.send(.forward(request), to: peer, now: now) }
         core.measureDemand(in: dispatcher.budget, now: now)
         core.measureDemand(in: dispatcher.fcm.budget, now: now)

@@ -11,11 +11,12 @@ final class SplitCluster {
     let key: Key
     private var eventCount: Int = 0
 
-    init(_ change: (inout OwnerSettings) -> Void = { _ in }) throws {
+    init(gatherMilliseconds: Int64 = 0, _ change: (inout OwnerSettings) -> Void = { _ in }) throws {
         var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
         (settings.partitions.threshold, settings.partitions.countMin, settings.partitions.ownersMin) = (20, 4, 1)
         change(&settings)
-        (node, key) = (LoneNode(owner: settings), try #require(Key(app: "shop", kind: .activity, name: "match")))
+        node = LoneNode(owner: settings) { $0.gatherMilliseconds = gatherMilliseconds }
+        key = try #require(Key(app: "shop", kind: .activity, name: "match"))
         node.acceptsPushes = true
         _ = node.greet(Visitor(user: "ops", credential: "ops", role: .admin))
     }
@@ -24,9 +25,9 @@ final class SplitCluster {
 
     var split: AudienceSplit? { node.split(of: key) }
 
-    func request(_ fields: String, lines: [String] = []) throws -> ProducerMessage {
+    func request(_ fields: String, lines: [String] = [], sequence: Int = 1) throws -> ProducerMessage {
         let body: [String] = lines.isEmpty ? [] : [lines.joined(separator: "\n")]
-        let texts: [String] = ["CRL1", #"{"seq":1,"app":"shop","command":\#(fields)}"#] + body
+        let texts: [String] = ["CRL1", #"{"seq":\#(sequence),"app":"shop","command":\#(fields)}"#] + body
         return try ProducerMessage.decode(texts.map { Array($0.utf8) }).get()
     }
 

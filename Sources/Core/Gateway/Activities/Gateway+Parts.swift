@@ -28,19 +28,28 @@ extension Gateway {
         }
         let whole = SplitRequest(message: request, activity: target, split: split, app: app, call: call)
         let maySearch: Bool = core.featureLevel.supports(.partitionParity)
-        guard maySearch, let tokens = request.updateTokens else {
+        guard maySearch, request.concernsUpdateTokens else {
             let divider = RequestDivider(whole, core.owner, held: maySearch ? [:] : nil)
             pass(divider.divide().shares, of: whole, for: call, core, now: now)
             return nil
         }
-        let since: Int64 = now.bootMilliseconds
-        search(for: tokens, of: whole, needsAll: false, core, now: now) { gateway, held, core, now in
-            if let refusal = gateway.refusal(ofWaiting: whole.message, since: since, core, now: now) {
-                return gateway.finish(whole, .nack(refusal))
-            }
-            gateway.pass(RequestDivider(whole, core.owner, held: held).divide(), of: whole, core, now: now)
-        }
+        directAfterSearch([whole], core, now: now)
         return nil
+    }
+
+    /// Searches once for the update tokens that one caller's requests name in one split activity, and then passes each
+    /// request on to its parts, in order.
+    mutating func directAfterSearch(_ requests: [SplitRequest], _ core: NodeCore, now: Moment) {
+        let (tokens, since): ([[UInt8]], Int64) = (requests.flatMap(\.message.updateTokens), now.bootMilliseconds)
+        search(for: tokens, of: requests, needsAll: false, core, now: now) { gateway, held, core, now in
+            for request in requests {
+                if let refusal = gateway.refusal(ofWaiting: request.message, since: since, core, now: now) {
+                    gateway.finish(request, .nack(refusal))
+                } else {
+                    gateway.pass(RequestDivider(request, core.owner, held: held).divide(), of: request, core, now: now)
+                }
+            }
+        }
     }
 
     mutating func finish(_ request: SplitRequest, _ response: GatewayMessage) {
@@ -57,7 +66,7 @@ extension Gateway {
         let step = Step(awaiting: 1) { gateway, responses, core, now in
             guard responses.refusal == nil else { return gateway.finish(request, responses[0]) }
             let tokens: [[UInt8]] = moves.keys.sorted { $0.lexicographicallyPrecedes($1) }
-            gateway.search(for: tokens, of: request, needsAll: true, core, now: now) { gateway, held, core, now in
+            gateway.search(for: tokens, of: [request], needsAll: true, core, now: now) { gateway, held, core, now in
                 let removals: [RequestDivider.Share] = RequestDivider(request, core.owner, held: held)
                     .removals(after: tokens.compactMap { moves[$0] })
                 gateway.remove(removals, thenFinish: request, with: responses[0], core, now: now)
@@ -119,16 +128,28 @@ extension ProducerMessage {
         }
     }
 
-    /// The update tokens that this request registers or removes; nil for other requests. A removal by user or device
-    /// gives an empty list, so that it also waits for a `TokenSearch` and cannot overtake a registration.
-    fileprivate var updateTokens: [[UInt8]]? {
+    /// Whether this request registers or removes update tokens. A removal by user or device names none, but also waits
+    /// for a `TokenSearch`, so that it cannot overtake a registration.
+    fileprivate var concernsUpdateTokens: Bool {
+        switch self {
+        case .register, .unregister: return true
+        case .devices(let request):
+            switch request.action {
+            case .tokens, .removeUpdateTokens: return true
+            default: return false
+            }
+        default: return false
+        }
+    }
+
+    /// The update tokens that this request names.
+    fileprivate var updateTokens: [[UInt8]] {
         switch self {
         case .register(let registration), .unregister(let registration): return [registration.token.digits]
         case .devices(let request):
-            if case .removeUpdateTokens = request.action { return [] }
-            guard case .tokens(_, let lines) = request.action else { return nil }
+            guard case .tokens(_, let lines) = request.action else { return [] }
             return (0..<lines.count).compactMap { lines[$0].flatMap { try? TokenLine($0) }?.digits }
-        default: return nil
+        default: return []
         }
     }
 

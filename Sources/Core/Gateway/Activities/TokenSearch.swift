@@ -62,26 +62,27 @@ extension TokenSearch {
 
 extension Gateway {
     /// Asks the owners of a split activity and its partitions which of the tokens they have, and calls `next` with the
-    /// registrations found for each token.
+    /// registrations found for each token. `requests` are from one caller and about one activity, and not empty.
     ///
-    /// If a node fails to respond and `needsAll` is set, the request is refused. Otherwise that node is skipped, so
-    /// that its failover delays only its own partitions.
+    /// If a node fails to respond and `needsAll` is set, the requests are refused. Otherwise that node is skipped,
+    /// so that its failover delays only its own partitions.
     mutating func search(
-        for tokens: [[UInt8]], of request: SplitRequest, needsAll: Bool, _ core: NodeCore, now: Moment,
+        for tokens: [[UInt8]], of requests: [SplitRequest], needsAll: Bool, _ core: NodeCore, now: Moment,
         then next: @escaping (inout Gateway, [[UInt8]: [HeldToken]], NodeCore, Moment) -> Void
     ) {
+        let request: SplitRequest = requests[0]
         let shards: [UInt16] = [core.shard(of: request.activity.name) ?? 0] + request.split.shards
         let byOwner: [[UInt16]] = Dictionary(grouping: shards, by: core.state.placement.owner).values.sorted {
             $0.lexicographicallyPrecedes($1)
         }
         let step = Step(awaiting: byOwner.count) { gateway, responses, core, now in
-            if needsAll, let refusal = responses.refusal { return gateway.finish(request, .nack(refusal)) }
+            if needsAll, let refusal = responses.refusal { return gateway.refuse(requests, with: refusal) }
             var all: [[UInt8]: [HeldToken]] = [:]
             for response in responses where [response].refusal == nil {
                 var found: [HeldToken] = []
                 guard case .devices(_, let document) = response,
                     Coder.decode(document, { TokenSearch.code(&found, &$0) })
-                else { return gateway.finish(request, .nack(Nack(.noAnswer, sequence: request.message.sequence))) }
+                else { return gateway.refuse(requests, with: Nack(.noAnswer, sequence: request.message.sequence)) }
                 for var token in found {
                     token.name.app = request.app
                     all[token.digits, default: []].append(token)
@@ -95,6 +96,14 @@ extension Gateway {
             carry(search, Call(caller: .step(step), user: request.call.user), core, now: now)
         }
         takeSteps(core, now: now)
+    }
+
+    private mutating func refuse(_ requests: [SplitRequest], with refusal: Nack) {
+        var refusal: Nack = refusal
+        for request in requests {
+            refusal.sequence = request.message.sequence
+            finish(request, .nack(refusal))
+        }
     }
 
     mutating func carry(_ search: TokenSearch, _ call: Call, _ core: NodeCore, now: Moment) {

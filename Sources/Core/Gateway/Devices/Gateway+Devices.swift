@@ -18,7 +18,6 @@ extension Gateway {
         if takeUnregisteredSignOut(request, app, call, core, now: now) { return }
         let rights = settings.access.deviceRights(
             user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
-        if takeRoutineList(request, app, rights, call, core, now: now) { return }
         let state = DeviceCall(request, app: app, rights, limits(of: call.user))
         let way = request.target.map { core.route($0.name, now: now) } ?? core.routeRegistry(now: now)
         // An owner of an older release would respond with `unknownCommand`, so give the real reason here.

@@ -13,14 +13,14 @@ extension Gateway {
     /// If the request is only a phone's list of cards that need not be stored (`OwnerCore.isRoutine`), acknowledges it,
     /// passes it to all nodes and returns true. Any other request must go to the device registry's owner.
     mutating func takeRoutineList(
-        _ request: DeviceRequest, _ app: UInt16, _ rights: DeviceRights, _ call: Call, _ core: NodeCore, now: Moment
+        _ request: DeviceRequest, from session: Session, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Bool {
-        guard case .session = call.caller, case .update(let lines) = request.action, lines.count == 1,
-            !request.keepsOwners, !request.isFromAdmin, core.featureLevel.supports(.cardControl),
-            core.owner.maySend,
-            let line = lines[0], let list = Self.list(in: line, app, rights, now: now),
-            core.owner.isRoutine(list)
+        guard case .update(let lines) = request.action, lines.count == 1, !request.keepsOwners, session.role != .admin,
+            core.featureLevel.supports(.cardControl), core.owner.maySend,
+            let line = lines[0], let app = appIndex(Array(request.app.utf8)[...])
         else { return false }
+        let rights: DeviceRights = settings.access.deviceRights(user: session.user, isAdmin: false, app: request.app)
+        guard let list = Self.list(in: line, app, rights, now: now), core.owner.isRoutine(list) else { return false }
         effects.append(.input(.cardLists([list])))
         if core.present.count > 1 { listRelay.add(line, of: call.user, app: request.app, now: now.bootMilliseconds) }
         var result: BulkResult = BulkResult()

@@ -1,0 +1,81 @@
+import CarillonActivityTypes
+import CarillonDelivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import CarillonGateway
+
+/// Phones report after the start of a split activity.
+@Suite struct PhoneQueueTests {
+    private let cluster: SplitCluster
+    private var node: LoneNode { cluster.node }
+
+    init() throws {
+        cluster = try SplitCluster(gatherMilliseconds: 10) {
+            $0.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
+        }
+        try cluster.addFollowers(0..<40)
+        try cluster.publish("start", #","topics":["t"]"#)
+        try #require(cluster.split != nil)
+    }
+
+    private func list(_ sequence: Int, user: Int, status: String) throws -> ProducerMessage {
+        let card = #"{"activity":"match","instance":1,"generation":1,"status":"\#(status)"}"#
+        return try cluster.request(
+            #""devices","action":"update""#, lines: [#"{"user":"u\#(user)","device":"d","cards":[\#(card)]}"#],
+            sequence: sequence)
+    }
+
+    private func token(_ sequence: Int, _ number: Int, user: Int, in name: String = "match") throws -> ProducerMessage {
+        let fields = #""token":"\#(SplitCluster.token(number))","user":"u\#(user)","device":"d""#
+        return try cluster.request(#""register","activity":"\#(name)",\#(fields)"#, sequence: sequence)
+    }
+
+    /// Sends two lists that must be stored every 20 ms. Returns how many responses came in each turn.
+    private func sendSteadily(turns: Int) throws -> [Int] {
+        let lists = [try list(1, user: 38, status: "dismissed"), try list(2, user: 39, status: "dismissed")]
+        return (0..<turns).map { _ in node.take(ofPhones: lists, turnMilliseconds: 20).count }
+    }
+
+    @Test func aLoneRequestDoesNotWait() throws {
+        #expect(node.take(ofPhones: [try token(1, 1, user: 1)], turnMilliseconds: 0) == ["2/1 registered"])
+    }
+
+    @Test func aSteadyStreamIsServedEveryTenthOfASecond() throws {
+        let counts = try sendSteadily(turns: 100)
+        #expect(counts.suffix(20).filter { $0 > 0 } == [10, 10, 10, 10])
+        #expect(counts.reduce(0, +) + node.responses().count == 200)
+        #expect(node.gateway.requestCount == 0)
+    }
+
+    @Test func routineListsAndTokensOfSmallActivitiesPassTheQueue() throws {
+        _ = node.take(ofPhones: [try list(1, user: 1, status: "running")])
+        _ = try sendSteadily(turns: 101)
+        let urgent = [try list(3, user: 1, status: "running"), try token(4, 2, user: 2, in: "ride")]
+        let heard = node.take(ofPhones: [try list(5, user: 3, status: "dismissed")] + urgent, turnMilliseconds: 0)
+        #expect(heard.map { $0.prefix(3) } == ["2/3", "2/4"])
+    }
+
+    @Test func aFullQueueLeavesAtOnce() throws {
+        _ = try sendSteadily(turns: 101)
+        let lists = try (1...PhoneQueue.countMax).map { try list($0, user: 3, status: "dismissed") }
+        #expect(node.take(ofPhones: lists, turnMilliseconds: 0).count == PhoneQueue.countMax)
+    }
+
+    @Test func tokensGoAheadOfEarlierLists() throws {
+        node.requests = []
+        _ = node.take(ofPhones: [try list(1, user: 1, status: "dismissed"), try token(2, 2, user: 2)])
+        let areTokens = node.requests.map { if case .forPart(.register) = $0 { true } else { false } }
+        #expect(areTokens == [true, false])
+    }
+
+    @Test func oneSearchFindsTheTokensOfEveryRequest() throws {
+        try cluster.addTokens(0..<8)
+        let requests = try (0..<16).map { try token($0 + 1, $0, user: $0 + 16) }
+        let heard = node.take(ofPhones: requests)
+        #expect(heard.count == 16)
+        #expect(Set(heard.filter { $0.hasSuffix("registered") }) == Set((9...16).map { "2/\($0) registered" }))
+        #expect(try cluster.report()?.tokenCount == 16)
+    }
+}
