@@ -64,6 +64,17 @@ import Wire
         for write in writes { disk[[write.kind.rawValue] + write.key] = write.value == nil ? nil : write }
     }
 
+    /// Gives the gateway's queue the past of a busy second, so that it gathers `request` and those that follow soon.
+    func serveOtherPhones(before request: ProducerMessage, now: Moment) {
+        guard gateway.phoneQueue.count == 0 else { return }
+        gateway.phoneQueue = PhoneQueue(gatherMilliseconds: 10)
+        let other = PhoneQueue.Entry(request: request, call: Call(caller: .session(0), user: []), since: 0)
+        for time in stride(from: now.bootMilliseconds - 1_000, through: now.bootMilliseconds, by: 50) {
+            for _ in 0..<2 { gateway.phoneQueue.add(other) }
+            _ = gateway.phoneQueue.takeAll(now: time)
+        }
+    }
+
     var leads: Bool { core?.log.consensus?.role == .leader }
 
     /// Stands in for an election timeout.

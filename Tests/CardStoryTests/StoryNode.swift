@@ -178,6 +178,7 @@ import Wire
             return respond(nil)
         }
         waiting[message.sequence] = (member, respond)
+        if members.count > 1, user != "backend" { member.serveOtherPhones(before: message, now: now) }
         let visitor = Visitor(user: user, credential: user, role: .producer)
         let (connection, now) = (Connection(number: user == "backend" ? 1 : 2), now)
         if member.gateway.greet(visitor, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
