@@ -12,6 +12,7 @@ import sys
 import time
 
 import options
+import rounds
 import workload
 from harness import wait_for
 from mock_apns import DELAY_MS, AndroidPhone, Record
@@ -125,12 +126,12 @@ def measure_raised(arguments: argparse.Namespace, fcm: MockFCM, report: Report) 
             report.add("Memory growth per device, largest node", (total - empty) // devices, 1000, "B", note)
     if "update" in arguments.phases:
         with phase(f"h2load, 3 x {devices:,} requests of {len(body)} bytes", {"fcm": fcm.pid}):
-            rounds = [fcm.h2load_messages(devices, body, connections) for _ in range(3)]
+            references = [fcm.h2load_messages(devices, body, connections) for _ in range(3)]
         opening = fcm.h2load_messages(connections, body, connections) - DELAY_MS / 1000
         print(f"  h2load's times include opening its connections, which alone takes {opening:.2f} s")
-        own, reference = (", ".join(f"{seconds:.2f}" for seconds in found) for found in (times, rounds))
+        own, reference = (", ".join(f"{seconds:.2f}" for seconds in found) for found in (times, references))
         note = f"{own} s against {reference} s, on {connections} connections"
-        report.add("One update / h2load", statistics.median(times) / statistics.median(rounds), 2, "x", note)
+        report.add("One update / h2load", statistics.median(times) / statistics.median(references), 2, "x", note)
 
 
 def measure_quota(arguments: argparse.Namespace, fcm: MockFCM, report: Report) -> None:
@@ -147,6 +148,15 @@ def measure_quota(arguments: argparse.Namespace, fcm: MockFCM, report: Report) -
         report.add("Owner killed: devices without the newest state", behind, 0, note=note)
 
 
+def measure(arguments: argparse.Namespace, report: Report) -> None:
+    with contextlib.ExitStack() as stack:
+        fcm = MockFCM(stack)
+        if arguments.phases & {"update", "memory"}:
+            measure_raised(arguments, fcm, report)
+        if "quota" in arguments.phases:
+            measure_quota(arguments, fcm, report)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="Deploy/bench.sh android", description=__doc__)
     parser.add_argument(
@@ -159,17 +169,7 @@ def main() -> int:
     arguments = options.parse(parser, PHASES, devices=200_000, devices_max=2_000_000)
     if min(arguments.quota, arguments.raised_quota) < 60:
         parser.error("a quota must be at least 60")
-    report = Report(arguments.baseline)
-    with contextlib.ExitStack() as stack:
-        fcm = MockFCM(stack)
-        stack.callback(report.show)
-        if arguments.save:
-            stack.callback(report.save, arguments.save)
-        if arguments.phases & {"update", "memory"}:
-            measure_raised(arguments, fcm, report)
-        if "quota" in arguments.phases:
-            measure_quota(arguments, fcm, report)
-    return 0 if report.all_met else 1
+    return rounds.run(arguments, measure)
 
 
 if __name__ == "__main__":

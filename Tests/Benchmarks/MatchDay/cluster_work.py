@@ -1,13 +1,14 @@
 """The work of `scale-out` on one cluster. The mock APNs confirms that each push has arrived."""
 
+import argparse
 import collections
 import contextlib
 import functools
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from pathlib import Path
 
+import phones
 import workload
 from harness import wait_for
 from http_load import HTTPLoad, post
@@ -15,10 +16,15 @@ from mock_apns import MockAPNs
 from nodes import Nodes
 from producer import Producer
 from report import phase
+from singles import KEY_INTERVAL_SECONDS
 
 AUDIENCE_UPDATES = 3
 # Outcomes are stored and replicated after the last response of APNs, and belong to the work.
 SETTLE_SECONDS = 0.5
+# For each node. They keep it busy although it gathers requests.
+PHONES_IN_FLIGHT = 160
+# Work without a target, which a run with CPU shares does at full speed and leaves out.
+PREPARATIONS = ("register", "tokens")
 
 
 @dataclass
@@ -39,17 +45,24 @@ class Cost:
 
 
 class ClusterWork:
-    def __init__(
-        self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, overrides: dict[str, str], nodes: int
-    ) -> None:
-        print(f"\n{nodes} nodes", flush=True)
+    def __init__(self, stack: contextlib.ExitStack, arguments: argparse.Namespace, apns: MockAPNs, nodes: int) -> None:
+        """Only starts the nodes, so that several clusters can form at once."""
         self.costs: dict[str, Cost] = {}
-        self._nodes: Nodes = Nodes(stack, binary, apns, overrides, count=nodes, phones="plain")
+        self._has_shares: bool = bool(arguments.cpu_share)
+        self._nodes: Nodes = Nodes(
+            stack, arguments.binary, apns, arguments.overrides, nodes, "plain", arguments.cpu_share, waits=False
+        )
         self._producer: Producer = Producer(stack, self._nodes)
         self._apns: MockAPNs = apns
+        self._rested_at: float = 0
+
+    def wait_until_ready(self) -> None:
         self._nodes.wait_until_balanced()
 
-    def audience(self, devices: int) -> None:
+    def stop(self) -> None:
+        self._nodes.close()
+
+    def start(self, devices: int) -> None:
         """All devices run iOS 17, so each needs its own push for every update."""
         self._apns.reset()
         producer, record = self._producer, self._apns.record
@@ -59,16 +72,29 @@ class ClusterWork:
         with self._measure("start", devices):
             producer.publish("match-1", workload.start(), workload.AUDIENCE)
             wait_for("all starts", lambda: min(record.started, record.starts_answered) >= devices)
-            wait_for("the start to finish", lambda: not producer.funnel("match-1")["in_progress"], pause=0.25)
+            wait_for("the start to finish", lambda: not producer.funnel("match-1")["in_progress"], pause=0.05)
         batches = workload.batches(workload.update_token, range(devices))
         with self._measure("tokens", devices):
             producer.post_all("activities/match-1/tokens", batches)
             self._update_audience(0, devices)
-        with self._measure("updates", AUDIENCE_UPDATES * devices):
-            for goals in range(1, AUDIENCE_UPDATES + 1):
-                self._update_audience(goals, devices)
         if record.started_twice:
             raise RuntimeError(f"{record.started_twice} devices were started twice")
+
+    def update(self, devices: int) -> None:
+        for goals in range(1, AUDIENCE_UPDATES + 1):
+            with self._measure("updates", devices):
+                self._update_audience(goals, devices)
+
+    def serve_phones(self, count: int) -> None:
+        """Sends requests as fast as they are served. A device's first list is stored, and its second is routine."""
+        in_flight = PHONES_IN_FLIGHT * len(self._nodes.phone_ports)
+        lists, checks = (
+            HTTPLoad(self._apns.directory, (phones.request(form, n) for n in range(count)), in_flight)
+            for form in (phones.LIST, phones.CHECK)
+        )
+        for work, load in (("first lists", lists), ("routine lists", lists), ("checks", checks)):
+            with self._measure(work, count):
+                load.send_all("kept", 0, self._nodes.phone_ports)
 
     def register_small(self, activities: int) -> None:
         """Creates activities with one token each."""
@@ -81,12 +107,11 @@ class ClusterWork:
     def update_small(self, serials: range) -> None:
         """Sends each of them one update, and waits for its push, so that the next is not conflated with it."""
         batches = workload.batches(functools.partial(workload.single_event, activities=len(serials)), serials)
+        record = self._apns.record
+        answered = record.updates_answered + len(serials)
         with self._measure("small activities", len(serials)):
             self._producer.post_all("events", batches)
-            wait_for("the updates", functools.partial(self._are_answered, serials), pause=0.05)
-
-    def _are_answered(self, serials: range) -> bool:
-        return all(self._apns.record.update_answered_at[serials.start : serials.stop])
+            wait_for("the updates", lambda: record.updates_answered >= answered)
 
     def _update_audience(self, goals: int, devices: int) -> None:
         record = self._apns.record
@@ -95,8 +120,15 @@ class ClusterWork:
 
     @contextlib.contextmanager
     def _measure(self, work: str, items: int) -> Iterator[None]:
+        # Otherwise the pacing of a key would count as the time of its next update.
+        time.sleep(max(0, self._rested_at - time.monotonic()))
+        self._rested_at = time.monotonic() + KEY_INTERVAL_SECONDS + SETTLE_SECONDS
+        if self._has_shares and work in PREPARATIONS:
+            yield
+            time.sleep(SETTLE_SECONDS)
+            return
         pids = self._nodes.pids
-        with phase(work, pids | {"apns": self._apns.pid}) as usage:
+        with self._nodes.limited(), phase(f"{work}, {len(pids)} nodes", pids | {"apns": self._apns.pid}) as usage:
             yield
             time.sleep(SETTLE_SECONDS)
         cost = self.costs.setdefault(work, Cost())

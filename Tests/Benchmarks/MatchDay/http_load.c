@@ -1,5 +1,5 @@
 // Sends prepared HTTP/1.1 requests to ports on loopback at a fixed rate, and prints the result as JSON.
-// Usage: http_load kept|plain|tls PER_SECOND REQUESTS_FILE PORT...
+// Usage: http_load kept|plain|tls PER_SECOND CONNECTIONS REQUESTS_FILE PORT...
 // Each request in the file ends with a NUL. `plain` and `tls` open a connection for each, and TLS sessions are not
 // resumed. The load is open-loop: latency counts from when a request was due. With a rate of 0, a request is due as
 // soon as a connection is free. Like CarillonKit, it repeats a request after a 503's Retry-After.
@@ -14,10 +14,11 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
-enum { CONNECTIONS = 240, RESPONSE_BYTES = 8192, SILENCE_SECONDS = 40, ATTEMPTS = 10 };
+enum { RESPONSE_BYTES = 8192, SILENCE_SECONDS = 40, ATTEMPTS = 10 };
 
 typedef struct {
     const char *text;
@@ -32,10 +33,11 @@ typedef struct {
     char response[RESPONSE_BYTES];
 } connection;
 
-static connection connections[CONNECTIONS], *idle[CONNECTIONS];
+static connection *connections, **idle;
 static request *requests, **deferred;
 static double *latencies;
-static long count, begun, deferred_count, served, unavailable, failed, idle_first, idle_count;
+static long count, begun, deferred_count, served, served_at_once, unavailable, failed;
+static long connection_count, idle_first, idle_count;
 static int poller, is_kept;
 static SSL_CTX *tls_context;
 
@@ -53,21 +55,36 @@ static void disconnect(connection *c) {
     c->socket = -1;
 }
 
-static void finish(connection *c) {
+// A combined request has succeeded only if all of its parts have, and the last one in `then` is the first that failed.
+static int status_of(const connection *c) {
     int status = c->length > 12 ? atoi(c->response + 9) : 0;
-    const char *retry = status == 503 ? strcasestr(c->response, "\r\nRetry-After:") : NULL;
+    for (const char *part = strstr(c->response, "\"then\":"); part && (part = strstr(part + 1, "\"status\":"));)
+        if (atoi(part + 9) >= 300) return atoi(part + 9);
+    return status;
+}
+
+// Negative if the response names no delay.
+static double retry_seconds(const char *response) {
+    const char *header = strcasestr(response, "\r\nRetry-After:"), *field = strstr(response, "\"retry_ms\":");
+    return header ? atoi(header + 14) : field ? atoi(field + 11) / 1e3 : -1;
+}
+
+static void finish(connection *c) {
+    int status = status_of(c);
+    double delay = status == 503 ? retry_seconds(c->response) : -1;
+    unavailable += status == 503;
     if (status == 200) {
         latencies[served++] = now() - c->current->due;
-    } else if (retry && ++c->current->attempts < ATTEMPTS) {
-        unavailable++;
-        c->current->retry_at = now() + atoi(retry + 14);
+        served_at_once += c->current->attempts == 0;
+    } else if (delay >= 0 && ++c->current->attempts < ATTEMPTS) {
+        c->current->retry_at = now() + delay;
         deferred[deferred_count++] = c->current;
     } else if (failed++ < 3) {
         fprintf(stderr, "request failed: %s\n", c->length ? c->response : "no response");
     }
     if (!is_kept || !status || strcasestr(c->response, "\r\nConnection: close")) disconnect(c);
     c->current = NULL;
-    idle[(idle_first + idle_count++) % CONNECTIONS] = c;
+    idle[(idle_first + idle_count++) % connection_count] = c;
 }
 
 // The number of bytes moved; 0 if the socket is not ready, and -1 if it is closed.
@@ -115,7 +132,7 @@ static void open_connection(connection *c) {
 }
 
 static void begin(request *r) {
-    connection *c = idle[idle_first++ % CONNECTIONS];
+    connection *c = idle[idle_first++ % connection_count];
     idle_count--;
     c->current = r;
     c->has_sent = c->length = c->response[0] = 0;
@@ -163,33 +180,36 @@ static void prepare_tls(void) {
     SSL_CTX_set_ciphersuites(tls_context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384");
 }
 
-static int ascending(const void *a, const void *b) {
-    return (*(double *)a > *(double *)b) - (*(double *)a < *(double *)b);
-}
-
 int main(int argument_count, char **arguments) {
-    if (argument_count < 5) return 64;
+    if (argument_count < 6) return 64;
     signal(SIGPIPE, SIG_IGN);
     is_kept = strcmp(arguments[1], "kept") == 0;
     if (strcmp(arguments[1], "tls") == 0) prepare_tls();
-    read_requests(arguments[3]);
+    read_requests(arguments[4]);
     poller = epoll_create1(0);
-    for (; idle_count < CONNECTIONS; idle_count++) {
+    connection_count = atol(arguments[3]);
+    connections = calloc(connection_count, sizeof *connections);
+    idle = calloc(connection_count, sizeof *idle);
+    struct rlimit files;
+    getrlimit(RLIMIT_NOFILE, &files);
+    setrlimit(RLIMIT_NOFILE, &(struct rlimit){files.rlim_max, files.rlim_max});
+    for (; idle_count < connection_count; idle_count++) {
         idle[idle_count] = &connections[idle_count];
         idle[idle_count]->socket = -1;
-        idle[idle_count]->port = atoi(arguments[4 + idle_count % (argument_count - 4)]);
+        idle[idle_count]->port = atoi(arguments[5 + idle_count % (argument_count - 5)]);
     }
     double rate = atof(arguments[2]), start = now(), heard_at = start;
     while (served + failed < count && now() < heard_at + SILENCE_SECONDS) {
         begin_due(start, rate);
         struct epoll_event events[64];
-        int wait_ms = 1 + (rate && begun < count ? 1000 / rate : 0), ready = epoll_wait(poller, events, 64, wait_ms);
+        int is_paced = rate && begun < count && idle_count;
+        int wait_ms = is_paced ? 1 + 1000 / rate : 10, ready = epoll_wait(poller, events, 64, wait_ms);
         for (int i = 0; i < ready; i++) advance(events[i].data.ptr);
         if (ready > 0) heard_at = now();
     }
-    double seconds = now() - start;
-    qsort(latencies, served, sizeof *latencies, ascending);
-    printf("{\"served\":%ld,\"unserved\":%ld,\"unavailable\":%ld,\"seconds\":%f,\"p50\":%f,\"p99\":%f}\n", served,
-           count - served, unavailable, seconds, latencies[served / 2], latencies[served * 99 / 100]);
+    printf("{\"requests\":%ld,\"served_at_once\":%ld,\"unavailable\":%ld,\"seconds\":%f,\"latencies\":[", count,
+           served_at_once, unavailable, now() - start);
+    for (long i = 0; i < served; i++) printf("%s%f", i ? "," : "", latencies[i]);
+    puts("]}");
     return 0;
 }

@@ -1,28 +1,43 @@
 """Builds and runs http_load.c."""
 
+import itertools
 import json
 import subprocess
+import weakref
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
+_LOADS = itertools.count()
 
 
 @dataclass
 class Result:
-    served: int
-    unserved: int
+    requests: int
+    # Served without a 503 before.
+    served_at_once: int
     # The number of 503 responses, after which the request was repeated.
     unavailable: int
     seconds: float
-    p50: float
-    p99: float
+    # Of each request that was served in the end.
+    latencies: list[float]
+
+    @property
+    def served(self) -> int:
+        return len(self.latencies)
+
+    def percentile_ms(self, share: float) -> float | None:
+        return sorted(self.latencies)[int(self.served * share)] * 1000 if self.latencies else None
+
+    def __add__(self, other: "Result") -> "Result":
+        return Result(**{name: value + getattr(other, name) for name, value in vars(self).items()})
 
     def __str__(self) -> str:
+        p50, p99 = (self.percentile_ms(share) or 0 for share in (0.5, 0.99))
         return (
-            f"{self.served:,} served in {self.seconds:.1f} s, p50 {self.p50 * 1000:.1f} ms, "
-            f"p99 {self.p99 * 1000:.1f} ms, {self.unavailable:,} x 503"
+            f"{self.served:,} of {self.requests:,} served in {self.seconds:.1f} s, p50 {p50:.1f} ms, "
+            f"p99 {p99:.1f} ms, {self.unavailable:,} x 503"
         )
 
 
@@ -37,11 +52,13 @@ def post(path: str, bearer: str, body: str, closes: bool = False) -> str:
 
 
 class HTTPLoad:
-    """Prepared requests, which can be sent more than once. `directory` holds those of one load at a time."""
+    """Prepared requests, which can be sent more than once, `in_flight` at a time at most."""
 
-    def __init__(self, directory: Path, requests: Iterable[str]) -> None:
+    def __init__(self, directory: Path, requests: Iterable[str], in_flight: int = 240) -> None:
         self._program: Path = directory / "http_load"
-        self._file: Path = directory / "requests"
+        self._file: Path = directory / f"requests-{next(_LOADS)}"
+        self._in_flight: int = in_flight
+        weakref.finalize(self, self._file.unlink, missing_ok=True)
         if not self._program.exists():
             subprocess.run(["cc", "-O2", "-o", self._program, HERE / "http_load.c", "-lssl", "-lcrypto"], check=True)
         with self._file.open("w", newline="") as file:
@@ -49,13 +66,15 @@ class HTTPLoad:
 
     def send(self, connections: str, per_second: float, ports: Iterable[int]) -> Result:
         """`connections` is kept, plain or tls."""
-        command = [self._program, connections, str(per_second), self._file, *map(str, ports)]
+        if not self._file.stat().st_size:
+            return Result(0, 0, 0, 0, [])
+        command = [self._program, connections, str(per_second), str(self._in_flight), self._file, *map(str, ports)]
         return Result(**json.loads(subprocess.check_output(command)))
 
     def send_all(self, connections: str, per_second: float, ports: Iterable[int]) -> Result:
         """Fails unless every request is served."""
         result = self.send(connections, per_second, ports)
-        if result.unserved:
-            raise RuntimeError(f"{result.unserved:,} requests failed; {result}")
+        if result.served < result.requests:
+            raise RuntimeError(f"requests failed: {result}")
         print(f"  {result}")
         return result

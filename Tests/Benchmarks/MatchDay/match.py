@@ -11,19 +11,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import phones
 import workload
 from harness import wait_for
-from http_load import HTTPLoad, Result
 from mock_apns import MockAPNs, Record
 from nodes import NAMES, Nodes
 from producer import Producer, Refused
 from report import phase
 
 GOALS = (1, 2, 3)
-PHONES_PER_SECOND = 100_000 / 60
-# Goals use up the channel's burst, which must refill before further ones can be compared with them.
-HALF_TIME_SECONDS = 5
+# Timestamps are whole seconds, so goals compare only if published at the same point of a second.
+POINT_OF_SECOND = random.random()
 PROBED_DEVICES = 24
 
 
@@ -37,17 +34,16 @@ class Failover:
 class Match:
     def __init__(
         self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, devices: int, overrides: dict[str, str],
-        phone_listener: str = "",
+        phone_listener: str = "", cpu_share: float | None = None,
     ) -> None:
         apns.reset()
-        self.nodes: Nodes = Nodes(stack, binary, apns, overrides, phones=phone_listener)
+        self.nodes: Nodes = Nodes(stack, binary, apns, overrides, phones=phone_listener, cpu_share=cpu_share)
         self.producer: Producer = Producer(stack, self.nodes)
         self._apns: MockAPNs = apns
         self._record: Record = apns.record
         self._devices: int = devices
         self._has_kit: bool = bool(phone_listener)
         self._score: int = 0
-        self._point_of_second: float = random.random()
         self._on_tokens: range = workload.on_ios_17(devices)
         print(f"\n{devices:,} devices, in {self.nodes.directory}", flush=True)
 
@@ -80,8 +76,7 @@ class Match:
         """Publishes an update every second, and a goal between two updates every five seconds."""
         scored: list[float] = []
         goals = [self._score + goal for goal in GOALS]
-        # Timestamps are whole seconds, so goals compare only if published at the same point of a second.
-        time.sleep((self._point_of_second - time.time()) % 1)
+        time.sleep((POINT_OF_SECOND - time.time()) % 1)
         with self._phase("goals"):
             began = time.monotonic()
             for tick in itertools.takewhile(lambda _: not self._has_everyone(goals[-1]), range(240)):
@@ -96,15 +91,6 @@ class Match:
             wait_for("the last goal", lambda: self._has_everyone(goals[-1]), seconds=1)
         print(f"  {self._record.alerts:,} alerts for {len(self._on_tokens):,} tokens and the channel")
         return [self._record.reached_at[goal] / 1e9 - at for goal, at in zip(goals, scored, strict=True)]
-
-    def goals_amid_phones(self, count: int) -> tuple[list[float], Result]:
-        """Plays `goals` while `count` phones report, with a new plain connection for each request."""
-        requests = list(phones.after_start(phones.report_form(self.nodes.phone_ports[0]), range(count), closes=True))
-        load, per_second = HTTPLoad(self._apns.directory, requests), PHONES_PER_SECOND * len(requests) / count
-        time.sleep(HALF_TIME_SECONDS)
-        with self._phase("phones"), ThreadPoolExecutor(1) as thread:
-            reports = thread.submit(load.send, "plain", per_second, self.nodes.phone_ports)
-            return self.goals(), reports.result()
 
     def kill_during_start(self, activity: str, kills_owner: bool) -> Failover:
         """Starts another activity, and kills its owner or another node when a third of the starts have arrived."""
@@ -174,5 +160,6 @@ class Match:
                 yield
             print(f"  largest node: {self.nodes.memory() / 1e6:.0f} MB")
         finally:
-            print(f"  APNs: {record.started:,} started, {record.on_channel:,} on a channel, scores {record.reached[:]}")
+            scores = record.reached[: self._score + 1]
+            print(f"  APNs: {record.started:,} started, {record.on_channel:,} on a channel, scores {scores}")
             self.producer.print_retries()

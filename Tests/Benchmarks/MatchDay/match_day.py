@@ -9,43 +9,53 @@ import os
 import statistics
 import sys
 import time
-from pathlib import Path
+from typing import Any
 
 import options
+import phones
+import rounds
 import workload
 from match import GOALS, Failover, Match
 from mock_apns import MockAPNs
+from replies import KitLoad, Replies
 from report import Report, phase
 from report_costs import ReportCosts
-from singles import Singles, p99
+from singles import KEY_INTERVAL_SECONDS, Singles, p99
 
-PHASES = ("register", "start", "goals", "phones", "kill-owner", "kill-other", "kill-registry", "reports", "scale")
-KEY_INTERVAL_SECONDS = 1
+PHASES = (
+    "h2load", "register", "start", "goals", "phones", "old-phones", "kill-owner", "kill-other", "kill-registry",
+    "reports", "scale",
+)
+PHONE_PHASES = {"phones", "old-phones"}
 H2LOAD_CONNECTIONS = (8, 16, 32)
+IDLE_SECONDS = 3
 
 
 class MatchDay:
-    def __init__(self, binary: Path, apns: MockAPNs, devices: int, overrides: dict[str, str], report: Report) -> None:
+    def __init__(self, arguments: argparse.Namespace, apns: MockAPNs, report: Report) -> None:
         self.report: Report = report
-        self._binary: Path = binary
+        self._arguments: argparse.Namespace = arguments
+        self._phases: set[str] = arguments.phases
+        self._devices: int = arguments.devices
         self._apns: MockAPNs = apns
-        self._devices: int = devices
-        self._overrides: dict[str, str] = overrides
+        self._idle_p99: float = 0
 
-    def play(self, phases: set[str]) -> None:
-        all_devices = self._baseline(self._devices, workload.START_TOKEN, workload.start())
+    def play(self) -> None:
+        all_devices = self._h2load(self._devices, workload.START_TOKEN, workload.start())
         pushes = len(workload.on_ios_17(self._devices)) + 1
-        one_goal = self._baseline(pushes, workload.MATCH_TOKEN, workload.update(1, alert="Goal"))
+        one_goal = self._h2load(pushes, workload.MATCH_TOKEN, workload.update(1, alert="Goal"))
         with contextlib.ExitStack() as stack:
-            match = Match(stack, self._binary, self._apns, self._devices, self._overrides, "plain")
-            self._compare("Registering all devices", match.register(), all_devices, 10)
-            if phases & {"start", "goals", "phones"}:
-                self._deliver(match, all_devices, one_goal, phases)
-            if "kill-owner" in phases:
+            match = self._match(stack, self._devices, "plain")
+            singles = self._idle_singles(match) if self._phases & {"start", "goals", *PHONE_PHASES} else None
+            self._add_time("Registering all devices", match.register(), all_devices, 10)
+            stack.enter_context(match.nodes.limited())
+            if singles:
+                self._deliver(match, singles, all_devices, one_goal)
+            if "kill-owner" in self._phases:
                 self._add_failover("Owner killed", match.kill_during_start("match-2", kills_owner=True))
-            if "kill-other" in phases:
+            if "kill-other" in self._phases:
                 self._add_failover("Other node killed", match.kill_during_start("match-3", kills_owner=False))
-            if "kill-registry" in phases:
+            if "kill-registry" in self._phases:
                 self.report.add("Registry owner killed: registrations resume", match.kill_registry(), 3, "s")
 
     def scale(self) -> None:
@@ -55,31 +65,68 @@ class MatchDay:
             note = f"{cost:.2f} and {large[name]:.2f}"
             self.report.add(f"{many:,} / {few:,} devices: {name}", large[name] / cost, 12, "x", note)
 
-    def _deliver(self, match: Match, all_devices: float, one_goal: float, phases: set[str]) -> None:
+    def _match(self, stack: contextlib.ExitStack, devices: int, listener: str = "") -> Match:
+        arguments = self._arguments
+        return Match(stack, arguments.binary, self._apns, devices, arguments.overrides, listener, arguments.cpu_share)
+
+    def _idle_singles(self, match: Match) -> Singles:
         singles = Singles(match.producer, self._apns.record)
-        # The first round opens connections and proves the tokens, which would inflate the idle value.
-        for _ in range(2):
-            with singles.running() as idle:
-                time.sleep(5)
-        busy: dict[str, list[float]] = {}
-        with singles.running() as busy["start"]:
-            self._compare("Start", match.start(), all_devices, 2.5)
-        if phases & {"goals", "phones"}:
-            with singles.running() as busy["tokens"]:
+        singles.warm_up()
+        with match.nodes.limited(), singles.running() as idle:
+            time.sleep(IDLE_SECONDS)
+        self._idle_p99 = p99(idle)
+        return singles
+
+    def _deliver(self, match: Match, singles: Singles, all_devices: float | None, one_goal: float | None) -> None:
+        with singles.running() as latencies:
+            self._add_time("Start", match.start(), all_devices, 2.5, factor=0.8)
+        self._add_singles("start", latencies)
+        if self._phases & {"goals", *PHONE_PHASES}:
+            with singles.running() as latencies:
                 match.report_tokens()
-            with singles.running() as busy["goals"]:
+            self._add_singles("tokens", latencies)
+            with singles.running() as latencies:
                 goals = match.goals()
+            self._add_singles("goals", latencies)
             for goal, seconds in zip(GOALS, goals, strict=True):
-                self._compare(f"Goal {goal}", seconds, one_goal, 1.3, KEY_INTERVAL_SECONDS)
-            peak = f"peak {match.nodes.memory('VmHWM') / self._devices:.0f} B"
-            self.report.add("Memory per device, largest node", match.nodes.memory() // self._devices, 1000, "B", peak)
-            if "phones" in phases:
-                with singles.running() as busy["phones"]:
-                    self._add_phones(match, statistics.median(goals))
-        for name, latencies in busy.items():
-            added, note = round((p99(latencies) - p99(idle)) * 1000), f"idle p99 {p99(idle) * 1000:.0f} ms"
-            self.report.add(f"Single-token p99 above idle: {name}", added, 250, "ms", note)
+                self._add_time(f"Goal {goal}", seconds, one_goal, 1.3, KEY_INTERVAL_SECONDS)
+            self.report.compare("Median goal", statistics.median(goals), 1.25, "s")
+            memory, peak = (match.nodes.memory(field) // self._devices for field in ("VmRSS", "VmHWM"))
+            self.report.add("Memory per device, largest node", memory, 1000, "B", f"peak {peak} B", factor=1)
+            if self._phases & PHONE_PHASES:
+                self._play_phones(match, singles, statistics.median(goals))
         self.report.add("Started twice", self._apns.record.started_twice, 0)
+
+    def _play_phones(self, match: Match, singles: Singles, usual_goal: float) -> None:
+        """A node of release 0.4 gets its own kit in both phases, so they share one load."""
+        load = KitLoad(match, singles, self._apns, self._devices, self._arguments.phones, self._arguments.connections)
+        old: Replies | None = None
+        if "phones" in self._phases:
+            if phones.takes_combined_requests(match.nodes.phone_ports[0]):
+                own = load.play(phones.current_kit)
+            else:
+                own = old = load.play(phones.kit_of_0_4)
+            self._add_replies("Phones", own, usual_goal, is_own_kit=True)
+            self._add_singles("phones", own.singles)
+        if "old-phones" in self._phases:
+            self._add_replies("0.4's phones", old or load.play(phones.kit_of_0_4), usual_goal, is_own_kit=False)
+
+    def _add_replies(self, name: str, replies: Replies, usual_goal: float, is_own_kit: bool) -> None:
+        report, result = self.report, replies.alone + replies.amid_goals
+        note = f"{replies.silent:,} of {replies.phones:,} silent"
+        report.add(f"{name}: requests each", result.requests / replies.phones, 0.4 if is_own_kit else None, "", note)
+        factor = 1 / 3 if is_own_kit else None
+        report.compare(f"{name}: CPU of all nodes for each", replies.cpu_per_phone * 1e6, factor, "us")
+        report.add(f"{name}: requests not served", result.requests - result.served_at_once, 0, note=str(result))
+        note = f"amid goals: {replies.amid_goals}"
+        report.add(f"{name}: p99", result.percentile_ms(0.99), 500 if is_own_kit else 2000, "ms", note)
+        note = f"{', '.join(f'{seconds:.2f}' for seconds in replies.goals)} s against {usual_goal:.2f} s"
+        delay = round((statistics.median(replies.goals) - usual_goal) * 1000)
+        report.add(f"{name}: median goal later by", delay, 250 if is_own_kit else None, "ms", note)
+
+    def _add_singles(self, name: str, latencies: list[float]) -> None:
+        added, note = round((p99(latencies) - self._idle_p99) * 1000), f"idle p99 {self._idle_p99 * 1000:.0f} ms"
+        self.report.add(f"Single-token p99 above idle: {name}", added, 150, "ms", note)
 
     def _add_failover(self, name: str, failover: Failover) -> None:
         self.report.add(f"{name}: starts resume", failover.seconds, 5, "s")
@@ -87,17 +134,9 @@ class MatchDay:
         self.report.add(f"{name}: unknown", 100 * failover.unknown / self._devices, 2, "%")
         self.report.add(f"{name}: neither started nor unknown", failover.unaccounted, 0)
 
-    def _add_phones(self, match: Match, usual_goal: float) -> None:
-        count = self._devices // 10
-        goals, reports = match.goals_amid_phones(count)
-        self.report.add(f"{count:,} phones: requests not served", reports.unserved, 0, note=str(reports))
-        note = f"{', '.join(f'{seconds:.2f}' for seconds in goals)} s against {usual_goal:.2f} s"
-        delay = round((statistics.median(goals) - usual_goal) * 1000)
-        self.report.add(f"{count:,} phones: median goal later by", delay, 250, "ms", note)
-
     def _costs(self, devices: int) -> dict[str, float]:
         with contextlib.ExitStack() as stack:
-            match = Match(stack, self._binary, self._apns, devices, self._overrides)
+            match = self._match(stack, devices)
             empty = match.nodes.memory()
             costs = {"register (s)": match.register(), "start (s)": match.start()}
             match.report_tokens()
@@ -105,39 +144,61 @@ class MatchDay:
             self.report.add(f"Started twice, of {devices:,}", self._apns.record.started_twice, 0)
             return costs | {"memory (MB)": (match.nodes.memory() - empty) / 1e6}
 
-    def _baseline(self, requests: int, kind: str, payload: object) -> float:
+    def _h2load(self, requests: int, kind: str, payload: Any) -> float | None:
+        if "h2load" not in self._phases:
+            return None
         with phase(f"h2load, 3 x {requests:,} requests", {"apns": self._apns.pid}):
             body, before = workload.encode(payload), sum(os.times()[2:4])
-            rounds = [self._apns.h2load(requests, kind, body, connections) for connections in H2LOAD_CONNECTIONS]
-        times, cpu = ", ".join(f"{seconds:.2f}" for seconds in rounds), sum(os.times()[2:4]) - before
+            runs = [self._apns.h2load(requests, kind, body, connections) for connections in H2LOAD_CONNECTIONS]
+        times, cpu = ", ".join(f"{seconds:.2f}" for seconds in runs), sum(os.times()[2:4]) - before
         print(f"  {times} s on {H2LOAD_CONNECTIONS} connections; CPU seconds: h2load={cpu:.2f}")
-        return min(rounds)
+        return min(runs)
 
-    def _compare(self, name: str, seconds: float, baseline: float, factor: float, extra: float = 0) -> None:
-        note = f"{seconds / baseline:.2f} x h2load ({baseline:.2f} s)"
-        self.report.add(name, seconds, factor * baseline + extra, "s", note)
+    def _add_time(
+        self, name: str, seconds: float, h2load: float | None, times: float, extra: float = 0,
+        factor: float | None = None,
+    ) -> None:
+        """The target is `times` h2load's time plus `extra`, and `factor` times the baseline's."""
+        limit = times * h2load + extra if h2load else None
+        note = f"{seconds / h2load:.2f} x h2load ({h2load:.2f} s)" if h2load else ""
+        self.report.add(name, seconds, limit, "s", note, factor)
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(prog="Deploy/bench.sh match-day", description=__doc__)
-    parser.add_argument("--reports", type=int, default=20_000, help="for `reports`; at least 1,000 (default: 20,000)")
-    arguments = options.parse(parser, PHASES)
-    if arguments.reports < 1000:
-        parser.error("--reports must be at least 1,000")
-    report = Report(arguments.baseline)
+def measure(arguments: argparse.Namespace, report: Report) -> None:
     with contextlib.ExitStack() as stack:
         apns = MockAPNs(stack)
-        day = MatchDay(arguments.binary, apns, arguments.devices, arguments.overrides, report)
-        stack.callback(report.show)
-        if arguments.save:
-            stack.callback(report.save, arguments.save)
+        day = MatchDay(arguments, apns, report)
         if arguments.phases - {"reports", "scale"}:
-            day.play(arguments.phases)
+            day.play()
         if "reports" in arguments.phases:
             ReportCosts(arguments.binary, apns, arguments.overrides, report).measure(arguments.reports)
         if "scale" in arguments.phases:
             day.scale()
-    return 0 if report.all_met else 1
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="Deploy/bench.sh match-day", description=__doc__)
+    parser.add_argument(
+        "--phones", type=int, help="that reply, at 100,000 a minute; 100 to half of --devices (default: a tenth)"
+    )
+    parser.add_argument(
+        "--connections", type=int, default=1200, help="of those phones at a time, 3 to 30,000 (default: 1,200)"
+    )
+    parser.add_argument("--reports", type=int, default=20_000, help="for `reports`; at least 1,000 (default: 20,000)")
+    options.add_cpu_share(parser)
+    arguments = options.parse(parser, PHASES)
+    if arguments.phones is None:
+        arguments.phones = arguments.devices // 10
+    if not 100 <= arguments.phones <= arguments.devices // 2:
+        parser.error(f"--phones must be 100 to {arguments.devices // 2:,}")
+    if not 3 <= arguments.connections <= 30_000:
+        parser.error("--connections must be 3 to 30,000")
+    if arguments.reports < 1000:
+        parser.error("--reports must be at least 1,000")
+    if arguments.cpu_share is not None and arguments.phases & {"h2load", "reports", "scale"}:
+        parser.error("--cpu-share does not apply to h2load, reports and scale; name other phases, such as `goals`")
+    options.check_cpu_share(parser, arguments.cpu_share, nodes=3)
+    return rounds.run(arguments, measure)
 
 
 if __name__ == "__main__":

@@ -5,10 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <time.h>
 
 #include "NeutralServer.h"
 
-enum { DEVICES_MAX = 1 << 24, UPDATES_MAX = 1 << 20, SCORES = 8, CHANNEL = DEVICES_MAX - 1 };
+enum { DEVICES_MAX = 1 << 24, UPDATES_MAX = 1 << 20, SCORES = 16, CHANNEL = DEVICES_MAX - 1 };
 // One more than a minute has, so that rounding to milliseconds cannot hide a peak.
 enum { ANDROIDS_MAX = 1 << 21, WINDOW_MS = 60001 };
 
@@ -22,9 +23,13 @@ enum { ACCESS_TOKEN = 1, FCM_START, FCM_UPDATE };
 static struct {
     int64_t started, started_twice, on_channel, starts_answered, start_answered_at;
     int64_t start_received_at, longest_pause, pause_ended_at;
-    int64_t reached[SCORES], reached_at[SCORES], alerts;
+    int64_t reached[SCORES], reached_at[SCORES], alerts, updates_answered;
     int64_t update_answered_at[UPDATES_MAX];
     uint8_t starts[DEVICES_MAX], next_score[DEVICES_MAX];
+    struct {
+        uint8_t is_on_channel, generation;
+        uint16_t age_ms;
+    } labels[DEVICES_MAX];
     struct {
         int64_t messages, peak, in_window, window_end_ms;
         uint32_t by_millisecond[WINDOW_MS];
@@ -50,11 +55,23 @@ static uint32_t number_after(const char *name, const char *body) {
     return found ? (uint32_t)strtoul(found + strlen(name), NULL, 10) : 0;
 }
 
+// How far the time in a start's label is from now, either way. UINT16_MAX stands for more, or for no time.
+static uint16_t label_age_ms(const char *body) {
+    const char *found = strstr(body, "\"sent_at_ms\":");
+    if (!found) return UINT16_MAX;
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    long long age = llabs(now.tv_sec * 1000LL + now.tv_nsec / 1000000 - atoll(found + 13));
+    return age < UINT16_MAX ? age : UINT16_MAX;
+}
+
 static void count_start(uint32_t device, const char *body, int64_t now) {
     if (record->starts[device] == 0) record->started++;
     if (record->starts[device] == 1) record->started_twice++;
     if (record->starts[device] < UINT8_MAX) record->starts[device]++;
-    if (strstr(body, "\"input-push-channel\"")) record->on_channel++;
+    record->on_channel += record->labels[device].is_on_channel = strstr(body, "\"input-push-channel\"") != NULL;
+    record->labels[device].generation = number_after("\"generation\":", body);
+    record->labels[device].age_ms = label_age_ms(body);
     if (record->start_received_at && now - record->start_received_at > record->longest_pause) {
         record->longest_pause = now - record->start_received_at;
         record->pause_ended_at = now;
@@ -123,7 +140,9 @@ static void answered(uint64_t bits, int64_t now) {
         record->start_answered_at = now;
         record->starts_answered++;
     } else if (push.kind == SINGLE_TOKEN) {
-        if (!record->update_answered_at[push.number]) record->update_answered_at[push.number] = now;
+        if (record->update_answered_at[push.number]) return;
+        record->update_answered_at[push.number] = now;
+        record->updates_answered++;
     } else if (push.kind == MATCH_TOKEN || push.kind == FCM_UPDATE) {
         record->alerts += push.alerts;
         for (uint8_t *score = &record->next_score[push.number]; *score <= push.goals; ++*score) {

@@ -16,7 +16,13 @@ HERE = Path(__file__).resolve().parent
 DELAY_MS = 50
 DEVICES_MAX = 1 << 24
 ANDROIDS_MAX = 1 << 21
-SCORES = 8
+SCORES = 16
+
+
+class Label(ctypes.Structure):
+    """What a device's last start said. `age_ms` is its age on arrival, or 65,535 if it carried no time."""
+
+    _fields_ = (("is_on_channel", ctypes.c_bool), ("generation", ctypes.c_uint8), ("age_ms", ctypes.c_uint16))
 
 
 class AndroidPhone(ctypes.Structure):
@@ -52,9 +58,11 @@ class Record(ctypes.Structure):
         ("reached", ctypes.c_int64 * SCORES),
         ("reached_at", ctypes.c_int64 * SCORES),
         ("alerts", ctypes.c_int64),
+        ("updates_answered", ctypes.c_int64),
         ("update_answered_at", ctypes.c_int64 * (1 << 20)),
         ("starts", ctypes.c_uint8 * DEVICES_MAX),
         ("next_score", ctypes.c_uint8 * DEVICES_MAX),
+        ("labels", Label * DEVICES_MAX),
         ("fcm", FCMRecord),
     )
 

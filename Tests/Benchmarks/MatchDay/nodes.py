@@ -7,6 +7,7 @@ import re
 import secrets
 from pathlib import Path
 
+from cpu_shares import CPUShares
 from harness import Processes, free_ports, wait_for
 from mock_apns import MockAPNs
 
@@ -39,6 +40,7 @@ class Nodes(Processes):
     """Runs until `stack` closes. `overrides` are environment variables for the nodes.
 
     With `phones`, which is plain or tls, each node has a phone listener and the app is set up for CarillonKit.
+    With `cpu_share`, each node gets only so much of a CPU inside `limited`.
     """
 
     command_seconds_max: float | None = None
@@ -46,7 +48,7 @@ class Nodes(Processes):
 
     def __init__(
         self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, overrides: dict[str, str], count: int = 3,
-        phones: str = "",
+        phones: str = "", cpu_share: float | None = None, waits: bool = True,
     ) -> None:
         super().__init__(binary)
         stack.enter_context(self)
@@ -55,6 +57,7 @@ class Nodes(Processes):
         self.probe_ports: dict[str, int] = {}
         self.phone_ports: list[int] = []
         self._names: list[str] = [f"n{number + 1}" for number in range(count)]
+        self._shares: CPUShares | None = CPUShares(self, self._names, cpu_share) if cpu_share else None
         self._configure(apns, phones)
         for owner in ["admin ops", *(f"node {name}" for name in self._names)]:
             self.run(f"keys new --role {owner}")
@@ -62,7 +65,16 @@ class Nodes(Processes):
         stack.push(self._print_logs_after_error)
         for name in self._names:
             self.start_node(name)
-        self.wait_until_healthy()
+        if waits:
+            self.wait_until_healthy()
+
+    def start_node(self, name: str) -> None:
+        super().start_node(name)
+        if self._shares:
+            self._shares.add(name, self._processes[name].pid)
+
+    def limited(self) -> contextlib.AbstractContextManager[None]:
+        return self._shares.enforced() if self._shares else contextlib.nullcontext()
 
     def wait_until_healthy(self, seconds: int = 180) -> None:
         super().wait_until_healthy(seconds)
@@ -75,6 +87,7 @@ class Nodes(Processes):
             counts = [owners[name] for name in self._names]
             return max(counts) - min(counts) <= 2
 
+        self.wait_until_healthy()
         wait_for("the shards to be balanced", is_balanced, pause=0.5)
         self.wait_until_healthy()
 
@@ -110,5 +123,5 @@ class Nodes(Processes):
         (self.directory / "cluster.toml").write_text(text)
 
     def _print_logs_after_error(self, error: object, *_: object) -> None:
-        for name in self._processes if error else ():
+        for name in self._processes if error and self.directory.exists() else ():
             print(f"--- end of {name}.log", *self.log(name).splitlines()[-15:], sep="\n")

@@ -2,52 +2,88 @@
 
 import contextlib
 import ctypes
-import json
 import os
+import statistics
 import time
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from pathlib import Path
 
 _LIBC = ctypes.CDLL(None)
 
 
+@dataclass
+class Row:
+    """A value of None could not be measured, which counts as a miss. `factor` limits it relative to the baseline."""
+
+    value: float | None
+    unit: str
+    note: str
+    at_most: float | None = None
+    at_least: float | None = None
+    factor: float | None = None
+
+
 class Report:
-    """`baseline` is a file that `save` wrote for another build."""
+    """The rows of one run."""
 
-    def __init__(self, baseline: Path | None = None) -> None:
-        self.all_met: bool = True
-        self._rows: list[str] = []
-        self._values: dict[str, float | None] = {}
-        self._baseline: dict[str, float | None] = json.loads(baseline.read_text()) if baseline else {}
+    def __init__(self) -> None:
+        self.rows: dict[str, Row] = {}
 
-    def add(self, name: str, value: float | None, limit: float, unit: str = "", note: str = "") -> None:
-        """A value of None could not be measured, which counts as a miss."""
-        self._add(name, value, unit, f"<= {round(limit, 2):g} {unit}", value is not None and value <= limit, note)
+    @property
+    def values(self) -> dict[str, float | None]:
+        return {name: row.value for name, row in self.rows.items()}
 
-    def add_at_least(self, name: str, value: float, limit: float, unit: str = "", note: str = "") -> None:
-        self._add(name, value, unit, f">= {limit:g} {unit}", value >= limit, note)
+    def add(
+        self, name: str, value: float | None, limit: float | None, unit: str = "", note: str = "",
+        factor: float | None = None,
+    ) -> None:
+        self.rows[name] = Row(value, unit, note, at_most=limit, factor=factor)
+
+    def add_at_least(self, name: str, value: float, limit: float | None, unit: str = "", note: str = "") -> None:
+        self.rows[name] = Row(value, unit, note, at_least=limit)
 
     def compare(self, name: str, value: float, factor: float | None, unit: str, note: str = "") -> None:
         """The target is `factor` times the baseline's value. Without either, the row has no verdict."""
-        if factor and (former := self._baseline.get(name)):
-            self.add(name, value, factor * former, unit, note)
-        else:
-            self._add(name, value, unit, "", None, note)
+        self.add(name, value, None, unit, note, factor)
 
-    def show(self) -> None:
-        print(f"\n{'ROW':<50}{'RESULT':<14}{'BASELINE':<10}{'TARGET':<15}VERDICT", *self._rows, sep="\n")
 
-    def save(self, file: Path) -> None:
-        file.write_text(json.dumps(self._values, indent=1) + "\n")
-
-    def _add(self, name: str, value: float | None, unit: str, target: str, is_met: bool | None, note: str) -> None:
-        self.all_met &= is_met is not False
-        self._values[name] = value
-        shown = "not measured" if value is None else f"{round(value, 2):g} {unit}"
-        former = "" if (old := self._baseline.get(name)) is None else f"{round(old, 2):g}"
+def show_medians(results: list[Report], baselines: list[Report]) -> bool:
+    """Prints the medians of both builds side by side, and returns whether all targets are met."""
+    print(f"\n{'ROW':<56}{'RESULT':<14}{'BASELINE':<10}{'RATIO':<7}{'TARGET':<15}VERDICT")
+    all_met = True
+    for name in dict.fromkeys(name for report in results + baselines for name in report.rows):
+        own, others = ([report.rows[name] for report in side if name in report.rows] for side in (results, baselines))
+        value, former = _median(row.value for row in own), _median(row.value for row in others)
+        last = (own or others)[-1]
+        target, is_met = _verdict(own or others, value, former)
+        all_met &= is_met is not False
+        shown = "not measured" if value is None else f"{_text(value)} {last.unit}"
+        ratio = f"{value / former:.2f}" if value is not None and former and former > 0 else ""
         verdict = {True: "met", False: "MISSED", None: ""}[is_met]
-        self._rows.append(f"{name:<50}{shown:<14}{former:<10}{target:<15}{verdict:<9}{note}".rstrip())
+        rounds = " against ".join(", ".join(_text(row.value) for row in rows) for rows in (own, others) if rows)
+        note = f"[{rounds}] {last.note}" if len(own) > 1 else last.note
+        print(f"{name:<56}{shown:<14}{_text(former):<10}{ratio:<7}{target:<15}{verdict:<9}{note}".rstrip(), flush=True)
+    return all_met
+
+
+def _verdict(rows: list[Row], value: float | None, former: float | None) -> tuple[str, bool | None]:
+    last = rows[-1]
+    if last.at_least is not None:
+        return f">= {last.at_least:g} {last.unit}", value is not None and value >= last.at_least
+    limits = (_median(row.at_most for row in rows), last.factor * former if last.factor and former else None)
+    limit = min((limit for limit in limits if limit is not None), default=None)
+    if limit is None:
+        return "", None
+    return f"<= {_text(limit)} {last.unit}", value is not None and value <= limit
+
+
+def _median(values: Iterable[float | None]) -> float | None:
+    known = [value for value in values if value is not None]
+    return statistics.median(known) if known else None
+
+
+def _text(value: float | None) -> str:
+    return "" if value is None else f"{round(value, 2):g}"
 
 
 @dataclass

@@ -27,20 +27,16 @@ class ReportCosts:
         """Sends `count` reports of each form on kept connections, and a fifth as many over TLS."""
         with contextlib.ExitStack() as stack:
             match, nginx = self._started_match(stack, count, "plain"), Nginx(stack, self._apns.directory)
-            own = phones.report_form(match.nodes.phone_ports[0])
-            for form in (own, phones.TOKEN) + ((phones.CHECK,) if own == phones.LIST else ()):
+            for form in (phones.LIST, phones.TOKEN, phones.CHECK):
                 numbers = workload.on_ios_17(count) if form == phones.TOKEN else range(count)
                 cost, reference = self._costs(match, nginx, form, numbers, "kept")
                 note = f"{cost / reference:.1f} x nginx ({reference:.0f} us)"
-                if form == own:
-                    self._report.compare("Kit's report, kept connection", cost, 1 / 3, "us", f"`{form}`; {note}")
-                else:
-                    self._report.compare(f"Request `{form}`, kept connection", cost, None, "us", note)
+                self._report.compare(f"Request `{form}`, kept connection", cost, None, "us", note)
         with contextlib.ExitStack() as stack:
             match, nginx = self._started_match(stack, count, "tls"), Nginx(stack, self._apns.directory)
-            cost, reference = self._costs(match, nginx, own, range(count // 5), "tls")
-            note = f"`{own}`; {cost / reference:.2f} x nginx ({reference:.0f} us)"
-            self._report.add("Kit's report, new TLS connection", cost, 2 * reference, "us", note)
+            cost, reference = self._costs(match, nginx, phones.LIST, range(count // 5), "tls")
+            note = f"{cost / reference:.2f} x nginx ({reference:.0f} us)"
+            self._report.add("Request `list`, new TLS connection", cost, 2 * reference, "us", note)
 
     def _started_match(self, stack: contextlib.ExitStack, devices: int, listener: str) -> Match:
         match = Match(stack, self._binary, self._apns, devices, self._overrides, listener)

@@ -1,90 +1,125 @@
-"""Runs the same work on three and on six nodes, and compares their CPU time (Docs/Performance.md).
+"""Runs the same work on three and on six nodes, and reports what the six gain (Docs/Performance.md).
 
 CARILLON_BINARY names the build to measure. Exits with status 1 if a target is missed.
 """
 
 import argparse
 import contextlib
-import os
 import sys
 
 import options
+import rounds
 from cluster_work import ClusterWork, Cost
 from mock_apns import MockAPNs
 from report import Report
 
-PHASES = ("audience", "small")
-SMALL_UPDATES = 4
+PHASES = ("audience", "phones", "small")
+SMALL_UPDATES_MAX = 4
+GAIN_TARGETS = dict.fromkeys(("start", "updates", "routine lists", "checks", "small activities"), 1.5)
+# Relative to the baseline's CPU time on three nodes.
+COST_TARGETS = {"start": 1.2, "updates": 1.2, "small activities": 0.7}
+
+Costs = dict[int, dict[str, Cost]]
 
 
-def measure(arguments: argparse.Namespace, apns: MockAPNs) -> dict[int, dict[str, Cost]]:
-    """The costs by the number of nodes. Each phase gets new clusters."""
-    costs: dict[int, dict[str, Cost]] = {3: {}, 6: {}}
-    for nodes, found in costs.items() if "audience" in arguments.phases else ():
-        with contextlib.ExitStack() as stack:
-            cluster = ClusterWork(stack, arguments.binary, apns, arguments.overrides, nodes)
-            cluster.audience(arguments.devices)
-            found |= cluster.costs
-    if "small" in arguments.phases:
-        with contextlib.ExitStack() as stack:
-            clusters = {n: ClusterWork(stack, arguments.binary, apns, arguments.overrides, n) for n in costs}
-            update_in_turn(list(clusters.values()), arguments.activities)
+def measure(arguments: argparse.Namespace, report: Report) -> None:
+    """The small activities get clusters of their own."""
+    costs: Costs = {nodes: {} for nodes in arguments.sizes}
+    with contextlib.ExitStack() as stack:
+        apns = MockAPNs(stack)
+        stack.callback(judge, report, costs, arguments.cpu_share)
+        if arguments.phases & {"audience", "phones"}:
+            for nodes, cluster in start_clusters(stack, arguments, apns).items():
+                serve_audience(arguments, cluster)
+                costs[nodes] |= cluster.costs
+                cluster.stop()
+        if "small" in arguments.phases:
+            clusters = start_clusters(stack, arguments, apns)
+            update_in_turn(list(clusters.values()), arguments.activities, arguments.updates)
             for nodes, cluster in clusters.items():
                 costs[nodes] |= cluster.costs
-    return costs
+    show_costs(costs)
 
 
-def update_in_turn(clusters: list[ClusterWork], activities: int) -> None:
+def start_clusters(
+    stack: contextlib.ExitStack, arguments: argparse.Namespace, apns: MockAPNs
+) -> dict[int, ClusterWork]:
+    clusters = {nodes: ClusterWork(stack, arguments, apns, nodes) for nodes in arguments.sizes}
+    for cluster in clusters.values():
+        cluster.wait_until_ready()
+    return clusters
+
+
+def serve_audience(arguments: argparse.Namespace, cluster: ClusterWork) -> None:
+    cluster.start(arguments.devices)
+    if "audience" in arguments.phases:
+        cluster.update(arguments.devices)
+    if "phones" in arguments.phases:
+        cluster.serve_phones(arguments.phones)
+
+
+def update_in_turn(clusters: list[ClusterWork], activities: int, updates: int) -> None:
     """The clusters take turns, because a shared machine's speed drifts by more than they differ."""
     for cluster in clusters:
         cluster.register_small(activities)
-    for turn, cluster in enumerate(clusters * SMALL_UPDATES):
+    for turn, cluster in enumerate(clusters * updates):
         cluster.update_small(range(turn * activities, (turn + 1) * activities))
 
 
-def show_costs(three: dict[str, Cost], six: dict[str, Cost]) -> None:
-    print(
-        f"\nAll processes share {len(os.sched_getaffinity(0))} CPUs, so wall time does not show what nodes on separate"
-        " machines would gain.\nThere the busiest node sets the pace, so the gain compares its CPU time."
-    )
+def show_costs(costs: Costs) -> None:
     print(f"\n{'WORK':<20}{'NODES':>6}{'WALL':>10}{'ALL NODES':>12}{'BUSIEST':>10}{'SHARE':>8}{'BUSIEST, EACH':>15}")
-    for work, on_three in three.items():
-        for nodes, cost in ((3, on_three), (6, six[work])):
+    for work in costs[3]:
+        for nodes, cost in ((nodes, found[work]) for nodes, found in costs.items()):
             print(
                 f"{work:<20}{nodes:>6}{cost.seconds:>8.1f} s{cost.total:>10.2f} s{cost.busiest:>8.2f} s"
                 f"{cost.busiest / cost.total:>8.0%}{cost.busiest / cost.items * 1e6:>12.1f} us"
             )
 
 
-def judge(report: Report, three: dict[str, Cost], six: dict[str, Cost]) -> None:
-    for work, cost in three.items():
-        name, gain = f"Gain from six nodes: {work}", cost.busiest / six[work].busiest
-        if work in ("start", "updates", "small activities"):
-            report.add_at_least(name, gain, 1.5, "x")
-        else:
-            report.compare(name, gain, None, "x")
-    for work in (work for work in ("start", "updates") if work in three):
-        report.add(f"Busiest of three nodes' share: {work}", 100 * three[work].busiest / three[work].total, 45, "%")
-        report.compare(f"CPU of three nodes per push: {work}", three[work].total / three[work].items * 1e6, 1.2, "us")
-    if small := three.get("small activities"):
-        report.compare("CPU of three nodes per push: small activities", small.total / small.items * 1e6, None, "us")
+def judge(report: Report, costs: Costs, cpu_share: float | None) -> None:
+    for work, six in costs.get(6, {}).items():
+        add_gain(report, work, costs[3][work], six, cpu_share)
+    for work, cost in costs[3].items():
+        # Throttling costs CPU time of its own.
+        factor = None if cpu_share else COST_TARGETS.get(work)
+        report.compare(f"CPU of three nodes per item: {work}", cost.total / cost.items * 1e6, factor, "us")
+        if work in ("start", "updates"):
+            report.add(f"Busiest of three nodes' share: {work}", 100 * cost.busiest / cost.total, 45, "%")
+
+
+def add_gain(report: Report, work: str, three: Cost, six: Cost, cpu_share: float | None) -> None:
+    """Without shares the nodes compete for the CPUs, so the busiest node's CPU time stands in for wall time."""
+    by_cpu = three.busiest / six.busiest
+    if not cpu_share:
+        report.add_at_least(f"Gain from six nodes, by CPU: {work}", by_cpu, GAIN_TARGETS.get(work), "x")
+        return
+    used = " and ".join(f"{cost.busiest / cost.seconds / cpu_share:.0%}" for cost in (three, six))
+    note = f"{three.seconds:.2f} and {six.seconds:.2f} s; busiest node at {used} of its share; {by_cpu:.2f} x by CPU"
+    report.add_at_least(f"Gain from six nodes: {work}", three.seconds / six.seconds, GAIN_TARGETS.get(work), "x", note)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="Deploy/bench.sh scale-out", description=__doc__)
+    parser.add_argument("--phones", type=int, help="for `phones`; 1,000 to --devices (default: up to 20,000)")
     parser.add_argument("--activities", type=int, default=100_000, help="1,000 to 120,000 (default: 100,000)")
+    parser.add_argument(
+        "--updates", type=int, default=SMALL_UPDATES_MAX, choices=range(1, SMALL_UPDATES_MAX + 1),
+        help="for each small activity (default: %(default)s)",
+    )
+    parser.add_argument(
+        "--three-only", dest="sizes", action="store_const", const=(3,), default=(3, 6),
+        help="measure the costs on three nodes, and no gains",
+    )
+    options.add_cpu_share(parser)
     arguments = options.parse(parser, PHASES)
+    if arguments.phones is None:
+        arguments.phones = min(20_000, arguments.devices)
+    if not 1000 <= arguments.phones <= arguments.devices:
+        parser.error(f"--phones must be 1,000 to {arguments.devices:,}")
     if not 1000 <= arguments.activities <= 120_000:
         parser.error("--activities must be 1,000 to 120,000")
-    report = Report(arguments.baseline)
-    with contextlib.ExitStack() as stack:
-        three, six = measure(arguments, MockAPNs(stack)).values()
-    show_costs(three, six)
-    judge(report, three, six)
-    report.show()
-    if arguments.save:
-        report.save(arguments.save)
-    return 0 if report.all_met else 1
+    options.check_cpu_share(parser, arguments.cpu_share, max(arguments.sizes))
+    return rounds.run(arguments, measure)
 
 
 if __name__ == "__main__":

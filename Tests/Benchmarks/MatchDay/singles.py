@@ -15,6 +15,8 @@ from workload import SINGLE_TOKEN, encode, single_event, token
 ACTIVITIES = 1000
 BATCH = 10
 BATCH_SECONDS = 0.05
+# A key gets at most one push in this time.
+KEY_INTERVAL_SECONDS = 1
 
 
 class Singles:
@@ -26,6 +28,14 @@ class Singles:
         self._due: list[float] = []
         with ThreadPoolExecutor(16) as pool:
             list(pool.map(self._register, range(ACTIVITIES)))
+
+    def warm_up(self) -> None:
+        """Opens connections and proves the tokens, which would inflate the first latencies."""
+        first = len(self._due)
+        self._due += [time.monotonic()] * ACTIVITIES
+        self._publish(first, ACTIVITIES)
+        self._wait_for(range(first, len(self._due)))
+        time.sleep(KEY_INTERVAL_SECONDS)
 
     @contextlib.contextmanager
     def running(self) -> Iterator[list[float]]:
@@ -40,8 +50,11 @@ class Singles:
                 stop.set()
             load.result()
         serials = range(first, len(self._due))
-        wait_for("the single-token updates", lambda: all(map(self._answered_at, serials)), pause=0.1)
+        self._wait_for(serials)
         latencies += (self._answered_at(serial) - self._due[serial] for serial in serials)
+
+    def _wait_for(self, serials: range) -> None:
+        wait_for("the single-token updates", lambda: all(map(self._answered_at, reversed(serials))), pause=0.1)
 
     def _register(self, number: int) -> None:
         self._producer.request(f"activities/order-{number}/tokens", encode({"token": token(SINGLE_TOKEN, number)}))
@@ -56,8 +69,8 @@ class Singles:
         for request in requests:
             request.result()
 
-    def _publish(self, first: int) -> None:
-        events = "".join(single_event(serial, ACTIVITIES) + "\n" for serial in range(first, first + BATCH))
+    def _publish(self, first: int, count: int = BATCH) -> None:
+        events = "".join(single_event(serial, ACTIVITIES) + "\n" for serial in range(first, first + count))
         self._producer.request("events", events.encode())
 
     def _answered_at(self, serial: int) -> float:

@@ -21,7 +21,7 @@ from http_load import HTTPLoad, post
 from mock_apns import DELAY_MS, MockAPNs
 from nodes import Nodes
 from producer import Producer
-from report import Report, phase
+from report import Report, phase, show_medians
 
 ENTRIES = 3
 # A batch must stay below 1 MiB.
@@ -134,8 +134,7 @@ def main() -> int:
     report = Report()
     with contextlib.ExitStack() as stack:
         measure(Parking(stack, Path(os.environ["CARILLON_BINARY"]), count, arguments.nodes), count, report)
-    report.show()
-    return 0 if report.all_met else 1
+    return 0 if show_medians([report], []) else 1
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ from typing import Any
 START_TOKEN, MATCH_TOKEN, SINGLE_TOKEN = "abc"
 AUDIENCE = "topic=team.red&topic=team.blue"
 BATCH_LINES = 1000
+_ENCODER = json.JSONEncoder(separators=(",", ":"))
 _TOPICS = ('["team.red"]', '["team.blue"]', '["team.red","team.blue"]')
 
 
@@ -69,7 +70,7 @@ def batches(line: Callable[[int], str], numbers: range) -> list[bytes]:
 
 
 def encode(value: Any) -> bytes:
-    return json.dumps(value, separators=(",", ":")).encode()
+    return _ENCODER.encode(value).encode()
 
 
 def update(goals: int = 0, serial: int = 0, alert: str = "") -> dict[str, Any]:
