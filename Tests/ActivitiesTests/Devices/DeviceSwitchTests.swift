@@ -24,6 +24,8 @@ import Wire
             let candidate = table.candidate(name, attributesType: []) ?? StartCandidate()
             profile.topics = []
             #expect(table.profileWithoutTopics(of: name) == profile)
+            #expect(table.cardFields(of: candidate)?.cards ?? [] == profile.cards)
+            #expect(table.cardFields(of: candidate)?.cardsReportedAt ?? 0 == profile.cardsReportedAt)
             #expect(candidate.activitiesEnabled == enabled)
             #expect(candidate.frequentUpdates == frequent)
         }

@@ -48,4 +48,20 @@ import Wire
         #expect(many.perPair <= 2 * few.perPair + 2, "\(few) \(many)")
         #expect(many.perTurn < 200_000, "\(many)")
     }
+
+    /// Each reading of a profile is charged one topic for each listed card.
+    @Test func aStartReadsEachDevicesCardsOnce() {
+        let fans: [DeviceUpdate] = (0..<100).map { number in
+            var fan = Stadium.fan("u\(number)")
+            fan.cards = [ReportedCard(activity: Array("earlier".utf8), generation: 1, status: .dismissed)]
+            return fan
+        }
+        var stadium = Stadium(renewAfter: 0, fans: fans)
+        stadium.run()
+        let before = stadium.driver.core.registry.table.topicsVisited
+        stadium.publish(Stadium.start())
+        stadium.run()
+        #expect(stadium.started.count == fans.count)
+        #expect(stadium.driver.core.registry.table.topicsVisited - before == fans.count)
+    }
 }

@@ -8,6 +8,8 @@ struct CardFacts {
     let name: DeviceName
     /// Nil if the registry does not know the device.
     let device: StartCandidate?
+    /// The names under which the same phone was registered before, oldest first.
+    let formerNames: [StartTargets.Recipient]
     let provider: PushProvider
     /// The start whose attributes the device gets.
     let request: StartRequest?

@@ -111,7 +111,8 @@ final class FactCollector {
         if sent.phase.isVacant, let card = sent.card {
             wanted.hasSignedOut = registry.hasEndedCards(of: name, since: card.sentAt - Self.lagMilliseconds)
         }
-        if device?.hasCardFields == true, let profile = table.profileWithoutTopics(of: name) {
+        let profile: CardFields? = device.flatMap(table.cardFields)
+        if let profile {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
             seen.isFull = table.isFull(name) && seen.listsCards && context.featureLevel.supports(.fullPhones)
@@ -120,16 +121,7 @@ final class FactCollector {
             seen.hadFallbackBefore =
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }
-        if device != nil, !plan.routineLists.isEmpty,
-            let entry = plan.ledger.ordinal(of: name).flatMap({ plan.routineLists[$0] }),
-            entry.reportedAt > seen.reportedAt
-        {
-            let card: ReportedCard = ReportedCard(
-                instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
-            (seen.reportedAt, seen.cards, seen.isComplete, seen.mayLackLaterList) = (
-                entry.reportedAt, entry.generation > 0 ? [card] : [], true, false
-            )
-        }
+        if device != nil, !plan.routineLists.isEmpty { applyRoutineList(of: name, in: plan, to: &seen) }
         seen.highestGeneration = seen.cards.reduce(seen.highestGeneration) { max($0, $1.generation) }
         let provider: PushProvider =
             device?.token?.destination.provider ?? (sent.marks.contains(.subscribedByStart) ? .fcm : .apns)
@@ -160,12 +152,29 @@ final class FactCollector {
         }
         return CardFacts(
             rules: CardRules(wanted: wanted, sent: sent, seen: seen, now: context.now.wallMilliseconds), name: name,
-            device: device, provider: provider, request: request)
+            device: device, formerNames: profile?.formerNames ?? [], provider: provider, request: request)
+    }
+
+    /// Replaces the stored list in `seen` with the device's routine list, if that is newer.
+    private func applyRoutineList(of name: DeviceName, in plan: StartPlan, to seen: inout Seen) {
+        guard let entry = plan.ledger.ordinal(of: name).flatMap({ plan.routineLists[$0] }),
+            entry.reportedAt > seen.reportedAt
+        else { return }
+        let card: ReportedCard = ReportedCard(
+            instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
+        (seen.reportedAt, seen.cards, seen.isComplete, seen.mayLackLaterList) = (
+            entry.reportedAt, entry.generation > 0 ? [card] : [], true, false
+        )
+    }
+
+    /// Whether the device belongs to this part of a split activity. Always true if the activity is not split.
+    func isServed(_ facts: CardFacts, by plan: StartPlan) -> Bool {
+        plan.keyState.share?.includes(facts.device?.home ?? registry.table.home(of: facts.name)) ?? true
     }
 
     /// Whether another part of a split activity serves the device, as can happen when it signs in again.
     func hasMovedOn(_ facts: CardFacts, from plan: StartPlan) -> Bool {
-        facts.device != nil && !facts.seen.hasToken && !registry.table.isServed(facts.name, by: plan.keyState)
+        facts.device != nil && !facts.seen.hasToken && !isServed(facts, by: plan)
     }
 
     func isMuted(_ name: DeviceName, in plan: StartPlan) -> Bool {
@@ -189,7 +198,7 @@ final class FactCollector {
         return ended.contains { $0.atMilliseconds >= since && plan.topics.contains($0.name) } ? .dropped : .left
     }
 
-    private func read(_ profile: DeviceProfile, for plan: StartPlan) -> Seen {
+    private func read(_ profile: CardFields, for plan: StartPlan) -> Seen {
         // A list from before the first start may refer to an earlier activity of the same name.
         let isCurrent: Bool =
             profile.cardsReportedAt >= (plan.anchor?.storedEvent.record.acceptedAtMilliseconds ?? 0)
@@ -232,8 +241,8 @@ final class FactCollector {
     /// The position in `plan.ledger` of a `CardRecord` that the phone had under a former user or device ID, and that
     /// the device may inherit; nil if there is none.
     func formerOrdinal(of facts: CardFacts, in plan: StartPlan) -> Int? {
-        guard plan.ledger.hasAnonymous || facts.device?.hasCardFields == true else { return nil }
-        let stored: [StartTargets.Recipient] = registry.table.profileWithoutTopics(of: facts.name)?.formerNames ?? []
+        let stored: [StartTargets.Recipient] = facts.formerNames
+        guard plan.ledger.hasAnonymous || !stored.isEmpty else { return nil }
         let guest: StartTargets.Recipient = StartTargets.Recipient(user: [], device: facts.name.device)
         for former in StartTargets(recipients: stored.reversed() + [guest]).names(app: facts.name.app) {
             guard former != facts.name, let ordinal = plan.ledger.ordinal(of: former),

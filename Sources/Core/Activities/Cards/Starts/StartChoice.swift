@@ -1,7 +1,10 @@
 import CarillonDevices
 
 /// A device that the rules have chosen for a start, with what its push needs.
-struct StartChoice {
+///
+/// It is a class because `StartSender` goes over the choices several times, and each copy of a struct would retain and
+/// release all of its arrays.
+final class StartChoice {
     let ordinal: Int
     let device: StartCandidate
     let token: DeviceToken
@@ -10,4 +13,12 @@ struct StartChoice {
     let generation: UInt16
     let isQuiet: Bool
     let isMuted: Bool
+
+    init(
+        ordinal: Int, device: StartCandidate, token: DeviceToken, purpose: StartPurpose, generation: UInt16,
+        isQuiet: Bool, isMuted: Bool
+    ) {
+        (self.ordinal, self.device, self.token, key) = (ordinal, device, token, StartPlan.Token(token.destination))
+        (self.purpose, self.generation, self.isQuiet, self.isMuted) = (purpose, generation, isQuiet, isMuted)
+    }
 }

@@ -91,10 +91,11 @@ struct StartSelector {
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)
-        for name in devices where registry.table.isServed(name, by: plan.keyState) {
+        for name in devices {
             var known: Int? = plan.ledger.ordinal(of: name)
             var facts: CardFacts = collector.facts(
                 of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
+            guard collector.isServed(facts, by: plan) else { continue }
             if facts.sent.phase.mayInherit, let heir = inherit(facts, at: known, in: plan) {
                 (known, facts.rules.sent) = (heir, plan.ledger.record(at: heir))
                 // From here on, the inherited record alone decides, not those of the former names.
@@ -121,7 +122,7 @@ struct StartSelector {
     /// the `CardRecord` to `sending`. Nil if the device cannot be sent one.
     func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?) -> StartChoice? {
         guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
-            let device = facts.device, registry.table.isServed(facts.name, by: request.keyState),
+            let device = facts.device, collector.isServed(facts, by: request.plan),
             let token = device.token, token.isOfOtherProject || registry.mayUse(token, ifRefused: true),
             let ordinal = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
@@ -131,8 +132,8 @@ struct StartSelector {
         // keeps only the card with the highest.
         let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
         return StartChoice(
-            ordinal: ordinal, device: device, token: token, key: StartPlan.Token(token.destination), purpose: purpose,
-            generation: min(highest, .max - 2) + 1, isQuiet: isQuiet, isMuted: facts.wanted.isMuted)
+            ordinal: ordinal, device: device, token: token, purpose: purpose, generation: min(highest, .max - 2) + 1,
+            isQuiet: isQuiet, isMuted: facts.wanted.isMuted)
     }
 
     private func apply(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, of request: StartRequest)

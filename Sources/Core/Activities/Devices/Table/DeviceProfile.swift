@@ -117,7 +117,13 @@ package struct DeviceProfile: Hashable, Sendable {
     static func decode(withoutTopics bytes: [UInt8], topicsEnd: Int) -> DeviceProfile? {
         let head: ArraySlice<UInt8> = bytes[RegistryKey(bytes).device.upperBound..<topicField(inRow: bytes).start - 2]
         var profile = DeviceProfile()
-        return Coder.decode(Array(head) + [0, 0] + bytes[topicsEnd...]) { profile.code(&$0) } ? profile : nil
+        guard Coder.decode(part: head, { profile.codeBeforeTopics(&$0) }) else { return nil }
+        return profile.read(afterTopics: bytes, topicsEnd: topicsEnd) ? profile : nil
+    }
+
+    /// Decodes only the fields that follow a row's topics, which end at `topicsEnd`. Returns whether they are valid.
+    mutating func read(afterTopics bytes: [UInt8], topicsEnd: Int) -> Bool {
+        Coder.decode(part: bytes[topicsEnd...]) { codeAfterTopics(&$0) }
     }
 
     /// Reads only what a start needs from a valid row, whose topics end at `topicsEnd`.
@@ -134,11 +140,19 @@ package struct DeviceProfile: Hashable, Sendable {
     /// Encodes or decodes the row's value. A new trait goes just before `laterFields`, where older releases preserve
     /// it.
     private mutating func code(_ coder: inout Coder) {
+        codeBeforeTopics(&coder)
+        coder.list(&topics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
+        codeAfterTopics(&coder)
+    }
+
+    private mutating func codeBeforeTopics(_ coder: inout Coder) {
         coder.version(Self.layoutVersion)
         Self.code(&traits.osVersion, &coder)
         Self.code(&traits.language, &coder)
         coder.time(&updatedAtMilliseconds)
-        coder.list(&topics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
+    }
+
+    private mutating func codeAfterTopics(_ coder: inout Coder) {
         // Two optional flags and `cardsBit` share one byte, which is left out if it is zero and nothing follows it.
         var switches: UInt8 = Self.bits(of: traits.activitiesEnabled) | Self.bits(of: traits.frequentUpdates) << 2
         if cardsReportedAt != 0 { switches |= Self.cardsBit }
@@ -199,15 +213,4 @@ package struct DeviceProfile: Hashable, Sendable {
         guard (1...3).contains(digits.count) else { return nil }
         return UInt8(exactly: digits.reduce(0) { (sum: Int, digit) in sum * 10 + Int(digit & 0xf) })
     }
-}
-
-/// The facts about a device that decide how a start is sent to it.
-package struct StartCandidate {
-    package var token: DeviceToken?
-    package var osMajor: UInt8?
-    package var language: [UInt8] = []
-    package var activitiesEnabled: Bool?
-    var frequentUpdates: Bool?
-    /// Whether the profile may have a list of cards, mutes, ended topics or former names.
-    package var hasCardFields: Bool = false
 }

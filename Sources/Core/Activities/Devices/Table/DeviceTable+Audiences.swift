@@ -32,6 +32,14 @@ extension DeviceTable {
         return found.compactMap(name(at:))
     }
 
+    /// The named device, or all devices of the user if `pattern` names none.
+    package func devices(matching pattern: DeviceName) -> [DeviceName] {
+        guard !pattern.isNamed else { return [pattern] }
+        return slots(ofUser: pattern.user, app: pattern.app).compactMap(name(at:)).sorted {
+            $0.device.lexicographicallyPrecedes($1.device)
+        }
+    }
+
     package var hasAndroid: Bool { android.count > 0 }
 
     /// The share of Android devices, from 0 to 1.

@@ -262,8 +262,20 @@ package final class DeviceTable {
         guard let device = slot(of: name) else { return nil }
         let (row, end) = (entries[device].profile, Int(entries[device].topicsEnd))
         var candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row, topicsEnd: end)
-        candidate.token = startToken(ofDevice: device, attributesType)
+        (candidate.slot, candidate.token) = (device, startToken(ofDevice: device, attributesType))
+        if candidate.token != nil { candidate.home = homes[device] }
         return candidate
+    }
+
+    /// Reads what a candidate's profile says about its cards; nil if it has no such fields.
+    package func cardFields(of candidate: StartCandidate) -> CardFields? {
+        guard candidate.hasCardFields else { return nil }
+        let (row, end) = (entries[candidate.slot].profile, Int(entries[candidate.slot].topicsEnd))
+        var profile = DeviceProfile()
+        guard profile.read(afterTopics: row, topicsEnd: end) else { return nil }
+        topicsVisited += profile.listedTopicCount + profile.cards.count
+        return CardFields(
+            cards: profile.cards, cardsReportedAt: profile.cardsReportedAt, formerNames: profile.formerNames)
     }
 
     /// Sets a device's profile from `row`, or removes it if `row` is a deletion, and updates the indexes. `new` is the
@@ -378,14 +390,6 @@ package final class DeviceTable {
 
     /// The slots of a user's devices; none if `user` is empty.
     package func slots(ofUser user: [UInt8], app: UInt16) -> [Int] { Array(userSlots(from: firstSlot(app, user[...]))) }
-
-    /// The named device, or all devices of the user if `pattern` names none.
-    package func devices(matching pattern: DeviceName) -> [DeviceName] {
-        guard !pattern.isNamed else { return [pattern] }
-        return slots(ofUser: pattern.user, app: pattern.app).compactMap(name(at:)).sorted {
-            $0.device.lexicographicallyPrecedes($1.device)
-        }
-    }
 
     /// Up to `count` devices, in no order.
     package func someDevices(_ count: Int) -> [DeviceName] {
