@@ -98,6 +98,7 @@ package final class ShardHandoff {
     @discardableResult package func pause(_ shard: UInt16) -> Bool {
         guard context.shards.owns(shard) else { return false }
         context.shards.pause(shard)
+        for keyState in events.keys.states(in: shard) { events.writer.stopDeferring(keyState) }
         events.writer.hurrySettlements()
         let awaitsStarts: Bool = cards.pause(shard)
         return events.handoff.recallRecords(of: shard) || awaitsStarts

@@ -66,6 +66,8 @@ package final class Settler {
     package func review(_ keyState: KeyState) {
         guard keyState.isUsed else { return }
         settleWhatIsOver(keyState)
+        // A later owner could not resend the event, and would wait for a token instead of settling it.
+        if keyState.tokenCount == 0 { writer.stopDeferring(keyState) }
         scheduler.requestTurn(keyState)
     }
 
@@ -122,8 +124,12 @@ package final class Settler {
         // Pass `found`, the outcome before allowing for lost responses, because devices may lack a state that has
         // expired or failed even if the receipt says `unknown`.
         monitor.noteOutcome(keyState, event.sequence, found, isRefusal: event.tally.failed > 0)
-        if outcome == .apnsAccepted { monitor.notePartialMiss(keyState, event) }
-        writer.touchSettlement(keyState)
+        if outcome == .apnsAccepted {
+            monitor.notePartialMiss(keyState, event)
+            writer.noteAccepted(event, of: keyState)
+        } else {
+            writer.touchSettlement(keyState)
+        }
         announce(outcome, of: event, keyState)
         // A superseded event keeps its key late until its replacement is sent, even if the receipt says `unknown`.
         monitor.noteSettled(event, of: keyState, found == .superseded ? found : outcome)

@@ -80,8 +80,7 @@ package final class KeyState {
     package internal(set) var unsentSinceMilliseconds: Int64?
     /// False once the key is forgotten or its shard has moved away.
     package private(set) var isUsed = true
-    var recordIsDirty = false
-    package internal(set) var settlementIsDirty = false
+    var writeState: KeyWriteState = []
     /// The number of the key's newest instance.
     package internal(set) var instance: UInt32 = 1
 
@@ -97,6 +96,9 @@ package final class KeyState {
 
     /// The key's index in `KeyTable.slots`.
     package var slot: Int { Tickets.slot(of: tickets.first) }
+
+    /// Whether outcomes of the key wait for the next batch.
+    package var settlementIsDirty: Bool { writeState.contains(.settlement) }
 
     package var isChannel: Bool { account.scope != .activity }
 

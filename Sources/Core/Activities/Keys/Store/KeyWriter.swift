@@ -6,10 +6,14 @@ import CarillonRows
 /// Writes the rows of keys. Records and outcomes are encoded only at the end of a turn, so a key that changes many
 /// times in it costs one row.
 package final class KeyWriter {
-    /// When unwritten outcomes are flushed even if there are no other rows to write, in milliseconds since boot.
-    package private(set) var settlementDeadline: Int64 = .max
+    /// The most deferred outcomes that one turn writes.
+    private static let deferredPerTurn: Int = 1_024
+
+    /// When `settlements` are flushed even if there are no other rows to write, in milliseconds since boot.
+    private var settlementsDueAt: Int64 = .max
     private var records: [KeyState] = []
     private var settlements: [KeyState] = []
+    private var deferred: DeferredOutcomes = DeferredOutcomes()
     private var isStopping: Bool = false
 
     private let context: OwnerContext
@@ -20,13 +24,16 @@ package final class KeyWriter {
 
     private var now: Moment { context.now }
 
+    /// When a turn must end so that outcomes are written, in milliseconds since boot.
+    package var settlementDeadline: Int64 {
+        min(settlementsDueAt, isStopping && !deferred.isEmpty ? now.bootMilliseconds : deferred.deadline)
+    }
+
     /// Schedules the key's newest record to be written at the end of this turn.
     package func touchRecord(_ keyState: KeyState) {
         keyState.newest?.batch = context.buffer.batchNumber
         context.shards.noteWrite(to: keyState.shard, batch: context.buffer.batchNumber)
-        guard !keyState.recordIsDirty else { return }
-        keyState.recordIsDirty = true
-        records.append(keyState)
+        if keyState.writeState.insert(.record).inserted { records.append(keyState) }
     }
 
     /// Writes the row of the key's protected event, if it needs one (`isStored`). Either way, its offers wait for this
@@ -51,12 +58,28 @@ package final class KeyWriter {
     /// Few receipts wait for them, and flushing them separately would double the disk flushes of a lightly loaded node.
     /// If they are lost, the event is sent once more, without its alert.
     package func touchSettlement(_ keyState: KeyState) {
-        let wait = isStopping || context.shards[keyState.shard].isPaused ? 0 : context.settings.settlementMilliseconds
-        settlementDeadline = min(settlementDeadline, now.bootMilliseconds + wait)
-        guard !keyState.settlementIsDirty else { return }
-        keyState.settlementIsDirty = true
-        settlements.append(keyState)
+        let wait = isLeaving(keyState) ? 0 : context.settings.settlementMilliseconds
+        settlementsDueAt = min(settlementsDueAt, now.bootMilliseconds + wait)
+        keyState.writeState.remove(.deferredOutcome)
+        if keyState.writeState.insert(.settlement).inserted { settlements.append(keyState) }
     }
+
+    /// Schedules the outcome of an event that APNs has accepted, and defers it if a failover would resend the event
+    /// anyway. A shard with one replica has no failovers, and its restart resends only unsettled events.
+    package func noteAccepted(_ event: StoredEvent, of keyState: KeyState) {
+        let canFailOver: Bool = context.shards[keyState.shard].replicaCount > 1
+        guard canFailOver, !isLeaving(keyState), DeferredOutcomes.isHarmlessToLose(event, of: keyState) else {
+            return touchSettlement(keyState)
+        }
+        deferred.add(keyState, now: now.bootMilliseconds)
+    }
+
+    /// Schedules the key's deferred outcome, if it has one, for the next batch.
+    package func stopDeferring(_ keyState: KeyState) {
+        if keyState.writeState.contains(.deferredOutcome) { touchSettlement(keyState) }
+    }
+
+    private func isLeaving(_ keyState: KeyState) -> Bool { isStopping || context.shards[keyState.shard].isPaused }
 
     /// Emits an effect once all changes to the key are committed, including outcomes that were waiting to be written.
     package func afterWrites(of keyState: KeyState, _ effect: OwnerEffect) {
@@ -66,6 +89,7 @@ package final class KeyWriter {
 
     /// Makes effects that wait for the shard's writes also wait for the key's unwritten outcomes.
     package func awaitSettlement(of keyState: KeyState) {
+        stopDeferring(keyState)
         guard keyState.settlementIsDirty else { return }
         context.shards.noteWrite(to: keyState.shard, batch: context.buffer.batchNumber)
         hurrySettlements()
@@ -78,7 +102,7 @@ package final class KeyWriter {
     }
 
     package func hurrySettlements() {
-        if !settlements.isEmpty { settlementDeadline = min(settlementDeadline, now.bootMilliseconds) }
+        if !settlements.isEmpty { settlementsDueAt = min(settlementsDueAt, now.bootMilliseconds) }
     }
 
     /// Drops the changes of keys whose shards have moved away.
@@ -90,22 +114,25 @@ package final class KeyWriter {
     /// Encodes the changed records and outcomes. Call it before the batch is closed.
     package func flush() {
         guard context.buffer.hasWrites || !records.isEmpty || settlementDeadline <= now.bootMilliseconds else { return }
-        settlementDeadline = .max
+        for _ in 0..<Self.deferredPerTurn {
+            guard let keyState = deferred.takeDue(now: now.bootMilliseconds, takesAll: isStopping) else { break }
+            touchSettlement(keyState)
+        }
+        settlementsDueAt = .max
         encodeNames()
     }
 
     private func encodeNames() {
-        // Outcomes go first. A key with `recordIsDirty` needs no settlement row, because its record's row has the
-        // outcomes.
+        // Outcomes go first. A key whose record is written needs no settlement row, because that row has the outcomes.
         for keyState in settlements {
-            keyState.settlementIsDirty = false
-            guard keyState.isUsed, !keyState.recordIsDirty else { continue }
+            keyState.writeState.subtract([.settlement, .deferredOutcome])
+            guard keyState.isUsed, !keyState.writeState.contains(.record) else { continue }
             context.buffer.write(
                 keyState.shard,
                 keyState.row(.settlement, SmallRows.encodeSettlement(keyState.recent, beyond: keyState.newest?.record)))
         }
         for keyState in records {
-            keyState.recordIsDirty = false
+            keyState.writeState.subtract([.record, .deferredOutcome])
             if let row = keyState.moveIntoRow() { context.buffer.write(keyState.shard, row) }
         }
         records.removeAll(keepingCapacity: true)
