@@ -68,8 +68,8 @@ class HTTPLoad:
         """`connections` is kept, plain or tls."""
         if not self._file.stat().st_size:
             return Result(0, 0, 0, 0, [])
-        command = [self._program, connections, str(per_second), str(self._in_flight), self._file, *map(str, ports)]
-        return Result(**json.loads(subprocess.check_output(command)))
+        command = (self._program, connections, per_second, self._in_flight, self._file, *ports)
+        return Result(**json.loads(subprocess.check_output([str(word) for word in command])))
 
     def send_all(self, connections: str, per_second: float, ports: Iterable[int]) -> Result:
         """Fails unless every request is served."""
