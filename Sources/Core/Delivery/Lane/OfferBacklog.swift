@@ -2,16 +2,17 @@
 /// it has a separate queue, and the offers of other keys overtake it.
 package struct OfferBacklog: Sendable {
     private static let smallAudienceMax: Int = 4_096
-    /// The backlog `isFull` once one key has queued more large audiences than this, so that further events conflate in
-    /// the core. The limit is per key, because one event of a split activity comes from several partitions at once.
+    /// The backlog `isFull` once one key has queued more events than this for large audiences, so that further events
+    /// conflate in the core. That holds up all keys, so an event counts once however many pieces it comes in: from
+    /// several partitions, for groups of tokens, or for subscribers that catch up.
     private static let largeCountMax: Int = 2
 
     private var fast: OfferQueue = OfferQueue()
     private var slow: OfferQueue = OfferQueue()
-    /// The keys with offers in `slow`, each with the number of its large offers since `slow` was last empty. To keep
-    /// their order, later offers of these keys go to `slow` too, as do offers to the tokens in `recalled`.
-    private var slowTickets: [UInt64: Int] = [:]
-    /// The highest value in `slowTickets`: the most large audiences that one key has queued since `slow` was empty.
+    /// The keys with offers in `slow`, each with its events (`Offer.event`) for large audiences since `slow` was last
+    /// empty. To keep their order, later offers of these keys go to `slow` too, as do those to tokens in `recalled`.
+    private var slowTickets: [UInt64: Set<UInt64>] = [:]
+    /// The most events for large audiences that one key has queued since `slow` was empty.
     private var largeCount: Int = 0
     private var recalled: Set<Destination> = []
 
@@ -28,8 +29,9 @@ package struct OfferBacklog: Sendable {
             isLarge
                 || !slow.isEmpty && (slowTickets[item.ticket] != nil || !recalled.isDisjoint(with: destinations))
         else { return fast.add(item, destinations) }
-        let count: Int = slowTickets[item.ticket, default: 0] + (isLarge ? 1 : 0)
-        (slowTickets[item.ticket], largeCount) = (count, max(largeCount, count))
+        var events: Set<UInt64> = slowTickets[item.ticket] ?? []
+        if isLarge { events.insert(item.offer.event) }
+        (slowTickets[item.ticket], largeCount) = (events, max(largeCount, events.count))
         if item.isRecall { recalled.formUnion(destinations) }
         slow.add(item, destinations)
     }
