@@ -12,6 +12,8 @@ public struct PoolSettings: Hashable, Sendable {
     var connectionsKept: Int { max(2, connectionsMin) }
     /// Most requests at once on one connection, whatever the peer allows.
     public var streamsMax: Int
+    /// The floor of the `BulkWindow`: large audiences may always have this many requests in flight.
+    package var bulkWindowMin: Int = 1_024
     /// Requests after which a connection is replaced, before stream identifiers run out at 2^31-1 (RFC 9113 5.1.1).
     public var requestsPerConnectionMax: Int
     /// Most time for TCP, TLS and the first SETTINGS.

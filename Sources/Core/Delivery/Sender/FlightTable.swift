@@ -20,6 +20,8 @@ struct FlightTable {
         /// The size of the request's payload.
         var bytes = 0
         var subject: PushSubject?
+        /// Whether the request counts against its route's `BulkWindow`.
+        var isBulk: Bool = false
         /// The request timed out and was cancelled, but the connection has not reported the stream's end yet.
         var isCancelled = false
     }

@@ -15,6 +15,8 @@ public final class Route {
     /// The connections. The shell reports their events to the pool directly, except that finished requests and closed
     /// connections go through `Sender`.
     public let pool: ConnectionPool
+    /// Limits the requests for large audiences while they delay small pushes.
+    var window: BulkWindow
     /// When APNs last accepted a request, in milliseconds since boot.
     var acceptedAt = Int64.min
     /// Selects which of `outlets` is served first. It advances with every dispatch, so that they take turns.
@@ -30,7 +32,24 @@ public final class Route {
     /// not blamed on APNs.
     public var isDoubtful: Bool { trust == .doubtful || trust == .stuck }
 
-    init(_ outlets: [Outlet], isBroadcastHost: Bool, settings: PoolSettings, seed: UInt64, now: Moment) {
+    /// The state of `window`. Routes share their `ResponseDelay`, so only those for proven tokens report it.
+    package var yielding: Yielding {
+        var yielding: Yielding = Yielding()
+        yielding.window = window.size ?? 0
+        guard trust == .proven else { return yielding }
+        yielding.usualMilliseconds = Int(window.delay.usualMilliseconds)
+        yielding.latePushes = window.delay.lateCount
+        return yielding
+    }
+
+    /// How many more requests for large audiences may start now.
+    var bulkRoom: Int { min(pool.bulkRoom, window.room) }
+
+    init(
+        _ outlets: [Outlet], isBroadcastHost: Bool, settings: PoolSettings, delay: ResponseDelay, seed: UInt64,
+        now: Moment
+    ) {
+        window = BulkWindow(floor: settings.bulkWindowMin, delay: delay)
         self.outlets = outlets
         self.isBroadcastHost = isBroadcastHost
         app = outlets[0].app
@@ -44,6 +63,12 @@ public final class Route {
     func need(waiting: Int, now: Moment) {
         knowsOfNeed = waiting > 0
         pool.need(waiting: waiting, now: now)
+    }
+
+    func noteResponse(to flight: FlightTable.Flight, now: Int64) {
+        if flight.isBulk { window.noteEnd(now: now) }
+        window.delay.noteResponse(departedAt: flight.departedAt, isSmall: !flight.isBulk, now: now)
+        if flight.isBulk { window.noteResponse(departedAt: flight.departedAt, now: now) }
     }
 
     /// Whether to pass a pool's report on to the operator. False for changes of a connection's stream limit, and for

@@ -66,10 +66,15 @@ public final class Sender {
     public func addApp(_ app: UInt16, pool: PoolSettings, broadcastsApart: Bool, now: Moment) -> Range<Int> {
         lanes.addApp(app)
         let first = routes.count
+        // Starts for new tokens and updates for proven ones have separate routes, but delay each other.
+        let tokenDelay: ResponseDelay = ResponseDelay()
         func add(_ trust: Outlet.Trust, broadcast kinds: [Bool]) {
             let outlets = kinds.map { Outlet(app: app, broadcast: $0, trust: trust) }
+            let isBroadcastHost: Bool = kinds == [true]
             routes.append(
-                Route(outlets, isBroadcastHost: kinds == [true], settings: pool, seed: random.next(), now: now))
+                Route(
+                    outlets, isBroadcastHost: isBroadcastHost, settings: pool,
+                    delay: isBroadcastHost ? ResponseDelay() : tokenDelay, seed: random.next(), now: now))
         }
         let hosts = broadcastsApart ? [[false], [true]] : [[false, true]]
         for kinds in hosts { add(.proven, broadcast: kinds) }
@@ -86,7 +91,8 @@ public final class Sender {
     ) -> Route {
         lanes.addOtherEnvironment(environment, app: app)
         let outlet = Outlet(app: app, broadcast: false, trust: .otherEnvironment)
-        let route = Route([outlet], isBroadcastHost: false, settings: pool, seed: random.next(), now: now)
+        let route = Route(
+            [outlet], isBroadcastHost: false, settings: pool, delay: ResponseDelay(), seed: random.next(), now: now)
         routes.append(route)
         return route
     }
@@ -152,10 +158,10 @@ public final class Sender {
             && (!route.knowsOfNeed || route.outlets.contains { room(for: $0, of: route) > 0 })
     }
 
-    /// How many ready lanes of the `Outlet` (group of lanes) can send now, given the free streams of the route's pool.
+    /// How many ready lanes of the `Outlet` (group of lanes) can send now, given the route's streams and window.
     private func room(for outlet: Outlet, of route: Route) -> Int {
         let ready: Int = lanes.readyCount(outlet)
-        return ready == 0 ? 0 : min(ready, route.pool.room, route.pool.bulkRoom + lanes.smallReadyCount(outlet))
+        return ready == 0 ? 0 : min(ready, route.pool.room, route.bulkRoom + lanes.smallReadyCount(outlet))
     }
 
     /// Whether APNs is reachable, judged by the pools for channels and proven tokens. The others connect only on
@@ -216,6 +222,7 @@ public final class Sender {
         if lanes.pacer != nil, let budget { lanes.pacer?.nodes = budget.withBudget { $0.members } }
         for (index, route) in routes.enumerated() {
             route.budgetRetryAt = nil
+            route.window.expire(now: now.bootMilliseconds)
             defer { if route.trust == .otherEnvironment { watchBacklog(of: route, now) } }
             guard waiting(for: route) > 0, let departure = prepare(index) else {
                 route.need(waiting: 0, now: now)
@@ -297,11 +304,13 @@ public final class Sender {
         }
         guard let link else { return lanes.failed(send, .unprocessed, now: now) }
         routes[link.route].pool.requestStarted(link.connection, now: now)
+        if item.isBulk { routes[link.route].window.noteRequest(now: now.bootMilliseconds) }
         let id = flights.insert(
             FlightTable.Flight(
                 send: send, operation: Operation(destination.kind), link: link, departure: departure,
                 departedAt: now.bootMilliseconds, bytes: body.count,
-                subject: PushSubject(ticket: item.ticket, sequence: item.sequence, to: destination)))
+                subject: PushSubject(ticket: item.ticket, sequence: item.sequence, to: destination),
+                isBulk: item.isBulk))
         effects.append(.request(PushRequest(id: id, link: link, destination: destination, item: item, body: body)))
     }
 
@@ -327,6 +336,7 @@ public final class Sender {
                 Dialect.slowDown(&$0[route.app, boot], after: response, to: subject.destination, boot)
             }
         }
+        route.noteResponse(to: flight, now: now.bootMilliseconds)
         route.pool.requestFinished(flight.link.connection, .answered(verdict), now: now)
         lanes.answered(flight.send, verdict, now: now)
         return (verdict, flight.departure)
@@ -341,6 +351,7 @@ public final class Sender {
         guard let flight = flights.remove(id) else { return false }
         let route = routes[flight.link.route]
         let end: RequestEnd = flight.isCancelled ? .timedOut : isCutOff ? .cutOff : .reset
+        if flight.isBulk { route.window.noteEnd(now: now.bootMilliseconds) }
         route.pool.requestFinished(flight.link.connection, end, now: now)
         if mayHaveArrived { route.watch?.noteFailure("APNs does not respond", now: now.bootMilliseconds) }
         let failure: SendFailure =

@@ -58,6 +58,7 @@ struct LoopMetrics: Sendable {
         var pushes = RefusalRecord()
         var connectFault: Fault?
         var otherEnvironment: EnvironmentWatch?
+        var yielding: Yielding = Yielding()
     }
 
     var apps: [App] = []

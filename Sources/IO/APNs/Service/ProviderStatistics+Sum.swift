@@ -10,6 +10,7 @@ extension ProviderStatistics.App {
         for part in parts {
             metrics.merge(part.metrics)
             app.connections += part.connections
+            app.yielding.add(part.yielding)
             app.connects += part.pool.connects
             app.failedConnects += part.pool.failedConnects
             app.goAways += part.pool.goAways

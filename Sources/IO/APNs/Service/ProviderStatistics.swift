@@ -53,6 +53,8 @@ public struct ProviderStatistics: Sendable {
     public struct App: Sendable {
         /// The app's rate limits on this node, and how much of them it uses.
         package var budget: BudgetUsage = BudgetUsage()
+        /// How large audiences yield to small pushes.
+        package var yielding: Yielding = Yielding()
         /// Open connections.
         public var connections: [Connection] = []
         /// Attempts to open a connection since the node started.

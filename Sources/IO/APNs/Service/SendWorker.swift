@@ -316,7 +316,7 @@ final class SendWorker {
                 }, problem: sender.problem(of: origin.route), lastReplaced: origin.lastReplaced,
                 broadcasts: record(of: origin, broadcast: true), pushes: record(of: origin, broadcast: false),
                 connectFault: origin.route.trust == .proven || origin.route.watch != nil ? origin.connectFault : nil,
-                otherEnvironment: origin.route.watch)
+                otherEnvironment: origin.route.watch, yielding: origin.route.yielding)
         }
         loop.metrics.withLock { $0 = metrics }
     }

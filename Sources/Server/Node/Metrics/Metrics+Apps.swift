@@ -1,4 +1,5 @@
 internal import CarillonAPNs
+internal import CarillonDelivery
 internal import CarillonGateway
 internal import CarillonTelemetry
 
@@ -23,6 +24,16 @@ extension Metrics {
             .gauge(
                 "streams_limit", "Maximum concurrent HTTP/2 streams to APNs.", metric: "carillon_apns_streams_limit"
             ) { $0.apns.connections.map(\.streamsAllowed).reduce(0, +) },
+            .gauge(
+                "bulk_window", "Limit on requests in flight for large audiences while they yield; 0 if there is none.",
+                metric: "carillon_apns_bulk_window"
+            ) { $0.apns.yielding.window },
+            .counter("small_pushes_late", "Small pushes whose response was delayed during a large audience.") {
+                $0.apns.yielding.latePushes
+            },
+            .gauge("latency_unloaded_ms", "Mean APNs request latency without a large audience.") {
+                $0.apns.yielding.usualMilliseconds
+            },
             .counter("requests", "Requests submitted to APNs connections.") { $0.apns.requests },
             .counter(
                 "accepted", "Requests that APNs accepted.",

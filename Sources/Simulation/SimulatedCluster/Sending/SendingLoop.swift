@@ -32,6 +32,8 @@ final class SendingLoop {
     /// Counts lost answers by version for the mutant `lostAnswersGivenUp`; otherwise nil.
     private var losses: [Version: Int]?
     private var effects: [SendingEffect] = []
+    /// Whether two destinations count as a large audience, so that the `BulkWindow` applies to a simulated one.
+    private let shrinksAudiences: Bool
 
     init(seed: UInt64, now: Moment, mutant: Mutant?, budgets: AdmissionSettings = AdmissionSettings()) {
         var lanes = LaneSettings(lanesMax: 4_096)
@@ -39,6 +41,8 @@ final class SendingLoop {
         lanes.provesTokens = true
         var pool = PoolSettings()
         pool.connectionsMax = 2
+        shrinksAudiences = mutant == nil && seed.isMultiple(of: 4)
+        if shrinksAudiences { pool.bulkWindowMin = 1 }
         if mutant == .sickConnectionKept {
             (pool.failuresMax, pool.failingMilliseconds, pool.lateAfterMilliseconds) = (1 << 40, 1 << 40, 1 << 40)
         }
@@ -69,7 +73,8 @@ final class SendingLoop {
     func take(_ mail: SendingMail, now: Moment) {
         let now = lease.corrected(now)
         switch mail {
-        case .offer(let item, let places):
+        case .offer(var item, let places):
+            if shrinksAudiences, places.count > 1 { item.isBulk = true }
             for place in places {
                 if place.provider == .fcm, fcm == nil { fcm = FCMLoop(seed: seed, now: now) }
                 (place.provider == .fcm ? fcm?.sender : sender)?.lanes.offer(item, to: place, now: now)

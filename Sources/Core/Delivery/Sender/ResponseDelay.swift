@@ -1,0 +1,47 @@
+/// Measures whether large audiences delay the responses to small pushes at one host. Times are in milliseconds since
+/// boot.
+///
+/// It learns the host's usual latency only from requests that had no large audience beside them. A host that is slow
+/// for everyone therefore causes no delay here.
+final class ResponseDelay {
+    /// How much longer than usual a response may take, in milliseconds.
+    static let targetMilliseconds: Double = 40
+    /// The number of responses over which the usual latency is averaged.
+    private static let samplesMax: Double = 256
+    /// Large audiences stop yielding after this long without a small push.
+    private static let smallMemoryMilliseconds: Int64 = 10_000
+    /// They also start afresh after this long without load, which outlasts the pauses between a match's updates.
+    private static let loadMemoryMilliseconds: Int64 = 60_000
+
+    /// The mean latency without load, in milliseconds; 0 before the first response.
+    private(set) var usualMilliseconds: Double = 0
+    /// How many small pushes have missed the target under load.
+    private(set) var lateCount: Int = 0
+    private var samples: Double = 0
+    private var loadedAt: Int64 = .min
+    private var smallAt: Int64 = .min
+    private var hasBeenLate: Bool = false
+
+    /// Whether large audiences must keep to their `BulkWindow`.
+    func asksToYield(now: Int64) -> Bool {
+        hasBeenLate && now < smallAt + Self.smallMemoryMilliseconds && now < loadedAt + Self.loadMemoryMilliseconds
+    }
+
+    /// Notes that enough requests are in flight to queue behind each other.
+    func noteLoad(now: Int64) {
+        hasBeenLate = asksToYield(now: now)
+        loadedAt = now
+    }
+
+    func noteResponse(departedAt: Int64, isSmall: Bool, now: Int64) {
+        if isSmall { (hasBeenLate, smallAt) = (asksToYield(now: now), now) }
+        let excess: Double = Double(now - departedAt) - usualMilliseconds
+        if departedAt > loadedAt {
+            samples = min(samples + 1, Self.samplesMax)
+            usualMilliseconds += excess / samples
+        } else if isSmall, samples > 0, excess > Self.targetMilliseconds {
+            hasBeenLate = true
+            lateCount += 1
+        }
+    }
+}
