@@ -11,7 +11,7 @@ import Testing
         window.fit(audience: 1_000_000, parts: parts, partitionsHere: here)
         for _ in 0..<Self.limit {
             window.take()
-            window.giveBack(after: 10)
+            window.giveBack(after: 10, percent: 100)
         }
         return window
     }

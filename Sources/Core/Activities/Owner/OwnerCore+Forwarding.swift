@@ -49,6 +49,8 @@ extension OwnerCore {
         set { context.shardsByOwner = newValue }
     }
     package var appIndex: [String: UInt16] { _read { yield context.appIndex } }
+    package var startWindowPercent: Int { context.commitDelay.windowPercent(now: context.now.bootMilliseconds) }
+    package var commitWaitMilliseconds: Int64 { context.commitDelay.lastMilliseconds }
 
     // MARK: OwnerOutbox
 

@@ -143,6 +143,7 @@ package final class OwnerCore {
         case .transfer(let request): transfers.serve(request)
         case .committed(let shard, let batch):
             context.buffer.committed(shard, upTo: batch)
+            context.commitDelay.noteCommit(of: shard, upTo: batch, now: now.bootMilliseconds)
             transfers.respond()
         case .storeFailed(let batch): context.buffer.storeFailed(batch)
         case .storeRecovered: context.buffer.storeRecovered()

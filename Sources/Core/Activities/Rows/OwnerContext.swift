@@ -24,6 +24,8 @@ package final class OwnerContext {
     /// Whether earlier offers still wait for room in the lanes' mailboxes. No key is released meanwhile, so further
     /// events conflate in the owner.
     package var lanesAreFull = false
+    /// How long small pushes wait for their commit. Large starts and bursts of timers yield by it.
+    package var commitDelay: CommitDelay = CommitDelay()
     /// For each app, when this node last learned that its Firebase project has changed, from a reload or from FCM.
     package var projectChangedAt: [UInt16: Moment] = [:]
     /// The highest feature level that every node of the cluster supports. Rows and messages of a higher level are not
@@ -75,6 +77,13 @@ package final class OwnerContext {
     }
 
     package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.bootMilliseconds) }
+
+    /// Times a small push that leaves once the shard's rows up to `batch` are committed, unless they already are.
+    package func timeSmallPush(in shard: UInt16, after batch: UInt64) {
+        let awaited: UInt64 = min(batch, shards[shard].written)
+        guard !buffer.isCommitted(awaited, in: shard) else { return }
+        commitDelay.noteWait(for: awaited, of: shard, now: now.bootMilliseconds)
+    }
 
     /// The key's shard, if this node can write to it now. If the disk is failing or the shard is not served here,
     /// refuses the request `origin` and returns nil.

@@ -82,6 +82,13 @@ extension Metrics {
                 $0.heldBack
             },
             .counter("restamped", "Stored updates given a new timestamp.") { $0.owner.timestampRenewed },
+            .gauge("small_push_wait_ms", "How long a recent small push waited for its commit.") {
+                $0.held.commitWaitMilliseconds
+            },
+            .gauge(
+                "start_window_percent", "Share of their window that large starts may use while they yield.",
+                metric: "carillon_start_window_percent"
+            ) { $0.held.startWindowPercent },
             .gauge("ack_p50_us", "Acknowledgment latency, p50.") { $0.ackNanoseconds.percentile(0.5) / 1000 },
             .gauge("ack_p99_us", "Acknowledgment latency, p99.") { $0.ackNanoseconds.percentile(0.99) / 1000 },
             .histogram(

@@ -15,9 +15,10 @@ internal import Messaging
 /// A snapshot of the counters of a node's parts. The rows of `Metrics` read from it, because the core may be used only
 /// on its thread, and the other parts would take a lock for every metric.
 struct Readings {
-    /// The sizes of the tables in `OwnerCore`.
+    /// The sizes of the tables and windows in `OwnerCore`.
     struct Held {
-        let keys, tokens, deviceTokens, quarantined, deadKept, startsPending, waiting: Int
+        let keys, tokens, deviceTokens, quarantined, deadKept, startsPending, waiting, startWindowPercent: Int
+        let commitWaitMilliseconds: Int64
 
         init(_ owner: borrowing OwnerCore) {
             keys = owner.status.keyCount
@@ -27,6 +28,8 @@ struct Readings {
             deadKept = owner.status.deadKeptCount
             startsPending = owner.status.startsPendingCount
             waiting = owner.status.waitingCount
+            startWindowPercent = owner.startWindowPercent
+            commitWaitMilliseconds = owner.commitWaitMilliseconds
         }
     }
 

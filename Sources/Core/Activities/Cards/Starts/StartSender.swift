@@ -195,7 +195,9 @@ final class StartSender {
         if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
         let provider: PushProvider = report.destination.provider
         plan.attemptCounts[provider] -= 1
-        attempt.request.windows[provider].giveBack(after: now.bootMilliseconds - attempt.offeredAt)
+        attempt.request.windows[provider].giveBack(
+            after: now.bootMilliseconds - attempt.offeredAt,
+            percent: context.commitDelay.windowPercent(now: now.bootMilliseconds))
         if report.offer.counts { tally(report, attempt) }
         guard plan.isCurrent else { return attempt.request }
         record(report, attempt)

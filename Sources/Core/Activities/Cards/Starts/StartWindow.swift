@@ -3,6 +3,7 @@ import CarillonDevices
 /// Limits how many pushes of one published start are in flight. Each is stored as `sending` first, so a crash turns
 /// exactly these into `unknown`. The window grows while responses stay fast. Its limit is 1.9% of the audience, kept
 /// between 2,048 and 16,384. The parts of a split activity that run on one node stay within that limit together.
+/// It shrinks while small pushes wait behind the rows of these starts (`CommitDelay`).
 struct StartWindow {
     private static let sizeMin: Int = 16
     private static let chunkMax: Int = 1_024
@@ -31,9 +32,11 @@ struct StartWindow {
 
     mutating func take() { used += 1 }
 
-    mutating func giveBack(after milliseconds: Int64) {
+    /// Frees the place of a start that has ended. The window may use `percent` of its maximum.
+    mutating func giveBack(after milliseconds: Int64, percent: Int) {
         used -= 1
         fastest = min(fastest, milliseconds)
-        size = max(Self.sizeMin, min(sizeMax, size + (milliseconds - fastest < Self.queuedMilliseconds ? 1 : -1)))
+        let step: Int = milliseconds - fastest < Self.queuedMilliseconds ? 1 : -1
+        size = max(Self.sizeMin, min(sizeMax * percent / 100, size + step))
     }
 }

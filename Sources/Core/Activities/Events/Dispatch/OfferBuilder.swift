@@ -112,6 +112,7 @@ final class OfferBuilder {
             batch = context.buffer.batchNumber
         }
         batch = keyState.queueOffer(after: batch)
+        if subscribers.count <= Self.smallAudienceMax { context.timeSmallPush(in: keyState.shard, after: batch) }
         var item = PushItem(
             event, of: keyState, payload: Array(event.record.payload), layout: event.record.layout,
             timestamp: event.record.timestampSeconds,

@@ -26,6 +26,9 @@ package final class Publisher {
     /// reopened the activity.
     private static let reopeningMilliseconds: Int64 = 600_000
 
+    /// Whether the last call of `publishDue` found so many timers due that more are likely to follow.
+    private var isInTimerBurst: Bool = false
+
     private let context: OwnerContext
     private let events: EventLayer
     private let cards: CardLayer
@@ -161,7 +164,11 @@ package final class Publisher {
 
     /// Publishes the timeline entries and automatic ends that are due. A key that takes no event now is retried.
     package func publishDue() {
-        for keyState in events.timers.takeDue(now: now, atMost: Self.timersPerTurn) {
+        // Timers get no backpressure from acks, so a burst of them would queue ahead of every request's commit.
+        guard !isInTimerBurst || !context.commitDelay.isOverdue(now: now.bootMilliseconds) else { return }
+        let due: [KeyState] = events.timers.takeDue(now: now, atMost: Self.timersPerTurn)
+        isInTimerBurst = due.count > Self.timersPerTurn / 2
+        for keyState in due {
             let pause: Int64 = keyState.hasPendingEntry ? publishEntry(of: keyState) : endIdle(keyState)
             events.timers.watch(keyState, notBefore: now.wallMilliseconds + pause)
         }

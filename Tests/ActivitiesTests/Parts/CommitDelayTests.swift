@@ -1,0 +1,83 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonRows
+import LiveActivity
+import Testing
+import Wire
+
+@testable import CarillonActivityTypes
+@testable import CarillonOwner
+
+/// How large starts and bursts of timers yield to small pushes that wait for their commit.
+@Suite struct CommitDelayTests {
+    @Test(
+        arguments: [
+            ([5, 55, 55], 100), ([400, 420, 440], 100), ([5, 56, 56], 80), ([5, 56, 5, 5], 94),
+            ([5, 200, 200, 200, 200, 200, 200, 200], 50),
+        ] as [([Int64], Int)])
+    func theWindowFollowsTheWaitAboveTheFastest(waits: [Int64], percent: Int) {
+        var (delay, now): (CommitDelay, Int64) = (CommitDelay(), 0)
+        for wait in waits {
+            delay.noteWait(for: 7, of: 1, now: now)
+            delay.noteCommit(of: 2, upTo: 7, now: now)
+            delay.noteCommit(of: 1, upTo: 6, now: now)
+            now += wait
+            delay.noteCommit(of: 1, upTo: 7, now: now)
+        }
+        #expect(delay.windowPercent(now: now) == percent)
+        #expect(delay.windowPercent(now: now + 10_000) == 100)
+    }
+
+    @Test func aStuckShardHoldsUpTimersOnlyBriefly() {
+        var delay = CommitDelay()
+        delay.noteWait(for: 1, of: 1, now: 0)
+        delay.noteCommit(of: 1, upTo: 1, now: 5)
+        delay.noteWait(for: 2, of: 1, now: 1_000)
+        #expect([1_055, 1_056, 3_000].map { delay.isOverdue(now: $0) } == [false, true, false])
+    }
+
+    @Test func aLargeStartHalvesItsWindowWhileSmallPushesWait() {
+        var stadium = Stadium()
+        stadium.add((0..<4_500).map { Stadium.fan("\($0)") })
+        for number in 0..<6 {
+            let key = CoreDriver.activity("order-\(number)")
+            stadium.send(.register(RegisterInput(origin: 1, key: key, destination: CoreDriver.token("0\(number)"))))
+            var update = Stadium.event("u\(number)")
+            update.key = key
+            stadium.driver.send(.publish(update))
+            stadium.driver.now = stadium.driver.now.advanced(byMilliseconds: number == 0 ? 5 : 100)
+            stadium.driver.commit()
+        }
+        #expect(stadium.driver.core.startWindowPercent == 50)
+        stadium.publish(Stadium.start())
+        var peak = 0
+        for _ in 0..<12 {
+            for _ in 0..<5 { stadium.wait(10) }
+            peak = max(peak, stadium.inLanes.count)
+            stadium.respond()
+        }
+        #expect((769...1_024).contains(peak) && stadium.starts.count == 4_500)
+    }
+
+    @Test func aBurstOfTimersWaitsForItsCommits() {
+        var stadium = Stadium()
+        for number in 0..<600 {
+            let key = CoreDriver.activity("parking-\(number)")
+            var paid = Stadium.event("paid").carrying(.at(600, "expiring"))
+            paid.key = key
+            stadium.send(.register(RegisterInput(origin: 1, key: key, destination: CoreDriver.token("0\(number)"))))
+            stadium.publish(paid)
+        }
+        stadium.respond()
+        stadium.driver.now = stadium.driver.now.advanced(byMilliseconds: 600_000)
+        stadium.driver.send(.tick)
+        let offered = stadium.driver.core.counters.offered
+        stadium.driver.now = stadium.driver.now.advanced(byMilliseconds: 100)
+        stadium.driver.send(.tick)
+        #expect(offered == 600 + 512 && stadium.driver.core.counters.offered == offered)
+        stadium.driver.commit()
+        stadium.wait(1)
+        #expect(stadium.driver.core.counters.offered == 1_200)
+    }
+}
