@@ -1,13 +1,18 @@
 import CLinux
+import CarillonHTTP2
 import Testing
 
 @testable import CarillonWeb
 
 @Suite struct HTTPConnectionTests {
-    @Test func theKernelGivesUpOnAClientThatAcknowledgesNothing() {
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+    @Test func theKernelGivesUpOnAClientThatAcknowledgesNothing() throws {
+        let listener = HTTPListener(try Listener(host: "127.0.0.1", port: 0), HTTPServer.Limits())
+        let client = try RawHTTP(port: listener.socket.port)
+        client.request("GET", "/")
+        var waiting = pollfd(fd: listener.socket.descriptor, events: Int16(POLLIN), revents: 0)
+        try #require(poll(&waiting, 1, 20_000) == 1)
+        let descriptor: Int32 = try #require(try listener.socket.accept())
         defer { close(descriptor) }
-        _ = HTTPConnection(descriptor)
         var limit: UInt32 = 0
         var size = socklen_t(MemoryLayout<UInt32>.size)
         getsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, &size)

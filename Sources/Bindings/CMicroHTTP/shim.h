@@ -152,7 +152,10 @@ static inline struct MHD_Daemon *crl_http_start(const struct crl_http_settings *
     };
     // When the server does not start, the library may have closed it or not: then it is left alone.
     int listener = fcntl(settings->listener, F_DUPFD_CLOEXEC, 0);
-    unsigned int flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (settings->certificate ? MHD_USE_TLS : 0);
+    // "Turbo" reads a new connection before it is added to epoll, and closes it without `shutdown`. That saves three
+    // system calls, but with TLS it would also omit the closing alert.
+    unsigned int flags =
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (settings->certificate ? MHD_USE_TLS : MHD_USE_TURBO);
     return MHD_start_daemon(
         flags, 0, NULL, NULL, crl_http_handle, callbacks, MHD_OPTION_LISTEN_SOCKET, listener,
         MHD_OPTION_CONNECTION_LIMIT, settings->connections_max, MHD_OPTION_CONNECTION_TIMEOUT, settings->timeout_s,

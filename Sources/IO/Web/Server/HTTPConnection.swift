@@ -23,10 +23,6 @@ final class HTTPConnection {
     init(_ descriptor: Int32) {
         self.descriptor = descriptor
         deadline = Clock.bootMilliseconds() + HTTPServer.firstHeaderMilliseconds
-        // Limit how long sent data may go unacknowledged. Otherwise a stream whose client has vanished would count
-        // against the limits for the quarter of an hour that the kernel retransmits.
-        var limit = UInt32(clamping: HTTPServer.transferMilliseconds)
-        setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, socklen_t(MemoryLayout<UInt32>.size))
     }
 
     private var guest: ConnectionRoom.Guest {

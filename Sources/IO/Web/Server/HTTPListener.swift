@@ -1,3 +1,4 @@
+internal import CLinux
 import CarillonHTTP2
 import Loops
 
@@ -17,5 +18,16 @@ final class HTTPListener: @unchecked Sendable {  // `socket` never changes, and 
         (self.socket, self.limits, self.counts) = (socket, limits, counts)
         connections = OpenConnections(limits, counts: counts)
         forwarded = limits.proxies.map { Lock(ForwardedClients($0, limit: limits.connectionsPerAddress)) }
+        // A connection is accepted only once its first bytes have arrived, so that the server can peek at them before
+        // libmicrohttpd reads them. A silent connection is accepted after a second.
+        setOption(TCP_DEFER_ACCEPT, to: 1)
+        // Connections inherit this limit on how long sent data may go unacknowledged. Otherwise a stream whose client
+        // has vanished would count against the limits for the quarter of an hour that the kernel retransmits.
+        setOption(TCP_USER_TIMEOUT, to: Int32(clamping: HTTPServer.transferMilliseconds))
+    }
+
+    private func setOption(_ option: Int32, to value: Int32) {
+        var value: Int32 = value
+        setsockopt(socket.descriptor, Int32(IPPROTO_TCP), option, &value, socklen_t(MemoryLayout<Int32>.size))
     }
 }

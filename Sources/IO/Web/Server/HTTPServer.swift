@@ -127,11 +127,6 @@ public final class HTTPServer {
         _ listener: Listener, _ limits: Limits, _ identity: Identity?,
         _ callbacks: UnsafeMutablePointer<crl_http_callbacks>
     ) throws(Fault) -> OpaquePointer {
-        // With `TCP_DEFER_ACCEPT`, a connection is accepted only once its first bytes have arrived, so `connected` can
-        // peek at them before libmicrohttpd reads them. A silent connection is accepted after a second.
-        var seconds: Int32 = 1
-        let size = socklen_t(MemoryLayout<Int32>.size)
-        setsockopt(listener.descriptor, Int32(IPPROTO_TCP), TCP_DEFER_ACCEPT, &seconds, size)
         var settings = crl_http_settings()
         settings.listener = listener.descriptor
         settings.connections_max = UInt32(clamping: limits.connections + leavingMax)
