@@ -22,13 +22,14 @@ struct PhoneListenerTests {
         private let release: Wakeup = Wakeup()
         private let mailbox: Mailbox<ListenerRequest> = Mailbox(capacity: 1000)
 
-        init(connections: Int = 1000, requestsPerMinute: Int = 120) throws {
+        init(connections: Int = 1000, requestsPerMinute: Int = 120, delayMillisecondsMax: Int64 = 60_000) throws {
             let place = WebSettings.Place(host: "127.0.0.1", port: 0)
             var settings = WebSettings()
             (settings.api, settings.limits.connections) = (place, connections)
             settings.phones = WebSettings.Phones(place, requestsPerMinute: requestsPerMinute, tokensPerDay: 200)
             settings.phones?.threads = 2
             settings.phones?.gatherMilliseconds = 10
+            settings.phones?.delayMillisecondsMax = delayMillisecondsMax
             let node = ListenerNode(
                 asked: mailbox, limitReached: { _, _, _ in nil }, batchRefused: { _ in }, workRefused: { _ in },
                 linter: { _, _ in .failure(Fault(.notAllowed)) }, metrics: { _ in "" },
@@ -120,6 +121,30 @@ struct PhoneListenerTests {
         #expect(try second.response().status == 200)
         #expect(first.isEnded)
         #expect(world.service.phoneCounts?.refused == 1)
+    }
+
+    @Test func behindAStandingQueueChecksAreRefusedAtOnceAndTokensPass() throws {
+        let world = try World(delayMillisecondsMax: 0)
+        defer { world.end() }
+        let waiting: [RawHTTP] = try (0..<8).map { try world.send(from: "d\($0)") }
+        let checks: [World.Asked] = try world.asked(waiting.count)
+        let refusal: RawHTTP.Response = try world.send(from: "late").response()
+        #expect(refusal.status == 503 && refusal.header.contains("Retry-After: "))
+        #expect(world.service.phoneCounts?.responses[503] == 1)
+        #expect(world.service.phoneCounts?.lastTurnedAway?.reason.contains("several seconds") == true)
+
+        let token: RawHTTP = try world.send(from: "urgent", isCheck: false)
+        let urgent: World.Asked = try world.asked()[0]
+        #expect(!urgent.caller.mayWait)
+        #expect(checks.allSatisfy { $0.caller.mayWait && $0.caller.owner != urgent.caller.owner })
+        world.respond(to: urgent)
+        #expect(try token.response().status == 200)
+
+        for check in checks { world.respond(to: check) }
+        #expect(try waiting.allSatisfy { try $0.response().status == 200 })
+        let retry: RawHTTP = try world.send(from: "late")
+        world.respond(to: try world.asked()[0])
+        #expect(try retry.response().status == 200)
     }
 
     @Test func underOverloadChecksGetSpreadRetriesWhileTokensAndEventsPass() throws {

@@ -1,6 +1,7 @@
 import CarillonAPI
 import CarillonPrimitives
 import Loops
+import Wire
 
 /// What the threads of the phone listener share: keys, limits, and one queue to the core.
 ///
@@ -29,12 +30,14 @@ final class PhoneIntake: Sendable {
         self.core = core
     }
 
-    /// Queues a request for the core until the next `flush`. Returns false, and drops the request, if the core's
-    /// mailbox was full at the last `flush`.
-    func add(_ request: ListenerRequest) -> Bool {
+    /// Queues a request for the core until the next `flush`, and starts to measure its delay in `load`. Returns false,
+    /// and drops the request, if the core's mailbox was full at the last `flush`.
+    func add(_ message: ProducerMessage, from caller: HTTPCaller, now: Int64) -> Bool {
         queue.withLock { queue in
-            if !queue.isBlocked { queue.requests.append(request) }
-            return !queue.isBlocked
+            guard !queue.isBlocked else { return false }
+            queue.requests.append(.message(message, caller))
+            load.withLock { $0.noteSubmitted(mayWait: caller.mayWait, now: now) }
+            return true
         }
     }
 

@@ -12,10 +12,11 @@ final class PhoneSite: HTTPHandler {
         var chain: PhoneChain
         let phone: PhoneClaims
         var deadline: Int64
+        var submittedAt: Int64 = 0
     }
 
-    /// How many gateway sessions the phone threads share out, with at least two for each thread. Several are needed
-    /// because a session allows only 256 outstanding requests.
+    /// How many gateway sessions the phone threads share out for each kind of request, with at least two for each
+    /// thread. Several are needed because a session allows only 256 outstanding requests.
     private static let sessions: Int = 8
     /// How long the requests in `then` may delay the response to the first one.
     private static let followersMilliseconds: Int64 = 5_000
@@ -24,16 +25,18 @@ final class PhoneSite: HTTPHandler {
     private let node: ListenerNode
     /// The index of the phone listener's thread that runs this site.
     private let thread: Int
-    /// The caller identities that this thread's requests use in turn. Each gets its own gateway session.
-    private let owners: [AccessTokens.Owner]
+    /// The caller identities that this thread's requests use in turn. Each gets its own gateway session, and
+    /// requests that may wait cannot fill the sessions of urgent ones.
+    private let owners: [(urgent: AccessTokens.Owner, deferrable: AccessTokens.Owner)]
     private var pending: [Int64: Pending] = [:]
     private var lastNumber: Int64 = 0
 
     init(_ node: ListenerNode, _ intake: PhoneIntake, thread: Int) {
         (self.node, self.intake, self.thread) = (node, intake, thread)
-        owners = (0..<max(2, Self.sessions / intake.threads)).map {
-            AccessTokens.Owner(name: ProducerProtocol.phoneCaller, role: "producer", mark: "\(thread).\($0)")
+        func owner(_ number: Int) -> AccessTokens.Owner {
+            AccessTokens.Owner(name: ProducerProtocol.phoneCaller, role: "producer", mark: "\(thread).\(number)")
         }
+        owners = (0..<max(2, Self.sessions / intake.threads)).map { (owner(2 * $0), owner(2 * $0 + 1)) }
     }
 
     /// Accepts every request's body, up to the size limit. The JWT is checked only in `take`, so that a slow body
@@ -45,10 +48,27 @@ final class PhoneSite: HTTPHandler {
     func take(_ exchange: HTTPExchange) -> HTTPResponse? {
         let call: PhoneRequest
         do { call = try PhoneRequest(exchange.request) } catch { return error.response }
-        guard intake.load.withLock({ $0.begin(mayWait: call.mayWait) }) else { return refuseForOverload(exchange) }
+        if let refusal = admit(call, exchange) { return refusal }
         let refusal: HTTPResponse? = authenticateAndSubmit(call, exchange)
         if refusal != nil { intake.load.withLock { $0.end() } }
         return refusal
+    }
+
+    /// Counts the request as waiting, or returns its refusal if the node is overloaded.
+    private func admit(_ call: PhoneRequest, _ exchange: HTTPExchange) -> HTTPResponse? {
+        let now: Int64 = Clock.bootMilliseconds()
+        if intake.load.withLock({ $0.isSlow(mayWait: call.mayWait, now: now) }) {
+            exchange.noteTurnedAway("requests have been waiting for several seconds")
+            return spreadRefusal()
+        }
+        return intake.load.withLock { $0.begin(mayWait: call.mayWait) } ? nil : refuseForOverload(exchange)
+    }
+
+    private func release(_ request: Pending) {
+        intake.load.withLock { load in
+            load.end()
+            load.noteResponse(mayWait: request.chain.call.mayWait, submittedAt: request.submittedAt)
+        }
     }
 
     private func authenticateAndSubmit(_ call: PhoneRequest, _ exchange: HTTPExchange) -> HTTPResponse? {
@@ -75,11 +95,9 @@ final class PhoneSite: HTTPHandler {
     private func finish(_ finished: Pending, with response: HTTPResponse) {
         var request: Pending = finished
         if let whole = request.chain.finish(with: response) { return request.exchange.respond(whole) }
-        let (mayWait, phone, now) = (request.chain.call.mayWait, request.phone, Clock.bootMilliseconds())
+        let (phone, now) = (request.phone, Clock.bootMilliseconds())
         request.deadline = min(request.deadline, now + Self.followersMilliseconds)
-        guard intake.load.withLock({ $0.begin(mayWait: mayWait) }) else {
-            return finish(request, with: refuseForOverload(request.exchange))
-        }
+        if let refusal = admit(request.chain.call, request.exchange) { return finish(request, with: refusal) }
         let limit: HTTPResponse? = intake.quotas.withLock { $0.chargeRequest(phone, now: now) }
         guard let refusal = limit ?? submit(request, now: now) else { return }
         intake.load.withLock { $0.end() }
@@ -92,14 +110,17 @@ final class PhoneSite: HTTPHandler {
         let message: ProducerMessage
         do { message = try request.chain.message(phone, sequence: lastNumber) } catch { return error.response }
         if let refusal = intake.quotas.withLock({ $0.chargeStorage(for: call, phone, now: now) }) { return refusal }
-        let owner: AccessTokens.Owner = owners[Int(lastNumber) % owners.count]
-        let caller = HTTPCaller(owner: owner, address: "", sinceMilliseconds: now, phoneThread: thread)
-        guard intake.add(.message(message, caller)) else {
+        let (urgent, deferrable) = owners[Int(lastNumber) % owners.count]
+        let caller = HTTPCaller(
+            owner: call.mayWait ? deferrable : urgent, address: "", sinceMilliseconds: now, phoneThread: thread,
+            mayWait: call.mayWait)
+        guard intake.add(message, from: caller, now: now) else {
             intake.quotas.withLock { $0.settle(call, phone, by: .nack(Nack(.overloaded, sequence: lastNumber))) }
             return refuseForOverload(exchange)
         }
         exchange.isCharged = true
         pending[lastNumber] = request
+        pending[lastNumber]?.submittedAt = now
         return nil
     }
 
@@ -120,7 +141,7 @@ final class PhoneSite: HTTPHandler {
     /// Handles the core's response to a pending request.
     func take(response: GatewayMessage) {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
-        intake.load.withLock { $0.end() }
+        release(request)
         intake.quotas.withLock { $0.settle(request.chain.call, request.phone, by: response) }
         guard !PhoneRequest.isOverload(response) else { return finish(request, with: spreadRefusal()) }
         let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.chain.call.isAboutCard)
@@ -135,7 +156,7 @@ final class PhoneSite: HTTPHandler {
     func look(now: Int64) {
         for (number, request) in pending where request.deadline < now {
             pending[number] = nil
-            intake.load.withLock { $0.end() }
+            release(request)
             finish(request, with: HTTPResponse(refusing: .noAnswer))
         }
         intake.quotas.withLock { $0.sweep(now: now) }
