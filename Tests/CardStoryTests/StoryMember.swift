@@ -70,7 +70,7 @@ import Wire
         gateway.phoneQueue = PhoneQueue(gatherMilliseconds: 10)
         let other = PhoneQueue.Entry(request: request, call: Call(caller: .session(0), user: []), since: 0)
         for time in stride(from: now.bootMilliseconds - 1_000, through: now.bootMilliseconds, by: 50) {
-            for _ in 0..<2 { gateway.phoneQueue.add(other) }
+            for _ in 0..<2 { gateway.phoneQueue.add(other, isToken: false) }
             _ = gateway.phoneQueue.takeAll(now: time)
         }
     }

@@ -38,27 +38,40 @@ import Wire
         return (0..<turns).map { _ in node.take(ofPhones: lists, turnMilliseconds: 20).count }
     }
 
+    /// Sends lists until they are gathered, and stops just after a batch has had its responses.
+    private func beginBatch() throws {
+        _ = try sendSteadily(turns: 60)
+        try #require(try (0..<20).contains { _ in try sendSteadily(turns: 1)[0] > 2 })
+    }
+
     @Test func aLoneRequestDoesNotWait() throws {
         #expect(node.take(ofPhones: [try token(1, 1, user: 1)], turnMilliseconds: 0) == ["2/1 registered"])
     }
 
-    @Test func aSteadyStreamIsServedEveryTenthOfASecond() throws {
+    @Test func aSteadyStreamOfListsIsServedFourTimesASecond() throws {
         let counts = try sendSteadily(turns: 100)
-        #expect(counts.suffix(20).filter { $0 > 0 } == [10, 10, 10, 10])
+        #expect(counts.suffix(30).filter { $0 > 0 } == [26, 26])
         #expect(counts.reduce(0, +) + node.responses().count == 200)
         #expect(node.gateway.requestCount == 0)
     }
 
+    @Test func aTokenWaitsForATenthOfASecondAtMost() throws {
+        try beginBatch()
+        let first = node.take(ofPhones: [try token(3, 1, user: 1)], turnMilliseconds: 0)
+        let later = (0..<5).flatMap { _ in node.take(ofPhones: [], turnMilliseconds: 20) }
+        #expect(first.isEmpty && later.contains("2/3 registered"))
+    }
+
     @Test func routineListsAndTokensOfSmallActivitiesPassTheQueue() throws {
         _ = node.take(ofPhones: [try list(1, user: 1, status: "running")])
-        _ = try sendSteadily(turns: 101)
+        try beginBatch()
         let urgent = [try list(3, user: 1, status: "running"), try token(4, 2, user: 2, in: "ride")]
         let heard = node.take(ofPhones: [try list(5, user: 3, status: "dismissed")] + urgent, turnMilliseconds: 0)
         #expect(heard.map { $0.prefix(3) } == ["2/3", "2/4"])
     }
 
     @Test func aFullQueueLeavesAtOnce() throws {
-        _ = try sendSteadily(turns: 101)
+        try beginBatch()
         let lists = try (1...PhoneQueue.countMax).map { try list($0, user: 3, status: "dismissed") }
         #expect(node.take(ofPhones: lists, turnMilliseconds: 0).count == PhoneQueue.countMax)
     }

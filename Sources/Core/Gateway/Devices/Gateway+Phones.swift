@@ -10,10 +10,9 @@ import Wire
 extension Gateway {
     /// Queues a phone's request. One about the update token of an activity that is not split is routed at once.
     mutating func gather(_ request: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
-        if let activity = request.targetOfPhonesToken, core.owner.split(of: activity.name) == nil {
-            return carry(request, call, core, now: now)
-        }
-        phoneQueue.add(PhoneQueue.Entry(request: request, call: call, since: arrivedAt))
+        let activity: Target? = request.targetOfPhonesToken
+        if let activity, core.owner.split(of: activity.name) == nil { return carry(request, call, core, now: now) }
+        phoneQueue.add(PhoneQueue.Entry(request: request, call: call, since: arrivedAt), isToken: activity != nil)
         if phoneQueue.isFull { releasePhones(core, now: now) }
     }
 

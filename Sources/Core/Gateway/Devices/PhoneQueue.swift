@@ -14,28 +14,36 @@ struct PhoneQueue {
 
     /// The most requests that wait. Each holds a connection and a unit of its session's credit.
     static let countMax: Int = 64
-    /// The longest wait is ten times `gather_ms`, up to this many milliseconds.
-    private static let millisecondsMax: Int64 = 100
+    /// An update token waits for at most ten times `gather_ms`, up to this many milliseconds.
+    private static let tokenMillisecondsMax: Int64 = 100
 
     private var entries: [Entry] = []
+    private var hasToken: Bool = false
     private var gathering: Gathering
+    /// When requests are due if no update token is among them, in milliseconds since boot. They may wait two and a half
+    /// times as long, because no push depends on them at once.
+    private var othersDueAt: Int64 = 0
 
     init(gatherMilliseconds: Int64) {
-        let window: Int64 = min(Self.millisecondsMax, 10 * gatherMilliseconds)
+        let window: Int64 = min(Self.tokenMillisecondsMax, 10 * gatherMilliseconds)
         gathering = Gathering(milliseconds: window, measureMilliseconds: 10 * window)
     }
 
     var count: Int { entries.count }
     var isFull: Bool { entries.count >= Self.countMax }
     /// When the requests are due, in milliseconds since boot; nil if there are none.
-    var deadline: Int64? { entries.isEmpty ? nil : max(0, gathering.until) }
+    var deadline: Int64? { entries.isEmpty ? nil : hasToken ? max(0, gathering.until) : othersDueAt }
 
-    mutating func add(_ entry: Entry) { entries.append(entry) }
+    mutating func add(_ entry: Entry, isToken: Bool) {
+        entries.append(entry)
+        hasToken = hasToken || isToken
+    }
 
     /// Removes and returns all requests in their order of arrival, whether they are due or not.
     mutating func takeAll(now: Int64) -> [Entry] {
         gathering.took(entries.count, isAll: true, now: now)
-        defer { entries = [] }
+        othersDueAt = now + (max(now, gathering.until) - now) * 5 / 2
+        defer { (entries, hasToken) = ([], false) }
         return entries
     }
 }

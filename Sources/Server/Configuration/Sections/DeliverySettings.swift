@@ -57,7 +57,7 @@ extension DeliverySettings: SettingsSection {
             "gather_ms", \.gatherMilliseconds, 0...50,
             """
             Batching window for ZeroMQ events, which saves CPU and disk flushes. It applies only above a few hundred \
-            events per second. Under load, phones' requests wait longer, up to 130 ms. 0 turns batching off.
+            events per second. Under load, phones' requests wait longer, up to 280 ms. 0 turns batching off.
             """),
         .integer(
             "start_token_wait_ms", \.startTokenWaitMilliseconds, 1_000...86_400_000,
