@@ -30,6 +30,8 @@ struct NodeNet {
     private var inbox: [(to: String, input: NodeInput)] = []
     var replies: [UInt64: Reply] = [:]
     var offers: [PushItem] = []
+    /// Sees every effect of every node before it is carried out.
+    var observe: (NodeEffect) -> Void = { _ in }
     /// The destinations of the newest offer.
     var lastDestinations: [Destination] = []
     /// Whether APNs accepts every offer at once. If not, the test reports on them.
@@ -282,6 +284,7 @@ struct NodeNet {
         var effects: [NodeEffect] = []
         nodes[name]!.core.takeEffects(into: &effects)
         for effect in effects {
+            observe(effect)
             switch effect {
             case .store(let batch, let writes, _): store(batch, writes, name)
             case .sendControl(let message, .member(let member)), .sendControl(let message, .duplicate(let member)):
