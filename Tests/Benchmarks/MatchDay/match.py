@@ -17,6 +17,7 @@ from mock_apns import MockAPNs, Record
 from nodes import NAMES, Nodes
 from producer import Producer, Refused
 from report import phase
+from singles import KEY_INTERVAL_SECONDS
 
 GOALS = (1, 2, 3)
 # Timestamps are whole seconds, so goals compare only if published at the same point of a second.
@@ -72,11 +73,15 @@ class Match:
             self.producer.publish("match-1", workload.update())
             wait_for("the first update", lambda: self._has_everyone(0))
 
+    def wait_for_kick_off(self) -> None:
+        """Call it before `goals`. A push just before their first update would shift the key's pacing, and each goal."""
+        time.sleep(KEY_INTERVAL_SECONDS)
+        time.sleep((POINT_OF_SECOND - time.time()) % 1)
+
     def goals(self) -> list[float]:
         """Publishes an update every second, and a goal between two updates every five seconds."""
         scored: list[float] = []
         goals = [self._score + goal for goal in GOALS]
-        time.sleep((POINT_OF_SECOND - time.time()) % 1)
         with self._phase("goals"):
             began = time.monotonic()
             for tick in itertools.takewhile(lambda _: not self._has_everyone(goals[-1]), range(240)):

@@ -85,6 +85,7 @@ class MatchDay:
             with singles.running() as latencies:
                 match.report_tokens()
             self._add_singles("tokens", latencies)
+            match.wait_for_kick_off()
             with singles.running() as latencies:
                 goals = match.goals()
             self._add_singles("goals", latencies)
@@ -140,6 +141,7 @@ class MatchDay:
             empty = match.nodes.memory()
             costs = {"register (s)": match.register(), "start (s)": match.start()}
             match.report_tokens()
+            match.wait_for_kick_off()
             costs["slowest goal (s)"] = max(match.goals())
             self.report.add(f"Started twice, of {devices:,}", self._apns.record.started_twice, 0)
             return costs | {"memory (MB)": (match.nodes.memory() - empty) / 1e6}

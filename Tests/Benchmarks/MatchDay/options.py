@@ -56,7 +56,8 @@ def check_cpu_share(parser: argparse.ArgumentParser, share: float | None, nodes:
     """Exits unless so many nodes can each have `share`."""
     if share is None:
         return
-    if not cpu_shares.SHARE_MIN <= share <= (most := cpu_shares.share_max(nodes)):
+    most = cpu_shares.share_max(nodes)
+    if not cpu_shares.SHARE_MIN <= share <= most:
         parser.error(
             f"--cpu-share must be {cpu_shares.SHARE_MIN:g} to {most:.3g} here, so that {nodes} nodes leave"
             f" {cpu_shares.CPUS_RESERVED:g} CPUs to the mock APNs and the driver"

@@ -16,7 +16,7 @@ PHONES_PER_SECOND = 100_000 / 60
 # They reply for as long as three goals take.
 PHONES_AMID_GOALS = 25_000
 # Goals use up the channel's burst, which must refill before further ones can be compared with them.
-HALF_TIME_SECONDS = 5
+HALF_TIME_SECONDS = 4
 # Lists are relayed and stored after their responses, which belongs to their cost.
 SETTLE_SECONDS = 0.5
 
@@ -59,6 +59,7 @@ class KitLoad:
             time.sleep(SETTLE_SECONDS)
         print(f"  {alone}")
         time.sleep(max(0, second_half_at - time.monotonic()))
+        self._match.wait_for_kick_off()
         with self._singles.running() as latencies, ThreadPoolExecutor(1) as thread:
             sending = thread.submit(send_amid_goals)
             goals, amid_goals = self._match.goals(), sending.result()
