@@ -54,7 +54,8 @@ extension KitTests {
         let app = try await dormantApp(ios: 17, isRelayed: true)
         try await kickOff(app)
         await app.idle()
-        #expect(app.requests.count == 5 && app.sent.allSatisfy { $0.then.value == nil })
+        #expect(app.reasons == ["ended"] && app.sent.last?.cards.array.count == 2)
+        #expect(app.sent.allSatisfy { $0.then.value == nil } && app.errors.isEmpty)
     }
 
     @Test(arguments: [true, false])

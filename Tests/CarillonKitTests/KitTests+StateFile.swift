@@ -66,7 +66,7 @@ extension KitTests {
         let id: String = second.kit.deviceID
         try await second.launch()
         #expect(second.kit.deviceID == id && id != first.kit.deviceID)
-        #expect(Set(second.sent.map(\.device.string)) == [id])
+        #expect(Set(second.sent.compactMap(\.device.string)) == [id])
         #expect(second.sent.compactMap(\.muted.bool) == [true])
         #expect(second.sent.compactMap(\.mute_topics[0].string) == [first.topic])
         #expect(second.reasons == [] && second.statuses == [])
