@@ -19,7 +19,8 @@ from report import phase
 from singles import KEY_INTERVAL_SECONDS
 
 AUDIENCE_UPDATES = 3
-# Outcomes are stored and replicated after the last response of APNs, and belong to the work.
+# Storing and replicating go on after the last response, and belong to the work. The outcome of a small activity's
+# update is stored with its next one, so that of the last update is not counted.
 SETTLE_SECONDS = 0.5
 # For each node. They keep it busy although it gathers requests.
 PHONES_IN_FLIGHT = 160
