@@ -70,6 +70,7 @@ class MatchDay:
         return Match(stack, arguments.binary, self._apns, devices, arguments.overrides, listener, arguments.cpu_share)
 
     def _idle_singles(self, match: Match) -> Singles:
+        match.nodes.wait_until_balanced()
         singles = Singles(match.producer, self._apns.record)
         singles.warm_up()
         with match.nodes.limited(), singles.running() as idle:
