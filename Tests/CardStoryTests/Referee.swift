@@ -24,7 +24,7 @@ enum Excuse: String, CaseIterable {
         case .failover: 5
         case .unobserved: 10
         case .asleep: 25
-        case .silence: 10
+        case .silence: 20
         case .idlePhone: 10
         }
     }
