@@ -11,7 +11,7 @@ import Wire
 
 /// The time in a start's label, which lets a phone stay silent.
 @Suite struct LabelTimeTests {
-    @Test func onlyAFirstStartOnAChannelHasTheTimeAtWhichItLeaves() {
+    @Test func onlyAFirstStartHasTheTimeAtWhichItLeaves() {
         let fans = [Stadium.fan("ann", os: "17.2"), Stadium.fan("bob"), Stadium.fan("cy")]
         var stadium = Stadium(renewAfter: Stadium.renewalAge, fans: fans)
         stadium.deliver(Stadium.start())
@@ -21,12 +21,12 @@ import Wire
         stadium.run(after: 0)
         stadium.run(after: Stadium.renewalAge)
         let timed = stadium.starts.filter { $0.has("sent_at_ms") }.sorted { $0.address < $1.address }
-        #expect(timed.map(\.address) == ["bob", "cy", "dee"] && stadium.cards.contains("bob2"))
+        #expect(timed.map(\.address) == ["ann", "bob", "cy", "dee"] && stadium.cards.contains("bob2"))
         let times = timed.map { push -> Int64 in
             let text = String(decoding: push.item.payload, as: UTF8.self)
             return Int64(text.split(separator: #""sent_at_ms":"#)[1].prefix(while: \.isNumber)) ?? 0
         }
-        #expect(times.map { $0 >= joinedAt } == [false, false, true] && Set(times).count == 2)
+        #expect(times.map { $0 >= joinedAt } == [false, false, false, true])
     }
 
     @Test func aStringAttributeHasTheTimeInAFieldThatEarlierKitsSkip() throws {

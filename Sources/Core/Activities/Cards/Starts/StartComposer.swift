@@ -146,7 +146,7 @@ struct StartComposer {
                 subscription: variant.subscription)
         }
         let plain: CardLabel? = label(for: variant)
-        guard var timed = plain, timed.isOnChannel, timed.generation == 1 else { return build(plain) }
+        guard var timed = plain, variant.provider == .apns, timed.generation == 1 else { return build(plain) }
         // A start that then waits or is retried keeps this time. That is safe, since it can only make a phone report.
         timed.sentAt = now.wallMilliseconds
         return build(timed) ?? build(plain)
