@@ -62,6 +62,16 @@ import Testing
         row("not while it moves", false) { ($0.guestChoices, $0.outbox) = ([], state(queued: [start]).outbox) }
     }
 
+    @Test func checksAreDroppedOnceTheServerRefusesStatuses() {
+        var s = state("ann", live)
+        let list: Report = s.cardList(now: now)
+        s.outbox.put(list)
+        s.queueChecks(in: .sandbox, now: now)
+        #expect(queue(s) == "cards check/a1")
+        s.note(CarillonResponse(status: 400, body: Data()), to: list, now: now)
+        #expect(queue(s) == "cards")
+    }
+
     @Test func aChangeOfUserLeavesNothingBehind() {
         var s = state("ann", live, queued: [.signOut("old"), follow])
         s.choices = [follow]

@@ -71,6 +71,10 @@ extension Store.State {
         if report.checkedID != nil { outbox.remove(subject: report.subject) }
         if response.status == 400, report.body.cards?.first?.status != nil {
             omitsStatuses = true
+            // A server of 0.3 has no checks either, and its 404 would be retried forever.
+            for entry in outbox.pending where entry.report.checkedID != nil {
+                outbox.remove(subject: entry.report.subject)
+            }
             outbox.put(cardList(now: now))
         }
         // A server of 0.3 cannot end the cards, but it can still stop further ones.
