@@ -72,6 +72,16 @@ import Testing
         #expect(queue(s) == "cards")
     }
 
+    @Test func anUpdateTokenStaysFirstAfterAFailure() throws {
+        var s = state("ann", live)
+        s.queueChanges(settings, now: now)
+        let token: Outbox.Entry = try #require(Parcel(combining: s.sendable)?.first)
+        #expect(token.report.subject == "activity/a")
+        _ = s.outbox.noteFailure(of: token.id, .unavailable, now: now)
+        s.outbox.beginRound()
+        #expect(Parcel(combining: s.sendable)?.first.id == token.id)
+    }
+
     @Test func aChangeOfUserLeavesNothingBehind() {
         var s = state("ann", live, queued: [.signOut("old"), follow])
         s.choices = [follow]

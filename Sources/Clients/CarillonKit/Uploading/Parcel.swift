@@ -11,10 +11,10 @@ struct Parcel {
 
     init(single entry: Outbox.Entry) { (first, followers) = (entry, []) }
 
-    /// Takes as many of `entries` as may share a request, with the urgent ones first. Nil if there are none.
+    /// Takes as many of `entries` as may share a request, with update tokens first. Nil if there are none.
     init?(combining entries: [Outbox.Entry]) {
-        let urgent: [Outbox.Entry] = Self.urgent(among: entries)
-        let ordered: [Outbox.Entry] = urgent + entries.filter { !urgent.contains($0) }
+        let tokens: [Outbox.Entry] = Self.tokens(among: entries)
+        let ordered: [Outbox.Entry] = tokens + entries.filter { !tokens.contains($0) }
         guard let first = ordered.first else { return nil }
         let shared: ArraySlice<Outbox.Entry> = ordered.prefix(Self.reportsMax).prefix {
             $0.report.formerUser == nil && $0.failures ?? 0 < Self.sharedFailuresMax
@@ -22,9 +22,9 @@ struct Parcel {
         (self.first, followers) = (first, Array(shared.dropFirst()))
     }
 
-    /// The untried update tokens, apart from those behind a sign-out or a choice, on which they may depend.
-    static func urgent(among entries: [Outbox.Entry]) -> [Outbox.Entry] {
-        entries.prefix { $0.report.formerUser == nil && !$0.report.isChoice }.filter(\.isUntriedToken)
+    /// The update tokens, apart from those behind a sign-out or a choice, on which they may depend.
+    static func tokens(among entries: [Outbox.Entry]) -> [Outbox.Entry] {
+        entries.prefix { $0.report.formerUser == nil && !$0.report.isChoice }.filter { $0.report.body.token != nil }
     }
 
     func request(user: String, device: String) throws -> CarillonRequest {

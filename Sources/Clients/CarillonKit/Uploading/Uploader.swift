@@ -57,7 +57,7 @@ import Foundation
 
     private func nextParcel() -> Parcel? {
         let open: [Outbox.Entry] = store.state.sendable.filter { $0.isPassed != true }
-        if isThrottled { return Parcel.urgent(among: open).first.map(Parcel.init(single:)) }
+        if isThrottled { return Parcel.tokens(among: open).first(where: \.isUntriedToken).map(Parcel.init(single:)) }
         return combines ? Parcel(combining: open) : open.first.map(Parcel.init(single:))
     }
 
