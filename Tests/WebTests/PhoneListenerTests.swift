@@ -12,7 +12,7 @@ import Wire
 /// The phone listener on two threads, in front of a core that the test plays.
 struct PhoneListenerTests {
     private final class World {
-        typealias Asked = (sequence: Int64, caller: HTTPCaller)
+        typealias Asked = (sequence: Int64, caller: HTTPCaller, isDeferred: Bool)
 
         private static let secret: [UInt8] = Array(String(repeating: "s", count: 32).utf8)
 
@@ -54,6 +54,13 @@ struct PhoneListenerTests {
             return client
         }
 
+        func signOut(_ device: String) throws -> RawHTTP {
+            let client = try RawHTTP(port: try #require(service.phonePort))
+            let header: String = "Authorization: Bearer " + Self.jwt(device)
+            client.request("POST", "/v1/apps/cricket/devices/remove", [header], #"{"end":true}"#)
+            return client
+        }
+
         /// Blocks the thread that serves this connection, until the test ends.
         func holdThread(of client: RawHTTP) throws {
             client.request("POST", "/v1/apps/cricket/devices")
@@ -67,7 +74,9 @@ struct PhoneListenerTests {
                 try #require(mailbox.wakeup.wait(milliseconds: 20_000))
                 mailbox.wakeup.clear()
                 mailbox.take(into: &batch)
-                for case .message(let message, let caller) in batch { found.append((message.sequence, caller)) }
+                for case .message(let message, let caller) in batch {
+                    found.append((message.sequence, caller, caller.isDeferred(message)))
+                }
             }
             return found
         }
@@ -111,6 +120,16 @@ struct PhoneListenerTests {
         #expect(try world.send(from: "ann").response().status == 429)
     }
 
+    @Test func aSignOutIsAdmittedAsUrgentButOvertakesNothing() throws {
+        let world = try World()
+        defer { world.end() }
+        let client: RawHTTP = try world.signOut("ann")
+        let request: World.Asked = try world.asked()[0]
+        #expect(request.isDeferred && !request.caller.mayWait)
+        world.respond(to: request)
+        #expect(try client.response().status == 200)
+    }
+
     @Test func aNewConnectionEvictsOneOfAnotherThread() throws {
         let world = try World(connections: 1)
         defer { world.end() }
@@ -135,8 +154,8 @@ struct PhoneListenerTests {
 
         let token: RawHTTP = try world.send(from: "urgent", isCheck: false)
         let urgent: World.Asked = try world.asked()[0]
-        #expect(!urgent.caller.mayWait)
-        #expect(checks.allSatisfy { $0.caller.mayWait && $0.caller.owner != urgent.caller.owner })
+        #expect(!urgent.isDeferred)
+        #expect(checks.allSatisfy { $0.isDeferred && $0.caller.owner != urgent.caller.owner })
         world.respond(to: urgent)
         #expect(try token.response().status == 200)
 

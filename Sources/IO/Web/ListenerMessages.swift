@@ -33,6 +33,15 @@ public struct HTTPCaller: Sendable, Hashable {
     package var phoneThread: Int?
     /// Whether the core may serve this caller's more urgent requests first (`PhoneRequest.mayWait`).
     package var mayWait: Bool = false
+
+    /// Whether the core queues `message` with the requests that may wait. A phone's sign-out joins them, or it could
+    /// overtake that phone's earlier update, which would register the device again.
+    package func isDeferred(_ message: ProducerMessage) -> Bool {
+        guard phoneThread != nil, case .devices(let request) = message, case .remove = request.action else {
+            return mayWait
+        }
+        return true
+    }
 }
 
 /// What the core sends to the web loop.

@@ -52,7 +52,7 @@ final class WebEnd {
         for request in batch {
             switch request {
             case .message(let message, let caller):
-                waiting.append((message, caller), from: caller.owner.name, mayWait: caller.mayWait)
+                waiting.append((message, caller), from: caller.owner.name, mayWait: caller.isDeferred(message))
             case .pulse(let number):
                 let (isReady, isLive) = probe()
                 responses.post(.pulse(number: number, isReady: isReady, isLive: isLive))
