@@ -130,6 +130,14 @@ struct PhoneListenerTests {
         #expect(try client.response().status == 200)
     }
 
+    @Test(arguments: [(0, 0), (3, 3), (30, 10)] as [(Int64, Int64)])
+    func aBusyThreadHoldsRequestsNoLongerThanTheWindow(window: Int64, step: Int64) {
+        let place = WebSettings.Place(host: "127.0.0.1", port: 0)
+        var settings = WebSettings.Phones(place, requestsPerMinute: 1, tokensPerDay: 1)
+        settings.gatherMilliseconds = window
+        #expect(PhoneIntake(settings, connections: 1, core: Mailbox(capacity: 1)).stepMilliseconds == step)
+    }
+
     @Test func aNewConnectionEvictsOneOfAnotherThread() throws {
         let world = try World(connections: 1)
         defer { world.end() }

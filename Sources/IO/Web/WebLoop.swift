@@ -28,9 +28,6 @@ actor WebLoop {
     private static let lookMilliseconds: Int64 = 1000
     /// The longest that the loop keeps sending pending responses when the node stops.
     private static let endMilliseconds: Int64 = 500
-    /// While phones' requests are batched, the longest that a response waits to be sent, and that a batch which is due
-    /// waits for the requests that are still being read.
-    private static let gatherStepMilliseconds: Int64 = 10
 
     nonisolated let thread: LoopThread
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
@@ -171,9 +168,9 @@ actor WebLoop {
     /// Returns whether the next turn should start without waiting.
     private func gather(in intake: PhoneIntake, isBusy: Bool) -> Bool {
         let now: Int64 = Clock.bootMilliseconds()
-        if now >= batchDueAt + (isBusy ? Self.gatherStepMilliseconds : 0) { batchDueAt = intake.flush(now: now) }
+        if now >= batchDueAt + (isBusy ? intake.stepMilliseconds : 0) { batchDueAt = intake.flush(now: now) }
         guard !isBusy, batchDueAt > now else { return isBusy }
-        Clock.sleep(milliseconds: min(batchDueAt - now, Self.gatherStepMilliseconds))
+        Clock.sleep(milliseconds: min(batchDueAt - now, intake.stepMilliseconds))
         return true
     }
 

@@ -15,6 +15,9 @@ final class PhoneIntake: Sendable {
     }
 
     let threads: Int
+    /// While requests are batched, the longest that a response waits to be sent, and that a batch which is due waits
+    /// for the requests that are still being read. It is 0 if batching is off.
+    let stepMilliseconds: Int64
     let keys: Lock<PhoneKeys> = Lock(PhoneKeys(byApp: [:]))
     let quotas: Lock<PhoneQuotas>
     let load: Lock<PhoneLoad>
@@ -26,6 +29,7 @@ final class PhoneIntake: Sendable {
         quotas = Lock(PhoneQuotas(requestsPerMinute: settings.requestsPerMinute, tokensPerDay: settings.tokensPerDay))
         load = Lock(PhoneLoad(connections: connections, delayMillisecondsMax: settings.delayMillisecondsMax))
         let window: Int64 = settings.gatherMilliseconds
+        stepMilliseconds = min(10, window)
         queue = Lock(Queue(gathering: Gathering(milliseconds: window, measureMilliseconds: 10 * window)))
         self.core = core
     }
