@@ -93,6 +93,12 @@ import Wire
         #expect(owner.outcomeRows == 1)
     }
 
+    @Test func aKeyWithATimelineStoresItsOutcomesAtOnce() throws {
+        var owner = Owner()
+        try owner.deliver(CoreDriver.event("a").carrying(.at(600, "later")))
+        #expect(owner.outcomeRows == 1)
+    }
+
     @Test func aQueryWaitsUntilTheOutcomeIsStored() throws {
         var owner = Owner()
         try owner.deliver(CoreDriver.event("a"))

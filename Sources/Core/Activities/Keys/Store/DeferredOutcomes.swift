@@ -23,13 +23,13 @@ struct DeferredOutcomes {
     var deadline: Int64 { queue.first.map { $0.dueAt + Self.slackMilliseconds } ?? .max }
 
     /// Whether losing the fact that APNs has accepted `event` would only repeat a few silent pushes of the key's
-    /// current state.
+    /// current state. With a timeline, a recovery or export would also report a delivered entry as lost.
     static func isHarmlessToLose(_ event: StoredEvent, of keyState: KeyState) -> Bool {
         let isPlainUpdate: Bool = !event.isImportant && !event.needsIntent && event.record.notBeforeMilliseconds == nil
         let isOnlyRecord: Bool = event === keyState.newest && keyState.protected == nil
         let isSmall: Bool = !keyState.isChannel && keyState.share == nil && keyState.tokenCount <= destinationsMax
         let isLoaded: Bool = event.acceptedHereAt == nil
-        return isPlainUpdate && isOnlyRecord && isSmall && !isLoaded
+        return isPlainUpdate && isOnlyRecord && isSmall && !isLoaded && keyState.timelineBytes == 0
     }
 
     mutating func add(_ keyState: KeyState, now: Int64) {
