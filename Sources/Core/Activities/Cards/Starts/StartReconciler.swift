@@ -223,9 +223,14 @@ final class StartReconciler {
 
     /// Asks the budget for the next devices that may need a start. Returns how many devices it has looked at.
     private func gather(_ request: StartRequest, _ provider: PushProvider) -> Int {
-        let plan: StartPlan = request.plan
+        let (plan, app) = (request.plan, request.keyState.account.app)
         if !registry.table.hasAndroid { request.walks[.fcm].skipPass() }
-        fitWindow(of: request, provider)
+        if !request.walks[provider].hasBegun {
+            request.windows[provider].fit(
+                audience: request.targets.topics.reduce(0) {
+                    max($0, registry.table.slots(following: $1, app: app).count)
+                }, parts: request.partCount)
+        }
         let wasInPass: Bool = request.walks[provider].isInPass
         let isFirstPass = wasInPass && !request.outcome.isFinal
         let room = request.windows[provider].room
@@ -258,16 +263,6 @@ final class StartReconciler {
                 for: StartQueue.Chunk(request: request, devices: devices, isFirstPass: isFirstPass, provider: provider))
         }
         return seen
-    }
-
-    /// Fits the start's window before each chunk, because partitions can move to this node during the start.
-    private func fitWindow(of request: StartRequest, _ provider: PushProvider) {
-        let app: UInt16 = request.keyState.account.app
-        let audience: Int = request.targets.topics.reduce(0) {
-            max($0, registry.table.slots(following: $1, app: app).count)
-        }
-        let here: Int = request.keyState.share?.split.shards.count(where: context.shards.owns) ?? 0
-        request.windows[provider].fit(audience: audience, parts: request.partCount, partitionsHere: here)
     }
 
     /// Queues the published start again if it has devices left, and settles it once it has gone through its audience.

@@ -1,9 +1,8 @@
 import CarillonDevices
 
 /// Limits how many pushes of one published start are in flight. Each is stored as `sending` first, so a crash turns
-/// exactly these into `unknown`. The window grows while responses stay fast. Its limit is 1.9% of the audience, kept
-/// between 2,048 and 16,384. The parts of a split activity that run on one node stay within that limit together.
-/// It shrinks while small pushes wait behind the rows of these starts (`CommitDelay`).
+/// exactly these into `unknown`. The window grows while responses stay fast. Its maximum is 1.9% of the audience, kept
+/// between 2,048 and 16,384. It shrinks while small pushes wait behind the rows of these starts (`CommitDelay`).
 struct StartWindow {
     private static let sizeMin: Int = 16
     private static let chunkMax: Int = 1_024
@@ -19,15 +18,10 @@ struct StartWindow {
     /// costs a write.
     var room: Int { size - used >= min(Self.chunkMax, size / 4) ? min(Self.chunkMax, size - used) : 0 }
 
-    /// Sets the window's maximum size for an audience of `count` devices. The activity has `parts`, counting itself,
-    /// and `partitionsHere` of its partitions run on this node.
-    ///
-    /// A crash affects only the parts on one node. So a node keeps the share of the limit that it would have among
-    /// three, and further nodes add starts in flight instead of dividing them.
-    mutating func fit(audience count: Int, parts: Int, partitionsHere: Int) {
-        let partsOnThreeNodes: Int = 1 + 3 * max(1, partitionsHere)
-        sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) / min(parts, partsOnThreeNodes)
-        size = min(size, sizeMax)
+    /// Sets the window's maximum size for an audience of `count` devices, divided among the `parts` of a split
+    /// activity.
+    mutating func fit(audience count: Int, parts: Int) {
+        sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) / parts
     }
 
     mutating func take() { used += 1 }
