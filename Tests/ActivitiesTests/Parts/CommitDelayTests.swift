@@ -29,6 +29,15 @@ import Wire
         #expect(delay.windowPercent(now: now + 10_000) == 100)
     }
 
+    @Test(arguments: [true, false]) func onlyAWholeCommitIsTimed(isBatchOpen: Bool) {
+        let context = OwnerContext(settings: OwnerSettings(apps: ["shop"]), shardSeed: (1, 2))
+        context.shards.noteWrite(to: 1, batch: 1)
+        if !isBatchOpen { context.buffer.raiseBatchNumber(to: 2) }
+        context.timeSmallPush(in: 1, after: 1)
+        context.commitDelay.noteCommit(of: 1, upTo: 1, now: 7)
+        #expect(context.commitDelay.lastMilliseconds == (isBatchOpen ? 7 : 0))
+    }
+
     @Test func aStuckShardHoldsUpTimersOnlyBriefly() {
         var delay = CommitDelay()
         delay.noteWait(for: 1, of: 1, now: 0)

@@ -78,10 +78,11 @@ package final class OwnerContext {
 
     package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.bootMilliseconds) }
 
-    /// Times a small push that leaves once the shard's rows up to `batch` are committed, unless they already are.
+    /// Times a small push that leaves once the shard's rows up to `batch` are committed, if that is the open batch.
+    /// A later push would see only the end of its commit, and make every whole commit look late.
     package func timeSmallPush(in shard: UInt16, after batch: UInt64) {
         let awaited: UInt64 = min(batch, shards[shard].written)
-        guard !buffer.isCommitted(awaited, in: shard) else { return }
+        guard awaited == buffer.batchNumber else { return }
         commitDelay.noteWait(for: awaited, of: shard, now: now.bootMilliseconds)
     }
 
