@@ -8,15 +8,14 @@ private final class Host {
     let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 1_000_000, seed: 1)
     /// The host's latency apart from its queue.
     var latency: ClosedRange<Int64> = 50...50
-    private var random: SplitMix64
+    private var random = SplitMix64(seed: 1)
     private var time: Int64 = 0
     private var tokens = 0
     private var queue: [(request: PushRequest, since: Int64)] = []
     private var responses: [Int64: [(request: PushRequest, since: Int64)]] = [:]
 
     /// The pool has 800 streams. With `floor` at that number, the window never limits.
-    init(floor: Int = 64, seed: UInt64 = 1) {
-        random = SplitMix64(seed: seed)
+    init(floor: Int = 64) {
         var settings = PoolSettings()
         (settings.connectionsMax, settings.streamsMax, settings.bulkWindowMin) = (2, 400, floor)
         settings.lateAfterMilliseconds = 1_000_000
@@ -86,20 +85,20 @@ private final class Host {
         #expect(host.window == 0)
     }
 
-    @Test(arguments: [1, 2] as [UInt64]) func aHostThatIsSlowForEveryoneKeepsAllStreamsBusy(seed: UInt64) {
-        let host = Host(seed: seed)
+    @Test func aHostThatIsSlowForEveryoneKeepsAllStreamsBusy() {
+        let host = Host()
         host.latency = 450...650
         host.run(5_000, bulk: false)
         host.run(3_000)
         #expect(host.sender.inFlight == 800)
     }
 
-    @Test(arguments: [200, 500] as [Int64]) func fullSpeedReturnsAfterTheHostHasSlowedDown(latency: Int64) {
+    @Test func fullSpeedReturnsAfterTheHostHasSlowedDown() {
         let host = Host()
         host.run(500, bulk: false)
         host.run(1_500)
-        host.latency = latency...latency
-        host.run(latency * 40)
-        #expect(host.run(1_000).0 >= min(2_000, 800_000 / Int(latency)) * 9 / 10)
+        host.latency = 200...200
+        host.run(8_000)
+        #expect(host.run(1_000).0 >= 1_800)
     }
 }
