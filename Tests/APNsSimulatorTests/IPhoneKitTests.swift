@@ -35,13 +35,14 @@ import Testing
             bundleID: Self.bundle, device: 0, now: now)
     }
 
-    @Test(arguments: [5_000, 5_001] as [Int64]) mutating func aPromptCardOnAChannelIsNotListed(delay: Int64) throws {
+    @Test(arguments: [5_000, 5_001] as [Int64], [true, false])
+    mutating func aPromptCardIsNotListed(delay: Int64, isOnChannel: Bool) throws {
         let change = try ProfileChange(ControlMembers([:]))
         var kit = try IPhoneKit(bundleID: Self.bundle, attributesType: nil, change, in: &world, now: now)
         kit.behavior.channelStartWakesApp = true
         let channel = try world.addChannel(bundleID: Self.bundle, policy: .mostRecent, nowMilliseconds: now)
         var counts: [Int?] = [run(&kit), run(&kit)]
-        try start("a", channel: channel, sentAt: now - delay)
+        try start("a", channel: isOnChannel ? channel : nil, sentAt: now - delay)
         counts += [run(&kit), run(&kit)]
         try start("b", channel: channel, sentAt: now)
         counts.append(run(&kit))

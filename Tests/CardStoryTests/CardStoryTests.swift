@@ -46,6 +46,18 @@ import Testing
         #expect(outcome.tally.excused.isEmpty)
     }
 
+    /// The second kick-off is followed by a tunnel, in which only the last start arrives.
+    @Test(.enabled(if: given == nil)) func aPhoneWithATokenSendsOnlyThatWithoutNews() async throws {
+        let text = """
+            iOS 17; phone 0 signs in as alice; phone 0 taps Allow; phone 0 follows red
+            after 2 min, a1 starts for topic red; a1 updates; a1 ends; phone 0 terminates the app
+            after 50 h, a2 starts for topic red; a2 updates; a2 ends; phone 0 goes offline for 4 min
+            a3 starts for topic red; a4 starts for topic red; after 5 min, a3 updates
+            """
+        let outcome = await StoryRun.play(try Story(text: text))
+        #expect(outcome.failure == nil && outcome.tally.checked[.silences] == 2, "\(outcome)")
+    }
+
     @Test(.enabled(if: given == nil)) func everyPhoneShowsTheRightCards() async throws {
         let seeds = try (Self.environment["CARILLON_STORIES"] ?? "1..36,901..903,500003..500006").split(separator: ",")
             .flatMap {

@@ -41,8 +41,9 @@
         case .card: break
         case .started(let card):
             inspector.starts.noteArrival(of: card.run)
-            if card.channel == nil || wakesForChannels { wakeApp() }
-            if card.channel != nil, wakesForChannels { watchSilence(after: card) }
+            guard card.channel == nil || wakesForChannels else { break }
+            wakeApp()
+            watchSilence(after: card)
         case .newToken: wakeApp()
         case .alert(let push):
             if let match = backend.matches.match(of: push) { inspector.alerts.checkSound(push, of: match) }
@@ -62,11 +63,12 @@
     /// A phone that was right stays under inspection while it is silent. One whose start was late may have lost others,
     /// so its silence is judged as if it had reported.
     private func watchSilence(after card: Handset.Card) {
-        let (count, revision) = (app.requestCount, person.revision)
+        let (count, revision) = (app.reportCount, person.revision)
         timeline.after(15 * Time.second) { [self] in
-            guard app.requestCount == count, person.revision == revision, person.user != nil else { return }
+            guard app.reportCount == count, person.revision == revision, person.user != nil else { return }
             guard card.delay <= 5 * Time.second else { return noteReport() }
-            card.isUnreported = true
+            // An update token is answered with the newest state, so its card has no excuse.
+            card.isUnreported = card.channel != nil
             if person.settledSince != nil { inspector.referee.count(.silences) }
         }
     }

@@ -10,8 +10,8 @@ import Foundation
     private(set) var process: AppProcess?
     /// Whether the backend has changed the user since the last launch.
     private(set) var hasNewSession = false
-    /// How many requests the kit has attempted.
-    private(set) var requestCount = 0
+    /// How many requests the kit has attempted, apart from accepted ones that had nothing but an update token.
+    private(set) var reportCount = 0
     private let timeline: Timeline
     private let handset: Handset
     private let node: StoryNode
@@ -91,7 +91,7 @@ import Foundation
     }
 
     private func send(_ request: CarillonRequest, reply: @escaping AppProcess.Reply) {
-        requestCount += 1
+        reportCount += 1
         guard handset.isOnline else { return timeline.after(5) { reply(.failure(URLError(.notConnectedToInternet))) } }
         guard request.user == session || request.user == cachedUser,
             let claims = PhoneClaims.story(user: request.user, device: request.device, now: timeline.now)
@@ -106,6 +106,9 @@ import Foundation
                 let body = String(decoding: message.body, as: UTF8.self)
                 timeline.trace("phone \(handset.index) \(request.path) \(body) -> \(response.status) \(response.text)")
                 let answer = CarillonResponse(status: Int(response.status), body: Data(response.body))
+                if response.status == 200, request.path.hasSuffix("/tokens"), !body.contains(#""then":"#) {
+                    reportCount -= 1
+                }
                 if let list = Self.acceptedList(in: request, answer) { onReport(list.count { $0.status == .running }) }
                 timeline.after(30) { [self] in
                     reply(handset.isOnline ? .success(answer) : .failure(URLError(.networkConnectionLost)))

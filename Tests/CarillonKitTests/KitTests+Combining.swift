@@ -24,7 +24,7 @@ extension KitTests {
     }
 
     @Test(arguments: [(0, false), (0, true), (4, false)])
-    func aStartAfterAWeekCostsOneRequestAndOneJWT(tokenDelay: Int, showsEnded: Bool) async throws {
+    func aLateStartAfterAWeekCostsOneRequestAndOneJWT(tokenDelay: Int, showsEnded: Bool) async throws {
         let app = try await dormantApp(ios: 17, showsEnded: showsEnded)
         app.phone.withholdsTokens = tokenDelay > 0
         try await kickOff(app)

@@ -68,19 +68,15 @@ import Testing
         benchmark = try JSON(parsing: Data(contentsOf: file))
     }
 
-    @Test func aPhoneWithAnUpdateTokenSendsTheBenchmarksRequests() async throws {
-        let sent: String = try await requests(onChannel: false, labelAge: nil)
-        #expect(try sent == text(benchmark.with_token.value))
-    }
-
-    @Test func aPhoneOnAChannelIsSilentExactlyWhenTheBenchmarksIs() async throws {
+    @Test(arguments: [true, false]) func aPhoneIsSilentExactlyWhenTheBenchmarksIs(onChannel: Bool) async throws {
         let limit: Int = try #require(benchmark.silent_within_ms.int)
+        let prompt: String = try onChannel ? "[]" : text(benchmark.only_token.value)
+        let late: String = try text(onChannel ? benchmark.on_channel.value : benchmark.with_token.value)
         for age in [0, limit, -limit] {
-            #expect(try await requests(onChannel: true, labelAge: age) == "[]")
+            #expect(try await requests(onChannel: onChannel, labelAge: age) == prompt)
         }
         for age in [limit + 1, -limit - 1, nil] {
-            let sent: String = try await requests(onChannel: true, labelAge: age)
-            #expect(try sent == text(benchmark.on_channel.value))
+            #expect(try await requests(onChannel: onChannel, labelAge: age) == late)
         }
     }
 

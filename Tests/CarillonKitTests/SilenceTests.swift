@@ -12,6 +12,8 @@ import Testing
     var language: String = "en"
     var stored: Store.State?
     var requests: [CarillonRequest] = []
+    var tokenStatus: Int = 200
+    var onChange: (@MainActor () -> Void)?
     var foreground: (@MainActor () -> Void)?
     private(set) var timers: [(due: Date, action: @MainActor () -> Void)] = []
     private(set) var kit: Carillon?
@@ -23,17 +25,22 @@ import Testing
     }
 
     /// Adds a card whose start left `delay` seconds ago, or has no time.
-    func show(_ name: String, delay: Double? = 1, generation: Int = 1, channel: Bool = true) {
+    func show(_ name: String, delay: Double? = 1, generation: Int = 1, channel: Bool = true, token: String? = nil) {
         var card = CarillonCard(activity: name, instance: 1, generation: generation, channel: channel)
         card.sentAtMilliseconds = delay.map { Int64((now.timeIntervalSince1970 - $0) * 1_000) }
-        activities.append(ActivitySnapshot(id: UUID().uuidString, card: card, state: .running, token: nil))
+        activities.append(ActivitySnapshot(id: UUID().uuidString, card: card, state: .running, token: token))
     }
+
+    /// Whether the only request so far had nothing but this update token.
+    func hasSentOnly(token: String) -> Bool { requests.count == 1 && hasSent(#""token":"\#(token)""#) }
 
     func launch(then change: () -> Void = {}) async {
         timers = []
         kit = Carillon(phone: self, file: self) { [weak self] request in
             self?.requests.append(request)
-            return CarillonResponse(status: 200, body: Data(#"{"keep":true}"#.utf8))
+            let status: Int = request.path.hasSuffix("/tokens") ? self?.tokenStatus ?? 200 : 200
+            let body: String = status == 200 ? #"{"keep":true}"# : #"{"code":"CRL-P112"}"#
+            return CarillonResponse(status: status, body: Data(body.utf8))
         }
         kit?.launch(sources: [self])
         kit?.signIn(user: "ann")
@@ -65,7 +72,9 @@ import Testing
     func observe(foreground: @escaping @MainActor () -> Void, settings: @escaping @MainActor () -> Void) {
         self.foreground = foreground
     }
-    func observe(newActivity: @escaping @MainActor () -> Void, startToken: @escaping @MainActor (String) -> Void) {}
+    func observe(newActivity: @escaping @MainActor () -> Void, startToken: @escaping @MainActor (String) -> Void) {
+        onChange = newActivity
+    }
     func observe(activity id: String, _ handler: @escaping @MainActor (ActivityChange) -> Void) {}
     func after(_ seconds: TimeInterval, _ action: @escaping @MainActor () -> Void) {
         timers.append((now + seconds, action))
@@ -96,6 +105,46 @@ import Testing
         #expect(fan.requests.isEmpty)
     }
 
+    @Test func aPromptCardsTokenIsSentAloneUntilASecondCardComes() async {
+        let fan = await Fan()
+        fan.show("match", channel: false, token: "cc")
+        await fan.launch()
+        #expect(fan.hasSentOnly(token: "cc") && fan.timers.isEmpty)
+        fan.now += 3_600
+        fan.show("other", channel: false, token: "dd")
+        fan.onChange?()
+        await fan.run()
+        #expect([#""activity":"match""#, #""activity":"other""#, "start_token", "ended"].allSatisfy(fan.hasSent))
+    }
+
+    @Test(arguments: [400, 503]) func aTokenThatFailsEndsTheSilence(status: Int) async {
+        let fan = await Fan()
+        fan.tokenStatus = status
+        fan.show("match", channel: false, token: "cc")
+        await fan.launch()
+        #expect(fan.hasSent(#""activity":"match""#))
+    }
+
+    @Test func aRunningAppReportsACardWhoseTokenDoesNotCome() async {
+        let fan = await Fan()
+        await fan.launch()
+        (fan.requests, fan.now) = ([], fan.now + 3_600)
+        fan.show("match", channel: false)
+        fan.onChange?()
+        await fan.run()
+        #expect(fan.hasSent(#""activity":"match""#))
+    }
+
+    @Test func tokensDoNotPutOffTheRefreshBeyond30Days() async {
+        let fan = await Fan()
+        for week in 1...5 {
+            fan.show("match-\(week)", channel: false, token: "0\(week)")
+            await fan.launch()
+            #expect(week < 5 ? fan.hasSentOnly(token: "0\(week)") : fan.hasSent("start_token"))
+            (fan.requests, fan.activities, fan.now) = ([], [], fan.now + 7 * 24 * 3_600)
+        }
+    }
+
     @Test func theNextLaunchReportsTheCard() async {
         let fan = await Fan()
         fan.show("match")
@@ -105,7 +154,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "late", "early", "no time", "token", "generation 2", "second card", "same name", "start token", "language",
+        "late", "early", "no time", "no token", "generation 2", "second card", "same name", "start token", "language",
         "sign-out", "recent list", "swipe", "was full", "30 days",
     ])
     func anyNewsIsReported(news: String) async {
@@ -126,7 +175,7 @@ import Testing
         default: break
         }
         let delay: Double? = news == "no time" ? nil : ["late": 5.1, "early": -5.1][news] ?? 1
-        fan.show("match", delay: delay, generation: news == "generation 2" ? 2 : 1, channel: news != "token")
+        fan.show("match", delay: delay, generation: news == "generation 2" ? 2 : 1, channel: news != "no token")
         fan.requests = []
         await fan.launch()
         #expect(fan.hasSent(#""activity":"match""#))

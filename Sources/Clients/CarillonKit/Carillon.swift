@@ -178,7 +178,7 @@ public import Foundation
             guard let self else { return }
             logMissingUser()
             tracker?.read()
-            if combines, store.state.expectsToken(now: phone.now) {
+            if store.state.expectsToken(now: phone.now), combines || isSilent {
                 listCardsSoon(isSpread: false)
             } else {
                 tracker?.reconcile()
@@ -240,12 +240,12 @@ public import Foundation
         restoreCheck.run()
         tracker?.read()
         let isSilent: Bool = self.isSilent
-        if !isSilent { queueNews() }
+        if isSilent { store.state.queueUpdateTokens(in: phone.settings.environment) } else { queueNews() }
         do { try store.save() } catch { Task { onError(error) } }
         tracker?.beginRemovals()
-        // A silent phone must still find out what became of a card that iOS no longer lists.
-        let needsList: Bool =
-            isSilent ? store.state.cards.hasMissing : !store.state.outbox.contains(store.state.cardList(now: phone.now))
+        // A silent phone must still find out what became of a card that iOS no longer lists, and whether a token comes.
+        let isInDoubt: Bool = store.state.cards.hasMissing || store.state.expectsToken(now: phone.now)
+        let needsList: Bool = isSilent ? isInDoubt : !store.state.outbox.contains(store.state.cardList(now: phone.now))
         if tracker != nil, needsList { listCardsSoon() }
         hold.wait(for: store.state.awaited)
     }

@@ -19,7 +19,7 @@ ACTIVITY = "match-1"
 KIT = json.loads(Path(__file__).with_name("kit_requests.json").read_text())
 _TEMPLATES = {
     kind: [(request["path"], workload.encode(request["body"]).decode()) for request in KIT[kind]]
-    for kind in ("with_token", "on_channel")
+    for kind in ("only_token", "with_token", "on_channel")
 }
 
 
@@ -53,15 +53,17 @@ def request(form: str, number: int, closes: bool = False) -> str:
 
 
 def current_kit(number: int, label: Label) -> list[str]:
-    """A phone is silent only if its start was on a channel, was the first, and arrived soon after its label's time."""
-    if label.is_on_channel and label.generation == 1 and label.age_ms <= KIT["silent_within_ms"]:
+    """A phone sends at most its update token if its start was the first, and arrived soon after its label's time."""
+    is_prompt = label.generation == 1 and label.age_ms <= KIT["silent_within_ms"]
+    if is_prompt and label.is_on_channel:
         return []
+    kind = "only_token" if is_prompt else "on_channel" if label.is_on_channel else "with_token"
     values = {
         "USER": f"user-{number}", "DEVICE": f"phone-{number}", "UPDATE_TOKEN": _update_token(number),
         "START_TOKEN": workload.token(workload.START_TOKEN, number),
     }
     requests = []
-    for path, body in _TEMPLATES["on_channel" if label.is_on_channel else "with_token"]:
+    for path, body in _TEMPLATES[kind]:
         for placeholder, value in values.items():
             body = body.replace(placeholder, value)
         requests.append(post(path, jwt(number), body, closes=True))

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Decides when a phone makes no request, although it was launched or has a new card (Docs/Kit.md).
+/// Decides when a phone that was launched or has a new card sends nothing but that card's update token (Docs/Kit.md).
 ///
 /// A report lets the server repair pushes that APNs displaced while the phone was offline. A start that arrives at once
 /// shows that the phone is online. Nothing here is stored, so the next launch reports whatever was left out.
@@ -37,45 +37,52 @@ struct Silence {
         (stage, oldCards) = (.settled, Set(state.cards.entries.map(\.id)))
     }
 
-    /// Whether nothing is to be queued now.
+    /// Whether nothing is to be queued now, apart from the update token of a prompt card.
     func holds(_ state: Store.State, _ settings: PhoneSettings, now: Date) -> Bool {
-        switch stage {
-        case .launching: !Self.hasNews(state, settings, now: now)
-        case .settled: hasOnlyPromptCard(state, now: now) && !Self.hasNews(state, settings, now: now)
-        case .opened: false
-        }
+        let card: CardLedger.Entry? = lonePromptCard(state, in: settings.environment, now: now)
+        guard stage == .launching || stage == .settled && card != nil else { return false }
+        let token: Report? = card.flatMap { Report.activity($0, in: settings.environment) }
+        return !Self.hasNews(besides: token, state, settings, now: now)
     }
 
-    private func hasOnlyPromptCard(_ state: Store.State, now: Date) -> Bool {
+    private func lonePromptCard(_ state: Store.State, in environment: PushEnvironment, now: Date) -> CardLedger.Entry? {
         let running: [CardLedger.Entry] = state.cards.entries.filter { $0.status == .running && $0.isMissing != true }
         guard running.count == 1, let entry = running.first, !oldCards.contains(entry.id), Self.isPrompt(entry),
             !state.mayHaveStrayCard(now: now)
-        else { return false }
+        else { return nil }
+        let token: Report? = Report.activity(entry, in: environment)
+        let registeredAt: Date = token.flatMap(state.outbox.acceptanceTime) ?? now
+        guard entry.card.channel || abs(registeredAt.timeIntervalSince(entry.firstSeen)) < Store.State.tokenWait
+        else { return nil }
         let hasTwin: Bool = state.cards.entries.contains {
             $0.id != entry.id && $0.card.activity == entry.card.activity && $0.card.instance == entry.card.instance
         }
-        let settled: [Outbox.Entry] = state.outbox.settled
+        let settled: [Outbox.Entry] = state.outbox.settled.filter { $0.report != token }
         guard !hasTwin, let lastRequest = settled.compactMap(\.settledAt).max(),
-            let lastList = settled.compactMap(\.report.body.cards).last
-        else { return false }
-        return lastList.count { $0.status == .running } < Self.fullCount
-            && (Self.crossingTime..<Self.longestTime).contains(entry.firstSeen.timeIntervalSince(lastRequest))
+            let lastList = settled.last(where: { $0.report.body.cards != nil }), let listedAt = lastList.settledAt
+        else { return nil }
+        let wasFull: Bool = (lastList.report.body.cards ?? []).count { $0.status == .running } >= Self.fullCount
+        let mayHaveCrossed: Bool = entry.firstSeen.timeIntervalSince(lastRequest) < Self.crossingTime
+        let isOverdue: Bool = entry.firstSeen.timeIntervalSince(listedAt) >= Self.longestTime
+        return wasFull || mayHaveCrossed || isOverdue ? nil : entry
     }
 
     private static func isPrompt(_ entry: CardLedger.Entry) -> Bool {
-        guard entry.card.channel, entry.card.generation == 1, let sentAt = entry.card.sentAtMilliseconds else {
-            return false
-        }
+        guard entry.card.generation == 1, let sentAt = entry.card.sentAtMilliseconds else { return false }
         return abs(entry.firstSeen.timeIntervalSince1970 - Double(sentAt) / 1_000) <= promptTime
     }
 
-    /// Whether there is more to do than to refresh the tokens and to report cards that have run their course.
-    private static func hasNews(_ state: Store.State, _ settings: PhoneSettings, now: Date) -> Bool {
-        guard state.user != nil, !state.isSignedOut, state.guestChoices == nil, state.outbox.pending.isEmpty,
+    /// Whether there is more to do than to send `token`, refresh the others and report cards that have run out.
+    private static func hasNews(besides token: Report?, _ state: Store.State, _ settings: PhoneSettings, now: Date)
+        -> Bool
+    {
+        guard state.user != nil, !state.isSignedOut, state.guestChoices == nil,
+            state.outbox.pending.allSatisfy({ $0.report == token && $0.isUntriedToken }),
             state.outbox.settled.allSatisfy(\.isAccepted), !state.cards.hasUnreportedRemoval(now: now)
         else { return true }
         var draft: Store.State = state
         draft.queueChanges(settings, now: now)
-        return draft.cards != state.cards || draft.outbox.pending.contains { $0.report.body.reason != "ended" }
+        return draft.cards != state.cards
+            || draft.outbox.pending.contains { $0.report != token && $0.report.body.reason != "ended" }
     }
 }

@@ -3,13 +3,20 @@ import Foundation
 /// Decides which reports are queued at the same moment, so that they share a request.
 extension Store.State {
     /// How long after a start the list waits for the card's update token, which may never come.
-    private static let tokenWait: TimeInterval = 10
+    static let tokenWait: TimeInterval = 10
     /// For so long, a start's arrival shows that APNs has delivered what it had stored for the phone.
     private static let newCardTime: TimeInterval = 20
 
     /// Whether the list should wait, because an update token will probably take it along.
     func expectsToken(now: Date) -> Bool {
         pushedCards(within: Self.tokenWait, now: now).contains { !$0.card.channel && $0.token == nil }
+    }
+
+    /// Queues only the running cards' update tokens, if they have changed.
+    mutating func queueUpdateTokens(in environment: PushEnvironment) {
+        for entry in cards.current where entry.status == .running {
+            if let token = Report.activity(entry, in: environment) { outbox.putIfChanged(token) }
+        }
     }
 
     /// Whether a new card's update token is about to leave, and the list is known well enough to go with it.

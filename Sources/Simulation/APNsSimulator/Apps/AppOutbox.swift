@@ -31,6 +31,8 @@ struct AppOutbox {
         (pending.first { $0.subject == request.subject } ?? settled[request.subject]?.request) == request
     }
 
+    func hasPending(besides request: AppRequest?) -> Bool { pending.contains { $0 != request } }
+
     /// Whether another request of this subject is pending.
     func holdsOutdated(_ request: AppRequest) -> Bool {
         pending.contains { $0.subject == request.subject && $0 != request }

@@ -19,7 +19,7 @@ struct IPhoneKit {
     private static let settlingMilliseconds: Int64 = 2_000
     /// A token that was registered this recently has had the latest state by push.
     private static let freshTokenMilliseconds: Int64 = 20_000
-    /// A start that arrives this soon is not reported, unless a request of the last `crossingMilliseconds` crossed it.
+    /// A start that arrives this soon is not listed, unless a request of the last `crossingMilliseconds` crossed it.
     private static let promptMilliseconds: Int64 = 5_000
     private static let crossingMilliseconds: Int64 = 60_000
 
@@ -82,7 +82,8 @@ struct IPhoneKit {
         }
         for request in tokens { outbox.putIfChanged(request) }
         if seen > known, mayStaySilent(about: phone.activities[known], outbox, now: now) { withheldList = ledger.list }
-        if isOpened || outbox.count > 0 { withheldList = nil }
+        let token: AppRequest? = ledger.running.first?.report(environment: environment)
+        if isOpened || outbox.problem != nil || outbox.hasPending(besides: token) { withheldList = nil }
         listAndCheck(&outbox, isOpened: isOpened, now: now)
     }
 
@@ -144,8 +145,8 @@ struct IPhoneKit {
 
     /// Follows the kit's `Silence`. This app has reported the ends of earlier cards already.
     private func mayStaySilent(about index: Int, _ outbox: AppOutbox, now: Int64) -> Bool {
-        guard ledger.running.map(\.index) == [index], let card = ledger.running.first?.card, let sentAt = card.sentAt,
-            card.isOnChannel, card.generation == 1
+        guard ledger.running.map(\.index) == [index], let entry = ledger.running.first, let sentAt = entry.card.sentAt,
+            entry.card.generation == 1, entry.card.isOnChannel || entry.report(environment: environment) != nil
         else { return false }
         return abs(now - sentAt) <= Self.promptMilliseconds
             && now - (outbox.lastAcceptedAt ?? now) >= Self.crossingMilliseconds
