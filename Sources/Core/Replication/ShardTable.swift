@@ -94,7 +94,7 @@ struct ShardTable: Sendable {
         }
         guard !content.hasValue else { return }
         tombstones.append(row.travelling)
-        if tombstones.count > 2 * tombstoneCount + 64 { rebuildTombstones() }
+        if tombstones.count > 2 * tombstoneCount + 64 { dropStaleTombstones() }
     }
 
     /// Lets the rows at these positions share storage. Tombstones are skipped, because they are soon dropped.
@@ -153,9 +153,17 @@ struct ShardTable: Sendable {
 
     /// Rebuilds `tombstones` from `rows`, in version order and without stale entries.
     mutating func rebuildTombstones() {
+        listTombstones(among: tombstoneCount > 0 ? rows.indices : 0..<0)
+    }
+
+    /// Like `rebuildTombstones`, but without a walk over all rows, of which a shard can have millions.
+    private mutating func dropStaleTombstones() {
+        listTombstones(among: Set(tombstones.all.compactMap { position(named: $0.content) }))
+    }
+
+    private mutating func listTombstones(among candidates: some Sequence<Int>) {
         tombstones = FIFO()
-        guard tombstoneCount > 0 else { return }
-        let positions = rows.indices.filter { !rows[$0].content.hasValue }
+        let positions: [Int] = candidates.filter { !rows[$0].content.hasValue }
         let sorted = positions.map { rows[$0].travelling }.sorted { left, right in
             let orders = (left: (left.version, left.content.kind), right: (right.version, right.content.kind))
             guard orders.left == orders.right else { return orders.left < orders.right }
