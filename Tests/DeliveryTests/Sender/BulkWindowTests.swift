@@ -75,6 +75,15 @@ private final class Host {
         #expect(expected.contains(longest) && answered >= 1_950)
     }
 
+    @Test func aUsualLatencyThatWasLearnedOnABusyNodeIsCorrected() {
+        let host = Host()
+        host.latency = 1_000...1_000
+        host.run(1_500, bulk: false)
+        host.latency = 50...50
+        host.run(2_000)
+        #expect(host.sender.routes[0].yielding.usualMilliseconds < 450)
+    }
+
     @Test func thereIsNoLimitWithoutSmallPushes() {
         let host = Host()
         host.run(1_500, small: false)

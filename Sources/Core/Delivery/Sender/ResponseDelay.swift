@@ -1,8 +1,9 @@
 /// Measures whether large audiences delay the responses to small pushes at one host. Times are in milliseconds since
 /// boot.
 ///
-/// It learns the host's usual latency only from requests that had no large audience beside them. A host that is slow
-/// for everyone therefore causes no delay here.
+/// It learns the host's usual latency from requests that had no large audience beside them. A host that is slow for
+/// everyone therefore causes no delay here. Those requests can be slow because the node is busy, so faster responses
+/// under load correct the estimate.
 final class ResponseDelay {
     /// How much longer than usual a response may take, in milliseconds.
     static let targetMilliseconds: Double = 40
@@ -26,6 +27,9 @@ final class ResponseDelay {
     func asksToYield(now: Int64) -> Bool {
         hasBeenLate && now < smallAt + Self.smallMemoryMilliseconds && now < loadedAt + Self.loadMemoryMilliseconds
     }
+
+    /// Notes the mean latency of many requests under load, which the usual latency cannot exceed.
+    func noteLoaded(meanMilliseconds: Double) { usualMilliseconds = min(usualMilliseconds, meanMilliseconds) }
 
     /// Notes that enough requests are in flight to queue behind each other.
     func noteLoad(now: Int64) {
