@@ -149,8 +149,8 @@ extension CoreLoop {
         }
         if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
         dispatcher.withdraw([])
-        dispatcher.dispatch(hadBacklog: core.lanesAreFull)
-        core.lanesAreFull = dispatcher.hasBacklog
+        dispatcher.dispatch(hadBacklog: core.lanesAreFull, inShortTurns: core.owner.needsShortTurns)
+        (core.lanesAreFull, core.owner.lanesAreBehind) = (dispatcher.hasBacklog, dispatcher.isBehind)
         gateway.adjustCredit(waiting: core.owner.backlog)
         carryOutGateway(now: now)  // Settle: responses and receipts
         mesh.flush(&gateway)

@@ -27,6 +27,7 @@ import Wire
         }
         #expect(delay.windowPercent(now: now) == percent)
         #expect(delay.windowPercent(now: now + 10_000) == 100)
+        #expect([59_000, 60_000].map { delay.needsShortTurns(now: now + $0) } == [percent < 100, false])
     }
 
     @Test(arguments: [true, false]) func onlyAWholeCommitIsTimed(isBatchOpen: Bool) {
@@ -36,6 +37,22 @@ import Wire
         context.timeSmallPush(in: 1, after: 1)
         context.commitDelay.noteCommit(of: 1, upTo: 1, now: 7)
         #expect(context.commitDelay.lastMilliseconds == (isBatchOpen ? 7 : 0))
+    }
+
+    @Test(arguments: [(1, false, true), (3, true, true), (3, false, false)])
+    func onlyPlainUpdatesOfLargeAudiencesWaitForTheLanes(tokens: Int, isImportant: Bool, leaves: Bool) {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.subscribersPerTurn = 2
+        var driver = CoreDriver(settings: settings)
+        let key = CoreDriver.activity("match")
+        for token in 0..<tokens { driver.register("t\(token)", key) }
+        driver.core.lanesAreBehind = true
+        driver.publishDurably(CoreDriver.event("a", key, important: isImportant))
+        #expect(driver.core.counters.offered == (leaves ? UInt64(tokens) : 0))
+        driver.core.lanesAreBehind = false
+        driver.wait(milliseconds: 1_000)
+        driver.commit()
+        #expect(driver.core.counters.offered == UInt64(tokens))
     }
 
     @Test func aStuckShardHoldsUpTimersOnlyBriefly() {

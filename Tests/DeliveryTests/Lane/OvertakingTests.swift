@@ -36,8 +36,9 @@ import Testing
         for partition: UInt64 in 1...10 { backlog.add(item(partition), (0..<5_000).map(token)) }
         #expect(!backlog.isFull)
         for _ in 0..<2 { backlog.add(item(1), (0..<5_000).map(token)) }
-        #expect(!backlog.isFull, "nor do further pieces of that event")
-        for event: UInt64 in 1...2 {
+        #expect(!backlog.isFull && !backlog.isBehind, "nor do further pieces of that event")
+        for event: UInt64 in 1...4 {
+            #expect(!backlog.isFull && backlog.isBehind == (event > 1))
             var later = item(1)
             later.offer.event = event
             backlog.add(later, (0..<5_000).map(token))

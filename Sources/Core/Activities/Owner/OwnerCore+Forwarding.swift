@@ -40,6 +40,11 @@ extension OwnerCore {
         get { context.lanesAreFull }
         set { context.lanesAreFull = newValue }
     }
+    package var lanesAreBehind: Bool {
+        get { context.lanesAreBehind }
+        set { context.lanesAreBehind = newValue }
+    }
+    package var needsShortTurns: Bool { context.commitDelay.needsShortTurns(now: context.now.bootMilliseconds) }
     package var retiresBefore: Int64 {
         get { context.retiresBefore }
         set { context.retiresBefore = newValue }

@@ -2,10 +2,9 @@
 /// it has a separate queue, and the offers of other keys overtake it.
 package struct OfferBacklog: Sendable {
     private static let smallAudienceMax: Int = 4_096
-    /// The backlog `isFull` once one key has queued more events than this for large audiences, so that further events
-    /// conflate in the core. That holds up all keys, so an event counts once however many pieces it comes in: from
-    /// several partitions, for groups of tokens, or for subscribers that catch up.
-    private static let largeCountMax: Int = 2
+    /// The backlog `isBehind` and `isFull` once one key has queued this many events for large audiences. An event
+    /// counts once however many pieces it comes in: for groups of tokens, or for subscribers that catch up.
+    private static let (eventsWhenBehind, eventsWhenFull): (Int, Int) = (2, 5)
 
     private var fast: OfferQueue = OfferQueue()
     private var slow: OfferQueue = OfferQueue()
@@ -21,7 +20,10 @@ package struct OfferBacklog: Sendable {
     package var isEmpty: Bool { fast.isEmpty && slow.isEmpty }
 
     /// Whether the core should stop releasing keys until more of the backlog has been handed over.
-    package var isFull: Bool { !fast.isEmpty || largeCount > Self.largeCountMax }
+    package var isFull: Bool { !fast.isEmpty || largeCount >= Self.eventsWhenFull }
+
+    /// Whether the core should keep the plain updates of large audiences, which then conflate there.
+    package var isBehind: Bool { largeCount >= Self.eventsWhenBehind }
 
     package mutating func add(_ item: PushItem, _ destinations: [Destination]) {
         let isLarge: Bool = destinations.count > Self.smallAudienceMax

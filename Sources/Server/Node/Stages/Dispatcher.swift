@@ -21,8 +21,8 @@ final class Dispatcher {
     /// The most offers that `dispatch` hands to the sending threads at once, and the most such batches in one turn.
     private static let pieceMax = 4_096
     private static let piecesPerTurn = 16
-    /// Offers for large audiences are held back while a sending thread's mailbox has this many, so that its turns stay
-    /// short.
+    /// Offers for large audiences are held back while a sending thread's mailbox has this many. That bounds its turns,
+    /// and also the core's, which handle the reports about those offers.
     private static let largeOffersMax: Int = 16_384
 
     private let apns: ProviderService
@@ -63,6 +63,9 @@ final class Dispatcher {
     /// Whether so many offers wait that the core should release no more.
     var hasBacklog: Bool { !offers.isEmpty || released.isFull }
 
+    /// Whether offers for large audiences are released faster than the sending threads take them.
+    var isBehind: Bool { released.isBehind }
+
     func sendersAreLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.bootMilliseconds) }
 
     var budget: LockedSendBudget { apns.budget }
@@ -82,11 +85,14 @@ final class Dispatcher {
 
     /// Hands released offers to the sending threads in batches that fit their mailboxes. Offers that do not fit go
     /// first in the next turn. Until then the core releases nothing, so new events are conflated there.
-    func dispatch(hadBacklog: Bool) {
+    ///
+    /// With `inShortTurns`, a sending thread gets only one piece of a large audience at a time.
+    func dispatch(hadBacklog: Bool, inShortTurns: Bool = false) {
         let size = min(Self.pieceMax, queueLimit)
+        let largeMax: Int = inShortTurns ? Self.pieceMax / 8 : Self.largeOffersMax
         for _ in 0..<Self.piecesPerTurn {
             if offers.isEmpty {
-                released.take(atMost: size, includesLarge: apns.longestQueue < Self.largeOffersMax) {
+                released.take(atMost: size, includesLarge: apns.longestQueue < largeMax) {
                     offers.append(LaneOffer(item: $0, destination: $1))
                 }
             }

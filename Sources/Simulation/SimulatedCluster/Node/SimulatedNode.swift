@@ -211,12 +211,14 @@ final class SimulatedNode {
     func postToLoop(_ letter: SendingMail) {
         mail.append(letter)
         if mail.count >= Self.mailMax { core.lanesAreFull = true }
+        core.owner.lanesAreBehind = mail.count > 1
     }
 
     /// Lets the loop read its mailbox and run. Returns true if the core was waiting for room in that mailbox.
     func runLoop(at time: Int64) -> Bool {
         let (now, wasFull) = (now(time), core.lanesAreFull)
         if wasFull { core.lanesAreFull = false }
+        core.owner.lanesAreBehind = false
         mailReadAt = time
         for letter in mail { loop.take(letter, now: now) }
         mail.removeAll(keepingCapacity: true)

@@ -24,6 +24,7 @@ package struct CommitDelay {
     private var periodEnd: Int64 = .min
     private var percent: Int = 100
     private var measuredAt: Int64 = .min
+    private var lateAt: Int64 = .min
 
     package init() {}
 
@@ -31,6 +32,10 @@ package struct CommitDelay {
 
     /// The percentage of its largest window that a start for a large audience may use.
     package func windowPercent(now: Int64) -> Int { now < measuredAt + Self.memoryMilliseconds ? percent : 100 }
+
+    /// Whether large audiences should pass through the loops in small pieces. That lasts a whole period after a late
+    /// push, because the pieces cost little and the delay would return with the next large event.
+    package func needsShortTurns(now: Int64) -> Bool { now < lateAt + Self.periodMilliseconds }
 
     /// Whether the push that is being timed has already waited too long.
     package func isOverdue(now: Int64) -> Bool {
@@ -50,7 +55,9 @@ package struct CommitDelay {
             (fastest, periodEnd) = ((Self.patienceMilliseconds, fastest.current), now + Self.periodMilliseconds)
         }
         fastest.current = min(fastest.current, lastMilliseconds)
-        let step: Int = lastMilliseconds > allowedMilliseconds ? -Self.percentDown : Self.percentUp
+        let isLate: Bool = lastMilliseconds > allowedMilliseconds
+        if isLate { lateAt = now }
+        let step: Int = isLate ? -Self.percentDown : Self.percentUp
         percent = max(Self.percentMin, min(100, windowPercent(now: now) + step))
         measuredAt = now
     }
