@@ -1,12 +1,15 @@
 """Upgrades three nodes of 0.4 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
+import itertools
+import socket
 import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import phones
 import workload
 from harness import wait_for
 from mock_apns import Record
@@ -48,21 +51,24 @@ class Match:
         self._record: Record = record
         self._goals: int = 0
         producer.post_all("devices", workload.batches(lambda number: workload.device(number, True), FANS))
-        producer.publish("match", workload.start(), workload.AUDIENCE)
-        wait_for("the start", lambda: producer.funnel("match")["accepted"] == len(FANS), pause=0.2)
-        producer.post_all("activities/match/tokens", workload.batches(workload.update_token, FANS))
+        producer.publish(phones.ACTIVITY, workload.start(), workload.AUDIENCE)
+        self._await_funnel("accepted", len(FANS))
+        producer.post_all(f"activities/{phones.ACTIVITY}/tokens", workload.batches(workload.update_token, FANS))
         producer.post_all("devices", workload.batches(workload.android_device, ANDROID_FANS))
-        wait_for("Android's starts", lambda: producer.funnel("match")["on_android"] == len(ANDROID_FANS), pause=0.2)
+        self._await_funnel("on_android", len(ANDROID_FANS))
 
     def score(self) -> None:
-        self._producer.publish("match", workload.update(self._goals + 1))
+        self._producer.publish(phones.ACTIVITY, workload.update(self._goals + 1))
         self._await_goal()
 
     def score_by_timeline(self, retry_seconds: float) -> None:
         entry = {"at_ms": int((time.time() + TIMELINE_SECONDS) * 1000), "payload": workload.update(self._goals + 1)}
         body = workload.encode({"payload": workload.update(self._goals), "timeline": [entry]})
-        self._producer.request("activities/match/events", body, f"timeline-{self._goals}", retry_seconds)
+        self._producer.request(f"activities/{phones.ACTIVITY}/events", body, f"timeline-{self._goals}", retry_seconds)
         self._await_goal()
+
+    def _await_funnel(self, field: str, count: int) -> None:
+        wait_for(f"{count} starts", lambda: self._producer.funnel(phones.ACTIVITY)[field] == count, pause=0.2)
 
     def _await_goal(self) -> None:
         self._goals += 1
@@ -80,6 +86,16 @@ def accepted_timelines(match: Match) -> int:
     return accepted
 
 
+def served_reports(nodes: Nodes) -> bool:
+    """Whether every node takes the list and the check of some fans, as the kit of 0.4 sends them."""
+    statuses = set()
+    for port, number, form in itertools.product(nodes.phone_ports, FANS[:12], (phones.LIST, phones.CHECK)):
+        with socket.create_connection(("127.0.0.1", port), timeout=30) as connection:
+            connection.sendall(phones.request(form, number).encode())
+            statuses.add(connection.recv(4096).split()[1])
+    return statuses == {b"200"}
+
+
 def replace(nodes: Nodes, name: str, binary: Path) -> None:
     nodes.run(f"status --may-stop {name} --within 120s")
     nodes.stop([name], kill=False)
@@ -95,6 +111,7 @@ def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
         print(f"{name} runs {binary}", flush=True)
         match.score()
         nodes.wait_until_healthy()
+        check(served_reports(nodes), "phones' lists and checks are served")
     match.score_by_timeline(retry_seconds=30)
     print("ok: timelines work after the upgrade")
 
