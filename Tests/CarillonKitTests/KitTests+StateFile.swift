@@ -22,9 +22,9 @@ extension KitTests {
     }
 
     /// With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing.
-    @Test func aStateFileOfRelease04OpensWhole() async throws {
+    @Test(arguments: ["0.4", "0.5"]) func aReleasedStateFileOpensWhole(release: String) async throws {
         let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        let fixture = tests.appendingPathComponent("Fixtures/releases/0.4/kit-state.json")
+        let fixture = tests.appendingPathComponent("Fixtures/releases/\(release)/kit-state.json")
         let app = try await TestApp()
         if ProcessInfo.processInfo.environment["CARILLON_WRITE_GOLDEN"] != nil, (try? Data(contentsOf: fixture)) == nil
         {

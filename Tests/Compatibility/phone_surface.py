@@ -57,6 +57,8 @@ def read(cluster: Cluster) -> Iterator[str]:
     cards = [{"activity": "match", "status": "running", **CARD}]
     yield from response(cluster, "list", "POST devices", {"cards": cards})
     yield from response(cluster, "running", "POST activities/match/cards/check", CARD)
+    check = {"path": "activities/match/cards/check", "body": CARD}
+    yield from response(cluster, "list and check", "POST devices", {"cards": cards, "then": [check]})
     removal = {"token": update_token, "reason": "dismissed", **CARD}
     yield from response(cluster, "swipe", "POST activities/match/tokens/remove", removal)
     yield from response(cluster, "swiped", "POST activities/match/cards/check", CARD)

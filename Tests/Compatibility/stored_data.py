@@ -35,8 +35,20 @@ def write_match(cluster: Cluster) -> list[str]:
     return [f"{match}/state", f"{match}/events/goal", f"{APP}/devices?user=bob", match]
 
 
+def write_timeline(cluster: Cluster, now: int) -> list[str]:
+    """Stores a run that has replaced another and has a timeline. Returns the paths that show it."""
+    parking = f"{APP}/activities/parking"
+    deliver(cluster, parking, "user=ann", payload(0, "start"), "monday")
+    timeline = [
+        {"at_ms": (now + 3600) * 1000, "payload": {"aps": {"event": "update", "alert": ALERT}}},
+        {"at_ms": (now + 7200) * 1000, "payload": payload(2, "end")},
+    ]
+    deliver(cluster, parking, "user=ann&replace=true", {"payload": payload(1, "start"), "timeline": timeline}, "tuesday")
+    return [f"{parking}/state", parking]
+
+
 def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
-    """Stores channels, states, tokens, a start, an end and a scheduled event. Returns requests that read them back."""
+    """Stores channels, states, tokens, starts, an end and future events. Returns requests that read them back."""
     checks: list[dict[str, Any]] = []
 
     def register(path: str, kind: str, fields: dict[str, str]) -> None:
@@ -59,6 +71,7 @@ def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
     paths = [f"{APP}/channels", f"{CHANNEL}/events/goal", *ORDERS, *(f"{path}/state" for path in [CHANNEL, *ORDERS])]
     if "fcm_key_file" in (cluster.directory / "cluster.toml").read_text():
         paths += write_match(cluster)
+    paths += write_timeline(cluster, now)
     repeat = {"line": f"POST {ORDERS[0]}/events?revision=7", "body": payload(0), "key": "placed-0"}
     return [*({"line": f"GET {path}"} for path in paths), *checks, repeat]
 

@@ -107,6 +107,10 @@ class Release04(Release03):
         self.assert_no_breaks(self.recorded("surface-phones.txt") - set(phone_surface.read(cluster)))
 
 
+class Release05(Release04):
+    release: Path = RELEASES / "0.5"
+
+
 class Release01(unittest.TestCase):
     def test_deprecated_fields(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))

@@ -30,9 +30,13 @@ class StorageTests {
         }
     }
 
+    fun aStateOfRelease04Opens() = expectOpens("0.4")
+
+    fun aStateOfRelease05Opens() = expectOpens("0.5")
+
     /** With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing. */
-    fun aStateOfRelease04Opens() {
-        val fixture = File("Tests/Fixtures/releases/0.4/android-state.json")
+    private fun expectOpens(release: String) {
+        val fixture = File("Tests/Fixtures/releases/$release/android-state.json")
         if (System.getenv("CARILLON_WRITE_GOLDEN") != null && !fixture.exists()) {
             val app = server.signedInApp(storage)
             app.carillon.follow("team.red").await()
