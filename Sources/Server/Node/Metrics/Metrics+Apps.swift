@@ -27,7 +27,10 @@ extension Metrics {
             .gauge(
                 "bulk_window", "Limit on requests in flight for large audiences while they yield; 0 if there is none.",
                 metric: "carillon_apns_bulk_window"
-            ) { $0.apns.yielding.window },
+            ) {
+                // An idle sending thread keeps its last window until it next sends.
+                $0.apns.connections.contains { $0.streamsInUse > 0 } ? $0.apns.yielding.window : 0
+            },
             .counter("small_pushes_late", "Small pushes whose response was delayed during a large audience.") {
                 $0.apns.yielding.latePushes
             },
