@@ -8,7 +8,7 @@ public struct CarillonCard: Codable, Hashable, Sendable {
     public let generation: Int
     /// Whether the card gets its updates from a channel, and so has no update token.
     public let channel: Bool
-    /// When the server sent the start. Only a first start on a channel has it, and comparisons ignore it.
+    /// When the server sent the start. Only a start of generation 1 has it, and comparisons ignore it.
     var sentAtMilliseconds: Int64?
 
     private enum CodingKeys: String, CodingKey {
@@ -21,11 +21,13 @@ public struct CarillonCard: Codable, Hashable, Sendable {
         (self.activity, self.instance, self.generation, self.channel) = (activity, instance, generation, channel)
     }
 
+    /// Whether both labels name the same card.
     public static func == (one: CarillonCard, other: CarillonCard) -> Bool {
         (one.activity, one.instance, one.generation, one.channel)
             == (other.activity, other.instance, other.generation, other.channel)
     }
 
+    /// Hashes the fields that `==` compares.
     public func hash(into hasher: inout Hasher) {
         hasher.combine(activity)
         hasher.combine(instance)
