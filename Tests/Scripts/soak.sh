@@ -6,7 +6,7 @@
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards
-#   --scenarios   instead, the long tests: more seeds and kills, faults, sabotage, load, retention, Kubernetes, packaging
+#   --scenarios   instead, the long tests: more seeds, kills, faults, sabotage, load, retention, Kubernetes, packaging
 # CARILLON_BINARY names the program, otherwise a release build is made.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 

@@ -175,7 +175,8 @@ package struct Gateway {
     }
 
     /// Handles everything that is due or has timed out, such as waits for a new channel, for another node, or for the
-    /// replication of this node's own writes. Call it once per turn, and carry out its effects before the core's `endTurn`.
+    /// replication of this node's own writes. Call it once per turn, and carry out its effects before the core's
+    /// `endTurn`.
     package mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
         watchPhones(core, now: now)
