@@ -117,6 +117,16 @@ import Testing
         #expect([#""activity":"match""#, #""activity":"other""#, "start_token", "ended"].allSatisfy(fan.hasSent))
     }
 
+    @Test(arguments: [false, true]) func aListOfSeveralCardsIsCorrectedWithAToken(isOnChannel: Bool) async {
+        let fan = await Fan()
+        for name in ["a", "b"] { fan.show(name, delay: nil) }
+        await fan.launch()
+        (fan.requests, fan.activities, fan.now) = ([], [], fan.now + 7 * 24 * 3_600)
+        fan.show("match", channel: isOnChannel, token: isOnChannel ? nil : "cc")
+        await fan.launch()
+        #expect(isOnChannel ? fan.requests.isEmpty : fan.hasSent(#""activity":"match""#))
+    }
+
     @Test(arguments: [400, 503]) func aTokenThatFailsEndsTheSilence(status: Int) async {
         let fan = await Fan()
         fan.tokenStatus = status

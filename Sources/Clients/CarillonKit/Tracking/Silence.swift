@@ -21,6 +21,8 @@ struct Silence {
     private static let longestTime: TimeInterval = 30 * 24 * 3_600
     /// The server holds starts back until a list shows fewer running cards than this.
     static let fullCount: Int = 5
+    /// From this many cards in a list, the server repeats a token's low-priority states at high priority.
+    private static let severalCount: Int = 2
 
     private var stage: Stage = .launching
     /// The IDs of the cards that an earlier launch has seen, or that were listed.
@@ -61,10 +63,11 @@ struct Silence {
         guard !hasTwin, let lastRequest = settled.compactMap(\.settledAt).max(),
             let lastList = settled.last(where: { $0.report.body.cards != nil }), let listedAt = lastList.settledAt
         else { return nil }
-        let wasFull: Bool = (lastList.report.body.cards ?? []).count { $0.status == .running } >= Self.fullCount
+        let listedCount: Int = (lastList.report.body.cards ?? []).count { $0.status == .running }
+        let listMisleads: Bool = listedCount >= (entry.card.channel ? Self.fullCount : Self.severalCount)
         let mayHaveCrossed: Bool = entry.firstSeen.timeIntervalSince(lastRequest) < Self.crossingTime
         let isOverdue: Bool = entry.firstSeen.timeIntervalSince(listedAt) >= Self.longestTime
-        return wasFull || mayHaveCrossed || isOverdue ? nil : entry
+        return listMisleads || mayHaveCrossed || isOverdue ? nil : entry
     }
 
     private static func isPrompt(_ entry: CardLedger.Entry) -> Bool {
