@@ -46,7 +46,8 @@ package final class ReportHandler {
         // If APNs dates the token's death before its registration, treat the report as stale, which sends the event
         // again.
         if rejections.disputeDeath(report, keyState) { report.outcome = .stale }
-        let token = report.destination.kind == .token ? tokens.active[report.destination, likelyOf: keyState] : nil
+        let token: TokenEntry? =
+            report.destination.kind == .token ? tokens.active.token(reported: report.destination, for: keyState) : nil
         if report.outcome == .accepted { rejections.noteServed(report.destination, token) }
         guard report.destination.kind == .token || report.destination.kind == .channel else {
             rejections.noteDeath(report, keyState)

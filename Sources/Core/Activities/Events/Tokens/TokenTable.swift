@@ -60,6 +60,7 @@ package final class TokenTable {
     private var entries = LargeMap<ByDestination, Void>()
     private var sharedNotes: [[UInt8]: TokenEntry.Notes] = [:]
     private var hiddenCount = 0
+    private var lastReported: TokenEntry?
     /// The tokens of keys that this node no longer serves, in one list for each instance, until they are freed.
     private var leaving: [[Subscriber]] = []
 
@@ -75,12 +76,16 @@ package final class TokenTable {
         }
     }
 
-    /// Looks up a token that probably belongs to `keyState`. Most activities have one token, which needs no hashing.
-    subscript(destination: Destination, likelyOf keyState: KeyState) -> TokenEntry? {
-        guard let last = keyState.subscribers.lastToken, last.destination == destination else {
-            return self[destination]
+    /// Looks up the token of a lane's report about `keyState`. That rarely needs hashing, because most activities have
+    /// one token, and the reports about a large audience come in the order of its tokens.
+    func token(reported destination: Destination, for keyState: KeyState) -> TokenEntry? {
+        let next: Subscriber? = lastReported.flatMap(keyState.subscribers.token(after:))
+        if let likely = next ?? keyState.subscribers.lastToken, likely.destination == destination {
+            lastReported = likely as? TokenEntry
+        } else {
+            lastReported = self[destination]
         }
-        return last as? TokenEntry
+        return lastReported
     }
 
     /// The latest update token that a device has registered for an activity instance.
@@ -182,6 +187,7 @@ package final class TokenTable {
     /// destination was added again.
     private func drop(_ entry: TokenEntry) {
         guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
+        if entry === lastReported { lastReported = nil }
         if entry.keyState.hasLeft { hiddenCount -= 1 }
         owners.removeValue(forKey: ByOwner(token: entry))
         byUser.remove(entry, on: entry.row.deviceName(app: entry.destination.app))

@@ -67,6 +67,13 @@ package struct Subscribers {
     /// An arbitrary token, for a caller that removes all of them one by one.
     package var lastToken: Subscriber? { groups.last?.tokens.last }
 
+    /// The token after `token` in its instance's list, which is also the order of their offers.
+    package func token(after token: Subscriber) -> Subscriber? {
+        guard let group = token.instance.flatMap(group(of:)) else { return nil }
+        let next: Int = Int(token.position) + 1
+        return next < groups[group].tokens.count ? groups[group].tokens[next] : nil
+    }
+
     /// Whether an instance can take another token.
     package func hasRoom(in instance: UInt32, tokensMax: Int) -> Bool {
         guard let group = group(of: instance) else { return groups.count < Self.groupsMax }
