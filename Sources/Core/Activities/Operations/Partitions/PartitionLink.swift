@@ -6,7 +6,7 @@ import CarillonActivityTypes
 /// one is sent only when the retry timer fires.
 struct PartitionLink {
     /// The interval between a partition's reports while only its totals change, as they do when phones register.
-    static let countsMilliseconds: Int64 = 200
+    static let countsMilliseconds: Int64 = 1_000
     /// The shortest pause between a partition's report and the next message to it. The pause grows while the reports
     /// stay the same.
     private static let pauseMin: Int64 = 50
