@@ -1,5 +1,8 @@
+import CarillonCards
 import CarillonCoreFixtures
 import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import LiveActivity
@@ -53,6 +56,24 @@ import Wire
         driver.wait(milliseconds: 1_000)
         driver.commit()
         #expect(driver.core.counters.offered == UInt64(tokens))
+    }
+
+    @Test func aHeldUpdateUsesNoIntervalAndSaysWhyItWaits() {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.subscribersPerTurn = 2
+        var driver = CoreDriver(settings: settings)
+        let key = CoreDriver.activity("match")
+        for token in 0..<3 { driver.register("t\(token)", key) }
+        driver.core.lanesAreBehind = true
+        var update = CoreDriver.event("a", key)
+        update.expiresAtMilliseconds = driver.now.wallMilliseconds + 60_000
+        driver.publishDurably(update)
+        #expect(driver.core.counters.offered == 0 && driver.core.counters.released == 0)
+        let delay = driver.core.events.keys.states[key].map { driver.core.cards.delay(of: $0) }
+        #expect(delay == .lanes)
+        #expect(driver.core.events.scheduler.admissionCounters.released == 0)
+        driver.publishDurably(CoreDriver.event("b", key, important: true))
+        #expect(driver.core.counters.offered == 3)
     }
 
     @Test func aStuckShardHoldsUpTimersOnlyBriefly() {

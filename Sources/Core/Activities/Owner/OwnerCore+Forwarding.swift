@@ -41,8 +41,8 @@ extension OwnerCore {
         set { context.lanesAreFull = newValue }
     }
     package var lanesAreBehind: Bool {
-        get { context.lanesAreBehind }
-        set { context.lanesAreBehind = newValue }
+        get { events.scheduler.lanesAreBehind }
+        set { events.scheduler.lanesAreBehind = newValue }
     }
     package var needsShortTurns: Bool { context.commitDelay.needsShortTurns(now: context.now.bootMilliseconds) }
     package var retiresBefore: Int64 {

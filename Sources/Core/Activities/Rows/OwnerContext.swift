@@ -24,8 +24,6 @@ package final class OwnerContext {
     /// Whether earlier offers still wait for room in the lanes' mailboxes. No key is released meanwhile, so further
     /// events conflate in the owner.
     package var lanesAreFull = false
-    /// Whether large audiences come faster than the lanes take them in. Their plain updates conflate meanwhile.
-    package var lanesAreBehind: Bool = false
     /// How long small pushes wait for their commit. Large starts and bursts of timers yield by it.
     package var commitDelay: CommitDelay = CommitDelay()
     /// For each app, when this node last learned that its Firebase project has changed, from a reload or from FCM.

@@ -216,9 +216,8 @@ final class SimulatedNode {
 
     /// Lets the loop read its mailbox and run. Returns true if the core was waiting for room in that mailbox.
     func runLoop(at time: Int64) -> Bool {
-        let (now, wasFull) = (now(time), core.lanesAreFull)
-        if wasFull { core.lanesAreFull = false }
-        core.owner.lanesAreBehind = false
+        let (now, wasFull) = (now(time), core.lanesAreFull || core.owner.lanesAreBehind)
+        (core.lanesAreFull, core.owner.lanesAreBehind) = (false, false)
         mailReadAt = time
         for letter in mail { loop.take(letter, now: now) }
         mail.removeAll(keepingCapacity: true)

@@ -71,7 +71,7 @@ extension CardLayer {
         guard keyState.waiting == nil else {
             // `Admission` does not know about missing rights or full lanes.
             if events.scheduler.holds.isWithheld(keyState) { return .rights }
-            if context.lanesAreFull { return .lanes }
+            if context.lanesAreFull || events.scheduler.waitsForLanes(keyState) { return .lanes }
             return events.scheduler.admission.deferral(of: keyState.tickets.first).map { .budget($0) } ?? .turn
         }
         if keyState.offeredBatch > shard.committed { return .replicas }

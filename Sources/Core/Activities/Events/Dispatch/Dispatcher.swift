@@ -67,14 +67,9 @@ package final class Dispatcher {
     package func takeTurn(_ keyState: KeyState) -> StoredEvent? {
         // The budgets were charged only for what the key asked to send. An event that has become due since then must
         // ask again.
-        let turn: KeyState.Turn? = keyState.takeAskedTurn()
-        let releases: Bool = turn?.releases == true
+        let releases: Bool = keyState.takeAskedTurn()?.releases == true
         guard !context.shards[keyState.shard].isPaused else {
             finishGivenBack(keyState)
-            return nil
-        }
-        if context.lanesAreBehind, let turn, isPlainBulk(turn, of: keyState) {
-            settler.review(keyState)
             return nil
         }
         context.outbox.counters.released += 1
@@ -91,14 +86,6 @@ package final class Dispatcher {
         // Without an audience the timestamp may stay stale, which saves a failover from rewriting every such record.
         if count > 0 { refreshTimestamp(due, of: keyState) }
         return due
-    }
-
-    /// Whether the turn would only release a plain update to a large audience, so that it can wait for the key's next.
-    private func isPlainBulk(_ turn: KeyState.Turn, of keyState: KeyState) -> Bool {
-        guard turn.releases, turn.cost > context.settings.subscribersPerTurn, let newest = keyState.newest else {
-            return false
-        }
-        return keyState.waiting === newest && !turn.isUrgent && !newest.needsIntent
     }
 
     /// Offers released events to the subscribers that still lack them. Returns `waiting`, the key's next unreleased

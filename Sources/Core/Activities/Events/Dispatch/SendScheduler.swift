@@ -4,6 +4,7 @@ package import CarillonDelivery
 package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import LiveActivity
 
 /// Decides when each key may send, within the budgets.
 package final class SendScheduler {
@@ -15,6 +16,14 @@ package final class SendScheduler {
     package private(set) var priorities: PriorityAllowance
     /// The apps whose `SendBudget` is used up, so that their requests wait in the lanes.
     package var exhaustedApps: Set<UInt16> = []
+
+    /// Whether large audiences come faster than the lanes take them in. Their plain updates conflate meanwhile.
+    package var lanesAreBehind: Bool = false {
+        didSet { if lanesAreBehind != oldValue { for keyState in plainBulk.keyStates { requestTurn(keyState) } } }
+    }
+
+    /// The keys that last asked to release a plain update to a large audience.
+    private var plainBulk: KeySet = KeySet()
 
     private let context: OwnerContext
 
@@ -36,7 +45,13 @@ package final class SendScheduler {
 
     /// Asks `Admission` for the turn that the key needs, or withdraws the request if it has nothing to send.
     func requestTurn(_ keyState: KeyState) {
-        guard var turn = keyState.nextTurn(now: now) else {
+        let next: KeyState.Turn? = keyState.nextTurn(now: now)
+        if next.map({ isPlainBulk($0, of: keyState) }) == true {
+            plainBulk.insert(keyState)
+        } else {
+            plainBulk.remove(keyState)
+        }
+        guard var turn = next, !waitsForLanes(keyState) else {
             if keyState.takeAskedTurn() != nil { admission.withdraw(ticket: keyState.tickets.first) }
             return
         }
@@ -52,6 +67,17 @@ package final class SendScheduler {
             ticket: keyState.tickets.first, account: keyState.budgetAccount, payer: keyState.payer,
             cost: Int(turn.cost),
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
+    }
+
+    /// Whether the key's update stays unreleased because `lanesAreBehind`. It uses no budget meanwhile.
+    package func waitsForLanes(_ keyState: KeyState) -> Bool { lanesAreBehind && plainBulk.contains(keyState) }
+
+    /// Whether the turn would only release an update without an alert to a large audience.
+    private func isPlainBulk(_ turn: KeyState.Turn, of keyState: KeyState) -> Bool {
+        guard turn.releases, turn.cost > context.settings.subscribersPerTurn, let newest = keyState.newest else {
+            return false
+        }
+        return keyState.waiting === newest && !turn.isUrgent && !newest.isStart && !newest.record.layout.hasAlert
     }
 
     /// Appends the tickets of the keys whose turn has come, and charges their budgets.
@@ -83,6 +109,7 @@ package final class SendScheduler {
     func remove(_ keyState: KeyState) {
         withdraw(ticket: keyState.tickets.first)
         priorities.remove(keyState)
+        plainBulk.remove(keyState)
         holds.endHold(of: keyState)
     }
 
