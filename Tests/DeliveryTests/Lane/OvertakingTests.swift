@@ -26,7 +26,8 @@ import Testing
         backlog.add(item(3), [token(-1)])
         var tickets: [UInt64] = []
         while !backlog.isEmpty {
-            backlog.take(atMost: 1_000, includesLarge: true) { item, _ in tickets.append(item.ticket) }
+            var room = 300
+            backlog.take(atMost: 1_000, large: &room) { item, _ in tickets.append(item.ticket) }
         }
         #expect(tickets.count == 5_003 && tickets.first == 3 && tickets.last == 2)
     }

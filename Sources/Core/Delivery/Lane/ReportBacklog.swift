@@ -4,9 +4,9 @@ import CarillonPrimitives
 /// between them.
 package struct ReportBacklog {
     /// A turn takes at least this many reports if there are any, which is a few milliseconds of work.
-    private static let perTurnMin: Int = 2_048
+    private static let perTurnMin: Int = 512
     /// A turn takes at least `1 / parts` of the backlog, which therefore stays within `parts` turns' worth of reports.
-    private static let parts: Int = 4
+    private static let parts: Int = 16
 
     private var batches: FIFO<[LaneReport]> = FIFO()
     private var count: Int = 0

@@ -24,6 +24,8 @@ final class Dispatcher {
     /// Offers for large audiences are held back while a sending thread's mailbox has this many. That bounds its turns,
     /// and also the core's, which handle the reports about those offers.
     private static let largeOffersMax: Int = 16_384
+    /// The size of a large audience's pieces in short turns.
+    private static let shortPieceMax: Int = 1_024
 
     private let apns: ProviderService
     /// Where the sending threads post their results.
@@ -88,11 +90,10 @@ final class Dispatcher {
     ///
     /// With `inShortTurns`, a sending thread gets only one piece of a large audience at a time.
     func dispatch(hadBacklog: Bool, inShortTurns: Bool = false) {
-        let size = min(Self.pieceMax, queueLimit)
-        let largeMax: Int = inShortTurns ? Self.pieceMax / 8 : Self.largeOffersMax
+        var room: Int = released.isEmpty ? 0 : largeRoom(inShortTurns: inShortTurns)
         for _ in 0..<Self.piecesPerTurn {
             if offers.isEmpty {
-                released.take(atMost: size, includesLarge: apns.longestQueue < largeMax) {
+                released.take(atMost: min(Self.pieceMax, queueLimit), large: &room) {
                     offers.append(LaneOffer(item: $0, destination: $1))
                 }
             }
@@ -105,6 +106,13 @@ final class Dispatcher {
             }
             offers.removeAll(keepingCapacity: true)
         }
+    }
+
+    /// How many offers for large audiences may be handed over now. It is decided before the other offers are posted, so
+    /// that a steady stream of those cannot use it up.
+    private func largeRoom(inShortTurns: Bool) -> Int {
+        guard inShortTurns else { return Self.largeOffersMax - apns.longestQueue }
+        return apns.longestQueue < Self.shortPieceMax / 2 ? Self.shortPieceMax : 0
     }
 
     /// Drops the offers with these tickets (`PushItem.ticket`), here and in the sending threads, because this node has
