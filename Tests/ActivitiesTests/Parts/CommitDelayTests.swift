@@ -76,6 +76,25 @@ import Wire
         #expect(driver.core.counters.offered == 3)
     }
 
+    @Test func repeatedHoldsStarveNoKeyThatWaitsForTheBudget() {
+        var (settings, admission) = (OwnerSettings(apps: ["shop"]), AdmissionSettings())
+        settings.subscribersPerTurn = 2
+        (admission.appDefault, admission.reservePermille) = (Budget(capacity: 3, refillPerSecond: 3), 0)
+        var driver = CoreDriver(settings: settings, admission: admission)
+        let keys = (0..<4).map { CoreDriver.activity("match-\($0)") }
+        for token in 0..<12 { driver.register("t\(token)", keys[token / 3]) }
+        var served: Set<UInt64> = []
+        for round in 0..<8 {
+            for key in keys {
+                served.formUnion(driver.publishDurably(CoreDriver.event("e\(round)", key)).offers.map(\.item.ticket))
+            }
+            driver.core.lanesAreBehind = true
+            driver.core.lanesAreBehind = false
+            served.formUnion(driver.wait(milliseconds: 1_000).offers.map(\.item.ticket))
+        }
+        #expect(served.count == 4)
+    }
+
     @Test func aStuckShardHoldsUpTimersOnlyBriefly() {
         var delay = CommitDelay()
         delay.noteWait(for: 1, of: 1, now: 0)

@@ -62,6 +62,12 @@ public struct Admission: Sendable {
         index[ticket].map { entries[Int($0)].waiting } ?? false
     }
 
+    /// Whether a key is due, and has a place in its app's queue.
+    package func isQueued(_ ticket: UInt64) -> Bool {
+        guard let slot = index[ticket], case .queued = entries[Int(slot)].stage else { return false }
+        return true
+    }
+
     /// What a waiting key was last held up by; nil when it does not wait or was not held up yet.
     public func deferral(of ticket: UInt64) -> Deferral? {
         index[ticket].flatMap { entries[Int($0)].waiting ? entries[Int($0)].cause : nil }

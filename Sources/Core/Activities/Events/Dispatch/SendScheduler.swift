@@ -69,14 +69,17 @@ package final class SendScheduler {
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
     }
 
-    /// Whether the key's update stays unreleased because `lanesAreBehind`. It uses no budget meanwhile.
-    package func waitsForLanes(_ keyState: KeyState) -> Bool { lanesAreBehind && plainBulk.contains(keyState) }
+    /// Whether the key's update stays unreleased because `lanesAreBehind`. It uses no budget meanwhile. A key that
+    /// already waits for its app's budget keeps its place, or repeated holds could starve it.
+    package func waitsForLanes(_ keyState: KeyState) -> Bool {
+        lanesAreBehind && plainBulk.contains(keyState) && !admission.isQueued(keyState.tickets.first)
+    }
 
     /// Whether the turn would only release an update without an alert to a large audience.
     private func isPlainBulk(_ turn: KeyState.Turn, of keyState: KeyState) -> Bool {
-        guard turn.releases, turn.cost > context.settings.subscribersPerTurn, let newest = keyState.newest else {
-            return false
-        }
+        guard turn.releases, turn.cost > context.settings.subscribersPerTurn, let newest = keyState.newest,
+            keyState.pendingBeforeHandoff == nil
+        else { return false }
         return keyState.waiting === newest && !turn.isUrgent && !newest.isStart && !newest.record.layout.hasAlert
     }
 
