@@ -202,6 +202,7 @@ import Wire
         try limited.addTokens(0..<20)
         try limited.addTokens(20..<30)
         #expect(limited.split != nil)
+        limited.wait(milliseconds: 2_000)
         #expect(try limited.addTokens(30..<40).hasPrefix(#"{"accepted":0"#))
     }
 
