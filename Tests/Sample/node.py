@@ -1,14 +1,10 @@
 """A node with a phone listener and simulated phones, and the sample's scripts against it."""
 
-import json
 import os
-import re
 import shutil
-import struct
 import subprocess
 import sys
 
-import httpx
 from harness import BINARY, ROOT, free_ports
 from harness.phones import PhoneBench
 
@@ -39,13 +35,3 @@ class Node(PhoneBench):
         ))
         self.callback(process.kill)
         return process
-
-    def listed_at_ms(self, user):
-        """When the user's phone last listed its cards. Only this document says so, and only for a phone with a card."""
-        frames = [b"CRL1", json.dumps({"command": "node-status", "what": "phone", "text": user}).encode()]
-        body = struct.pack(">H", len(frames)) + b"".join(struct.pack(">I", len(frame)) + frame for frame in frames)
-        response = httpx.post(
-            self.url + "/v1/requests", content=body, trust_env=False, timeout=60,
-            headers={"Authorization": f"Bearer {self.password}"},
-        ).raise_for_status()
-        return max(map(int, re.findall(rb'"reported_at_ms":(\d+)', response.content)), default=0)

@@ -43,20 +43,12 @@ class Person:
                 self.use("end", activity=name)
         if "Turn the ringer on" in text:
             self.alerts_before_renewal = self.alerts()
-        if "five seconds" in text:
-            # The first list may have been on its way already, which leaves a timer that would report the next card.
-            self.open_until_listed()
-            self.open_until_listed()
-        elif re.search(r"[Oo]pen the app|app open|return to the app", text):
+        if re.search(r"[Oo]pen the app|app open|return to the app", text):
             self.use("open")
+            if "for five seconds" in text:
+                time.sleep(5)  # As instructed. The app's timer is then due, and `settle` sends its list of cards.
             self.node.settle(self.phone)
         return ""
-
-    def open_until_listed(self):
-        user, opened_at_ms = self.look()["user"], time.time() * 1000
-        self.use("open")
-        wait_for("the list of cards", lambda: self.node.listed_at_ms(user) > opened_at_ms, pause=0.2)
-        self.node.settle(self.phone)
 
     def answer(self, question):
         numbers = re.findall(r"(?<= )\d(?=[ ,?])", question)
