@@ -5,6 +5,8 @@ final class Match {
         var dueAt: Int64
         let alert: String
         let hasFallback: Bool
+        /// Whether an erasure removed it before it was due.
+        var isDropped = false
     }
 
     private static let idleTime = 8 * Time.hour
@@ -31,7 +33,10 @@ final class Match {
     init(number: Int, name: String) { (self.number, self.name) = (number, name) }
 
     var firstDueAt: Int64 { starts.map(\.dueAt).min() ?? 0 }
-    var idleEnd: Int64 { max(lastEventAt, starts.map(\.dueAt).max() ?? 0, entries.last?.at ?? 0) + Self.idleTime }
+    var idleEnd: Int64 {
+        let lastStart = starts.filter { !$0.isDropped }.map(\.dueAt).max()
+        return max(lastEventAt, lastStart ?? 0, entries.last?.at ?? 0) + Self.idleTime
+    }
 
     func isOpen(at time: Int64) -> Bool { !isOver && time < idleEnd }
 

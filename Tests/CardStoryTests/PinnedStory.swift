@@ -59,6 +59,13 @@ struct PinnedStory {
             a1 starts for user bruno with fallback; phone 0 reinstalls the app as bruno with the same tokens
             """),
         PinnedStory(
+            "the end of a former user's card spares the guest's", on: ["iOS 17, iOS 18"],
+            """
+            \(aliceFollows); phone 1 signs in as alice; phone 1 follows red; a1 starts for topic red
+            after 5 h, phone 0 signs in as a guest; phone 0 follows red; a1 is ended for alice
+            after 150 min, nothing happens
+            """),
+        PinnedStory(
             "a guest's reinstall does not undo the end of a user's card",
             """
             \(aliceFollows); a1 starts for topic red; a1 is ended for alice; phone 0 signs in as a guest
@@ -99,6 +106,12 @@ struct PinnedStory {
             """
             phone 0 taps Allow; phone 0 signs in as alice; a4 starts for user alice
             phone 0 is given to bruno by the backend; a4 ends with an alert and fallback
+            """),
+        PinnedStory(
+            "an erased user's scheduled start does not delay the idle end", on: ["iOS 17"],
+            """
+            \(aliceFollows); a1 starts for user alice; a1 starts for user bruno in 600 min
+            after 7 h, bruno is erased; after 70 min, nothing happens
             """),
         PinnedStory(
             "an erasure leaves nothing of a former guest", on: bothSizes,

@@ -245,6 +245,7 @@ import Foundation
             match.endedFor[user] = nil
             for index in match.starts.indices where match.starts[index].audience == .user(user) {
                 match.starts[index].audience = Self.nobody
+                match.starts[index].isDropped = match.starts[index].dueAt > timeline.now
             }
             if match.starts.allSatisfy({ $0.audience == Self.nobody }),
                 match === matches.last(where: { $0.name == match.name })

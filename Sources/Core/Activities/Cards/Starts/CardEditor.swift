@@ -87,12 +87,20 @@ final class CardEditor {
 
     private func endToken(at ordinal: Int, in plan: StartPlan) {
         let device: DeviceName = plan.ledger.device(at: ordinal)
-        guard let token = events.tokens.tokenToEnd(of: device, instance: plan.instance, plan.keyState) else { return }
+        guard let token = events.tokens.tokenToEnd(of: device, instance: plan.instance, plan.keyState),
+            !belongsToNextGuest(token, after: device)
+        else { return }
         token.markReplaced()
         context.buffer.recall(from: token, of: plan.keyState)
         events.tokens.remove(token.destination)
         events.signOutEnds.begin(for: token)
         events.settler.review(plan.keyState)
+    }
+
+    /// Whether the token has no user because a guest registered it, after the user of `device` had signed out.
+    private func belongsToNextGuest(_ token: TokenEntry, after device: DeviceName) -> Bool {
+        let owner: DeviceName = token.row.deviceName(app: device.app)
+        return registry.table.slot(of: device) == nil && owner != device && registry.table.slot(of: owner) != nil
     }
 
     /// Removes the subscriber that a start has added for an Android device. An update token that an app has registered
