@@ -25,7 +25,7 @@ final class Dispatcher {
     /// and also the core's, which handle the reports about those offers.
     private static let largeOffersMax: Int = 16_384
     /// The size of a large audience's pieces in short turns.
-    private static let shortPieceMax: Int = 1_024
+    private static let shortPieceMax: Int = 2_048
 
     private let apns: ProviderService
     /// Where the sending threads post their results.
