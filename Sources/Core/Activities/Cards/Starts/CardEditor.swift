@@ -87,8 +87,8 @@ final class CardEditor {
 
     private func endToken(at ordinal: Int, in plan: StartPlan) {
         let device: DeviceName = plan.ledger.device(at: ordinal)
-        guard let token = events.tokens.tokenToEnd(of: device, instance: plan.instance, plan.keyState),
-            !belongsToNextGuest(token, after: device)
+        guard !hasNextGuestsToken(device, in: plan),
+            let token = events.tokens.tokenToEnd(of: device, instance: plan.instance, plan.keyState)
         else { return }
         token.markReplaced()
         context.buffer.recall(from: token, of: plan.keyState)
@@ -97,10 +97,17 @@ final class CardEditor {
         events.settler.review(plan.keyState)
     }
 
-    /// Whether the token has no user because a guest registered it, after the user of `device` had signed out.
-    private func belongsToNextGuest(_ token: TokenEntry, after device: DeviceName) -> Bool {
-        let owner: DeviceName = token.row.deviceName(app: device.app)
-        return registry.table.slot(of: device) == nil && owner != device && registry.table.slot(of: owner) != nil
+    /// Whether the device's update token has no user because a guest registered it, after the user had signed out.
+    private func hasNextGuestsToken(_ device: DeviceName, in plan: StartPlan) -> Bool {
+        let tokens: UpdateTokens = events.tokens
+        guard registry.table.slot(of: device) == nil,
+            let token = tokens.reportedToken(of: device, instance: plan.instance, plan.keyState)
+                ?? tokens.suspendedToken(of: device, instance: plan.instance, plan.keyState),
+            let row = tokens.active[token]?.row ?? tokens.quarantine[token]?.row
+        else { return false }
+        let since: Int64 = tokens.active[token]?.followsSinceMilliseconds ?? row.registeredAtMilliseconds
+        return registry.table.slot(of: row.deviceName(app: device.app)) != nil
+            && since > registry.signOuts.covering(device)?.stopsUpTo ?? 0
     }
 
     /// Removes the subscriber that a start has added for an Android device. An update token that an app has registered

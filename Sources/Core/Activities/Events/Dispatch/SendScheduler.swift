@@ -78,7 +78,7 @@ package final class SendScheduler {
     /// Whether the turn would only release an update without an alert to a large audience.
     private func isPlainBulk(_ turn: KeyState.Turn, of keyState: KeyState) -> Bool {
         guard turn.releases, turn.cost > context.settings.subscribersPerTurn, let newest = keyState.newest,
-            keyState.pendingBeforeHandoff == nil
+            keyState.pendingBeforeHandoff == nil, !holds.hasHold(on: keyState)
         else { return false }
         return keyState.waiting === newest && !turn.isUrgent && !newest.isStart && !newest.record.layout.hasAlert
     }
