@@ -72,7 +72,7 @@ import Wire
         }
         let event = EventReference(mark: 1, instance: 1)
         #expect(pause { $0.results[event] = EventResult(.active, .accepted) } == 50)
-        #expect([1, 2, 3].map { count in pause { $0.totals.tokenCount = count } } == [200, 200, 200])
+        #expect([1, 2, 3].map { count in pause { $0.totals.tokenCount = count } } == [1_000, 1_000, 1_000])
         #expect(pause { $0.results[event] = EventResult(.active, .apnsAccepted) } == 50)
     }
 }
