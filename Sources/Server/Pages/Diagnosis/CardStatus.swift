@@ -239,7 +239,7 @@ struct CardStatus {
         case "ended-by-producer":
             Finding(
                 isCause: false, fact: "A producer has ended the card of \(key.link) for this user or device.",
-                advice: "Only a producer can restart it.")
+                advice: "Only a producer can restart it. A card on a channel stays until the app next runs.")
         case "replaced": Finding(isCause: false, fact: "A newer card of \(key.link) has replaced this one.")
         case "unfollowed": unfollowed
         default: nil
