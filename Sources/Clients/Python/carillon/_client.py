@@ -7,7 +7,7 @@ import os
 import threading
 import time
 from collections.abc import Callable, Coroutine, Sequence
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Self, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Concatenate, Literal, ParamSpec, Self, TypeVar, cast
 from weakref import WeakKeyDictionary
 
 from ._connections import AsyncHTTPTransport, HTTPTransport
@@ -69,14 +69,16 @@ class Carillon:
     `nodes` is a list of URLs, a string of URLs separated by commas, or a `carillon.zeromq.ZeroMQ`. Each request is
     retried across the nodes for up to `timeout_s`, and excess calls wait in a queue. A method's own `timeout_s`
     limits the whole call, including that wait. Calls raise RefusedError or UnavailableError.
+
+    A call without `instance` reaches the latest run of its name. With `default_instance=1` it reaches only the first.
     """
 
     def __init__(
         self, nodes: "str | Sequence[str] | ZeroMQ", *, app: str, token: str | None = None, timeout_s: float = 30,
-        ca_file: str | os.PathLike[str] | None = None,
+        ca_file: str | os.PathLike[str] | None = None, default_instance: Literal[1] | None = None,
     ) -> None:
         node_count, self._turn_count, route = _prepare(nodes, token, ca_file)
-        self._operations: Operations = Operations(app, node_count, timeout_s)
+        self._operations: Operations = Operations(app, node_count, timeout_s, default_instance)
         self._is_closed: bool = False
         self._turns: PerProcess[Turns] = PerProcess(functools.partial(Turns, self._turn_count))
         self._transport: PerProcess[Transport] = PerProcess(
@@ -146,10 +148,10 @@ class AsyncCarillon:
 
     def __init__(
         self, nodes: "str | Sequence[str] | ZeroMQ", *, app: str, token: str | None = None, timeout_s: float = 30,
-        ca_file: str | os.PathLike[str] | None = None,
+        ca_file: str | os.PathLike[str] | None = None, default_instance: Literal[1] | None = None,
     ) -> None:
         node_count, self._turn_count, route = _prepare(nodes, token, ca_file)
-        self._operations: Operations = Operations(app, node_count, timeout_s)
+        self._operations: Operations = Operations(app, node_count, timeout_s, default_instance)
         self._is_closed: bool = False
         self._turns: PerProcess[WeakKeyDictionary[asyncio.AbstractEventLoop, Turns]] = PerProcess(WeakKeyDictionary)
         self._transport: PerProcess[AsyncTransport] = PerProcess(

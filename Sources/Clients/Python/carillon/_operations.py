@@ -4,7 +4,8 @@ import logging
 import time
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Any, Literal, Unpack, cast
+from types import EllipsisType
+from typing import Any, Literal, TypeAlias, Unpack, cast
 
 from ._activities import Activity, ActivityPage, CardVerdict, Funnel, read_activity
 from ._batches import chunks, rounds
@@ -17,13 +18,18 @@ from ._retries import Retries, Steps, deadline_after
 from ._transport import Request, Response
 from .events import Alert, Channel, EndOptions, Event, StartOptions, UpdateOptions, _Object, end, start, update
 
+_Instance: TypeAlias = int | EllipsisType | None
+"""None is the latest, and `...` the client's `default_instance`."""
 _PAYLOAD_OVERHEAD: int = 16
 _log: logging.Logger = logging.getLogger("carillon")
 
 
 class Operations:
-    def __init__(self, app: str, node_count: int, timeout_s: float) -> None:
+    def __init__(self, app: str, node_count: int, timeout_s: float, default_instance: Literal[1] | None) -> None:
+        if default_instance not in (None, 1):
+            raise ValueError(f"default_instance must be 1, or None for the latest, not {default_instance!r}")
         self._app: str = app
+        self._default_instance: int | None = default_instance and 1
         # Forked workers choose their nodes independently.
         self._retries: PerProcess[Retries] = PerProcess(lambda: Retries(node_count, timeout_s))
 
@@ -154,7 +160,7 @@ class Operations:
 
     def register_token(
         self, activity: str, token: str, *, user: str | None = None, device: str | None = None,
-        instance: int | None = None, generation: int | None = None, environment: Environment | None = None,
+        instance: _Instance = ..., generation: int | None = None, environment: Environment | None = None,
         timeout_s: float | None = None,
     ) -> Steps[None]:
         """Subscribes a card's update token to an activity. The card gets the latest state."""
@@ -166,7 +172,7 @@ class Operations:
 
     def remove_tokens(
         self, activity: str, *, token: str | None = None, user: str | None = None, device: str | None = None,
-        instance: int | None = None, generation: int | None = None, reason: Literal["dismissed", "ended"] | None = None,
+        instance: _Instance = ..., generation: int | None = None, reason: Literal["dismissed", "ended"] | None = None,
         timeout_s: float | None = None,
     ) -> Steps[None]:
         """Unsubscribes an update token, or those of a user or device."""
@@ -177,7 +183,7 @@ class Operations:
         yield from self._call(self._request("unregister", fields), timeout_s)
 
     def restart_cards(
-        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = None,
+        self, activity: str, *, user: str | None = None, device: str | None = None, instance: _Instance = ...,
         timeout_s: float | None = None,
     ) -> Steps[int]:
         """Quietly starts the card of a user or device again, even after a swipe. Returns the number of devices."""
@@ -185,7 +191,7 @@ class Operations:
         return int((yield from self._call(self._request("cards", fields), timeout_s))["devices"])
 
     def end_cards(
-        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = None,
+        self, activity: str, *, user: str | None = None, device: str | None = None, instance: _Instance = ...,
         timeout_s: float | None = None,
     ) -> Steps[int]:
         """Ends the card of a user or device until `restart_cards`. Returns the number of devices."""
@@ -193,7 +199,7 @@ class Operations:
         return int((yield from self._call(self._request("cards", fields), timeout_s))["devices"])
 
     def check_card(
-        self, activity: str, *, user: str | None = None, device: str, generation: int, instance: int | None = None,
+        self, activity: str, *, user: str | None = None, device: str, generation: int, instance: _Instance = ...,
         timeout_s: float | None = None,
     ) -> Steps[CardVerdict]:
         """Asks whether a phone should keep a card. A relay passes the result back to CarillonKit."""
@@ -237,12 +243,16 @@ class Operations:
         yield from self._call(self._request("channel", {"action": "delete", "channel": name}), timeout_s)
 
     def _request(self, command: str, fields: Mapping[str, object], body: bytes | None = None) -> Request:
+        if fields.get("instance") is ...:
+            fields = {**fields, "instance": self._default_instance}
         return Request(command, without_none({"app": self._app, **fields}), body)
 
     def _publish_request(self, event: Event) -> Request:
         if not isinstance(event, Event):
             raise TypeError(f"Expected an event from carillon.events, got {type(event).__name__}")
         fields = {"app": self._app, **_key(event.target), **event._fields}
+        if event._takes_default_instance:
+            fields.setdefault("instance", self._default_instance)
         return Request("publish", without_none(fields), event._payload, event._entry_payloads)
 
     def _publish_one(self, event: Event, timeout_s: float | None) -> Steps[Ack]:

@@ -65,7 +65,7 @@ class _Options(TypedDict, total=False):
     id: str
     """Default: a random ID. Use your own if you may publish the same event again."""
     instance: int | None
-    """Default: None, the latest. For a start it is 1, so that a late one cannot reopen an ended activity."""
+    """None is the latest. Default: the client's `default_instance`, but 1 for a start, which then reopens nothing."""
     revision: int | datetime
     """Default for updates: the current time. A datetime counts as microseconds since 1970."""
     priority: Literal[5, 10]
@@ -127,6 +127,7 @@ class Event:
     _fields: Mapping[str, object]
     _payload: bytes
     _entry_payloads: tuple[bytes, ...] = ()
+    _takes_default_instance: bool = False
 
 
 @with_listed_options
@@ -183,8 +184,9 @@ def _event(
 ) -> Event:
     fields = _checked(str(aps["event"]), options, known)
     fields["replace"] = fields.get("replace") or None  # Release 0.4 would refuse false too.
-    if aps["event"] == "start" and not (fields.get("begin") or fields["replace"]):
-        fields.setdefault("instance", 1)
+    takes_default = "instance" not in fields and not (fields.get("begin") or fields["replace"])
+    if takes_default and aps["event"] == "start":
+        fields["instance"] = 1
     if fields.get("id") is None:
         fields["id"] = str(uuid.uuid4())
     if isinstance(revision := fields.get("revision"), datetime):
@@ -197,7 +199,8 @@ def _event(
         entries = _entries(fields["timeline"])
         fields["timeline"] = [entry._fields for entry in entries]
     payload = _take_payload(aps, fields)
-    return Event(target, fields["id"], without_none(fields), payload, tuple(entry._payload for entry in entries))
+    entry_payloads = tuple(entry._payload for entry in entries)
+    return Event(target, fields["id"], without_none(fields), payload, entry_payloads, takes_default)
 
 
 def _checked(function: str, options: Mapping[str, Any], known: frozenset[str]) -> dict[str, Any]:

@@ -30,12 +30,15 @@ export interface ClientOptions {
   timeout_s?: number;
   /** Gets each warning about an accepted event. By default they go to `console.warn`. */
   on_warning?: (warning: Finding, ack: Ack) => void;
+  /** For calls without `instance`. Default: null, the latest run of the name. With 1 they reach only the first. */
+  default_instance?: 1 | null;
 }
 
 /** A client for one app. Calls reject with RefusedError or UnavailableError. */
 export class Carillon {
   readonly #retries: Retries;
   readonly #onWarning: (warning: Finding, ack: Ack) => void;
+  readonly #defaultInstance: 1 | null;
 
   /** `nodes` is a list of URLs, or a string of URLs separated by commas. */
   constructor(nodes: string | readonly string[], options: ClientOptions) {
@@ -43,6 +46,10 @@ export class Carillon {
     const endpoints = urls.map((url) => new Endpoint(url, options.app, options.token ?? undefined));
     this.#retries = new Retries(endpoints, options.timeout_s ?? 30);
     this.#onWarning = options.on_warning ?? logWarning;
+    this.#defaultInstance = options.default_instance ?? null;
+    if (![1, null].includes(this.#defaultInstance)) {
+      throw new RangeError(`default_instance must be 1, or null for the latest, not ${this.#defaultInstance}`);
+    }
   }
 
   /** Starts the activity on the devices of `topics`, `users` and `devices`. A later start adds devices. */
@@ -66,7 +73,7 @@ export class Carillon {
   /** Publishes any number of events, in order for each target. Rejects with BatchError if any of them fails. */
   async publish(batch: Iterable<CarillonEvent>, options?: CallOptions): Promise<Ack[]> {
     const call = new Call(options);
-    const items = [...batch].map((event, index) => ({ ...event, index }));
+    const items = [...batch].map((event, index) => ({ ...this.#withDefault(event), index }));
     if (items.some(({ line }) => typeof line !== "string")) {
       throw new TypeError("publish() takes events from events.start(), events.update() and events.end()");
     }
@@ -233,7 +240,12 @@ export class Carillon {
   }
 
   async #publishOne(event: CarillonEvent, call: Call): Promise<Ack> {
-    return this.#acknowledge(event, await this.#call(eventsRequest([event]), call));
+    return this.#acknowledge(event, await this.#call(eventsRequest([this.#withDefault(event)]), call));
+  }
+
+  #withDefault(event: CarillonEvent): CarillonEvent {
+    if (this.#defaultInstance === null || !event?.takes_default_instance) return event;
+    return { ...event, line: `{"instance":${this.#defaultInstance},${event.line.slice(1)}` };
   }
 
   #acknowledge({ target, id }: CarillonEvent, result: Partial<Ack>): Ack {
@@ -253,7 +265,7 @@ export class Carillon {
   async #postCard<Body extends object>(
     activity: string,
     route: string,
-    { instance, ...options }: TokenRegistration & TokenRemoval & CallOptions,
+    { instance = this.#defaultInstance, ...options }: TokenRegistration & TokenRemoval & CallOptions,
   ): Promise<Body> {
     return this.#post(`${activityPath(activity)}/${route}`, { ...options, instance: instance ?? undefined });
   }

@@ -67,7 +67,7 @@ export interface DevicePage {
 export interface CardHolder {
   user?: string;
   device?: string;
-  /** Default: null, the latest. */
+  /** null is the latest. Default: the client's `default_instance`. */
   instance?: number | null;
 }
 

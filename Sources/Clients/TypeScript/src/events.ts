@@ -15,7 +15,7 @@ interface Options {
   alert?: Alert;
   /** Default: a random ID. Use your own if you may publish the same event again. */
   id?: string;
-  /** Default: null, the latest. For a start it is 1, so that a late one cannot reopen an ended activity. */
+  /** null is the latest. Default: the client's `default_instance`, but 1 for a start, which then reopens nothing. */
   instance?: number | null;
   /** Default for updates: the current time. A Date counts as microseconds since 1970. */
   revision?: number | Date;
@@ -85,6 +85,8 @@ export interface CarillonEvent {
   readonly id: string;
   /** The event as a line of the HTTP API's batches. */
   readonly line: string;
+  /** The client adds its `default_instance` to the line. */
+  readonly takes_default_instance?: boolean;
 }
 
 /** Creates events without publishing them. Pass a list of them to `Carillon.publish`. */
@@ -154,7 +156,8 @@ function createEvent(
   }
   const { alert, attributes_type, attributes, localized_alerts, channel_id, relevance_score, ...header } = options;
   // The node checks the remaining options, and refuses unknown ones.
-  const defaultInstance = event === "start" && !header.begin && !header.replace ? 1 : null;
+  const takesDefault = header.instance === undefined && !header.begin && !header.replace;
+  const defaultInstance = takesDefault && event === "start" ? 1 : null;
   const { id = crypto.randomUUID(), instance = defaultInstance, revision, ...rest } = header;
   const { not_before, expires_at, replace, timeline, ...fields } = rest;
   if (timeline != null && !(Array.isArray(timeline) && timeline.every((entry) => entry?.payload))) {
@@ -184,7 +187,7 @@ function createEvent(
       },
     },
   });
-  return { target, id, line };
+  return { target, id, line, takes_default_instance: takesDefault && instance === null };
 }
 
 function commonAps(event: string, state: object | undefined, { alert, relevance_score }: EntryOptions): object {

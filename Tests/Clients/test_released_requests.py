@@ -1,0 +1,46 @@
+"""Today's clients send what the released ones sent for the same calls (Tests/Fixtures/releases/README.md)."""
+
+import json
+import unittest
+
+from harness import RELEASES
+from sent_requests import CLIENTS, Capture
+
+# 0.4 and 0.5 differ in the default of `instance`.
+OPTIONS = {"0.4": {"default_instance": 1}}
+
+
+class ReleasedRequests(unittest.TestCase):
+    maxDiff = None
+
+    def test_each_documented_call_sends_the_recorded_requests(self):
+        files = sorted(RELEASES.glob("*/requests.ndjson"))
+        self.assertLessEqual({"0.4", "0.5"}, {file.parent.name for file in files})
+        for file in files:
+            for client in CLIENTS:
+                self.compare(file, client)
+
+    def compare(self, file, client):
+        release, lines = file.parent.name, map(json.loads, file.read_text().splitlines())
+        recordings = [line for line in lines if line["client"] == client.removeprefix("async ")]
+        self.assertTrue(recordings and all(recording["requests"] for recording in recordings))
+        with Capture(client, **OPTIONS.get(release, {})) as capture:
+            for recording in recordings:
+                with self.subTest(recording["call"], release=release, client=client):
+                    # As text, because Python takes 1, 1.0 and True for equal.
+                    sent, recorded = (
+                        json.dumps(requests, indent=1, sort_keys=True)
+                        for requests in (capture.requests(recording["call"]), recording["requests"])
+                    )
+                    self.assertEqual(sent, recorded)
+
+    def test_the_default_instance_leaves_a_replacing_start_alone(self):
+        for client in CLIENTS:
+            with self.subTest(client), Capture(client, default_instance=1) as capture:
+                [request] = capture.requests('start("a", {}, users=["ann"], replace=True, **CARD)')
+                self.assertNotIn("instance", json.dumps(request))
+
+    def test_no_other_default_instance_is_taken(self):
+        for client in ("Python", "TypeScript"):
+            with self.subTest(client), self.assertRaisesRegex((TypeError, ValueError), "default_instance must be 1"):
+                Capture(client, default_instance=2)
