@@ -38,7 +38,7 @@ jobs:
       - name: Test the guides, the libraries, the API and the console
         run: |
           export CARILLON_BINARY="$PWD/.build/release/carillon"
-          for script in first-curl clients libraries sample guides api console android; do
+          for script in first-curl clients libraries sample guides released-guides api console android; do
             "Tests/Scripts/$script.sh"
           done
       - if: failure()

@@ -25,6 +25,7 @@ RULES: dict[str, tuple[str, ...]] = {
     "script Tests/Scripts/android.sh": ("Sources/Clients/Kotlin/*", "Tests/Kotlin/*", "Docs/Examples/Android/*"),
     "script Tests/Scripts/console.sh": ("*/Pages/Assets/*", "*/Pages/Simulator/*", "Tests/Browser/*"),
     "script Tests/Scripts/guides.sh {}": ("Docs/Guides/[!P]*.md", "Docs/Recipes.md"),
+    "script Tests/Scripts/released-guides.sh": ("Tests/Compatibility/follow_guide.py",),
     "script python3 Tests/Kit/check.py": ("Sources/Clients/CarillonKit/*", "Tests/Kit/*", "Docs/Examples/iOS/*"),
 }
 # The modules that ClusterTests covers besides its own.

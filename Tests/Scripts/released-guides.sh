@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# Follows the unchanged guides of earlier releases with today's server and clients. They mostly wait, so they run side
+# by side, each in a network namespace of its own. Arguments are pages, all without any. CARILLON_BINARY names a program
+# that is built already.
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
+source Tests/Clients/tools.sh
+
+need_packages python3 openssl curl jq iproute2
+carillon=${CARILLON_BINARY:-}
+if [ -z "$carillon" ]; then build_release; fi
+PATH="$(dirname "$(realpath "$carillon")"):$PATH"
+use_clients_from_source
+if [ $# -eq 0 ]; then set -- Tests/Fixtures/releases/*/guides/*.md; fi
+
+isolate=(unshare --net)
+if [ "$(id -u)" -ne 0 ]; then isolate+=(--map-root-user); fi
+pages=("$@")
+pids=()
+for page in "${pages[@]}"; do
+    "${isolate[@]}" sh -c 'ip link set lo up && exec "$@"' sh python3 Tests/Compatibility/follow_guide.py "$page" &
+    pids+=($!)
+done
+status=0
+for index in "${!pids[@]}"; do
+    if wait "${pids[index]}"; then continue; fi
+    echo "${pages[index]} no longer works." >&2
+    status=1
+done
+exit "$status"
