@@ -9,14 +9,14 @@ import * as library from "carillon-client";
 
 const { Carillon, events } = library;
 
-async function serve(context, respond, timeout_s = 600) {
+async function serve(context, respond, timeout_s = 600, headers = undefined) {
   const server = createServer(respond).listen(0, "127.0.0.1");
   await once(server, "listening");
   context.after(() => {
     server.close();
     server.closeAllConnections();
   });
-  return new Carillon(`http://127.0.0.1:${server.address().port}`, { app: "a", timeout_s });
+  return new Carillon(`http://127.0.0.1:${server.address().port}`, { app: "a", timeout_s, headers });
 }
 
 test("require and import give the same classes", () => {
@@ -106,6 +106,12 @@ test("time in a moving queue does not count", async (context) => {
   const client = await serve(context, respond, 30);
   await Promise.all(Array.from({ length: 256 }, () => client.topicSize("a")));
   assert.ok(count >= 256 && most <= 64);
+});
+
+test("takes extra headers as a Headers object", async (context) => {
+  const respond = (request, response) => response.end(`{"size":${request.headers["x-size"]}}`);
+  const client = await serve(context, respond, 600, new Headers({ "X-Size": "3" }));
+  assert.equal(await client.topicSize("a"), 3);
 });
 
 test("discards a response about another user or key", async (context) => {

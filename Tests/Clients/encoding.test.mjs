@@ -21,6 +21,15 @@ test("refuses values that JSON.stringify would lose", async () => {
   await assert.rejects(new Carillon("http://127.0.0.1", { app: "a" }).publish([{ aps: {} }]), /takes events/);
 });
 
+test("warns of a date in a property that is named like a number", (context) => {
+  const [{ mock }, now] = [context.mock.method(console, "warn", () => {}), new Date()];
+  events.update("a", { timestamp: now, alarms: now, ALARMS: now, end_ms: now.getTime() });
+  const names = ["timerEndDateInMilliseconds", "end_ms", "endMS", "startEpoch"];
+  for (const name of names) events.update("a", { legs: [{ [name]: now }] });
+  const warned = mock.calls.map((call) => call.arguments[0].match(/^"(\w+)" is a Date/)[1]);
+  assert.deepEqual(warned, names);
+});
+
 test("a timeline entry keeps its state, and does not take options for it", () => {
   const [time, state] = [new Date("2027-01-15T10:00+02:00"), { until: new Date("2001-01-01T01:00Z") }];
   const entry = events.at(time, state, { end: true, dismiss_after_s: 0 });

@@ -8,13 +8,15 @@ import select
 import socket
 import threading
 import tomllib
+from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 from unittest import mock
 
-from carillon import AsyncCarillon, BatchError, Carillon, Channel, State, UnavailableError, events
+import jwt
+from carillon import AsyncCarillon, BatchError, Carillon, Channel, State, UnavailableError, events, sign_phone_jwt
 from cases import BAD_INPUT, HTTP, START, Case, each, nodes
 from harness import ROOT, Server, wait_for
-from variants import AsyncHTTP, AsyncZeroMQ, SyncHTTP, TypeScript
+from variants import AsyncHTTP, AsyncZeroMQ, SyncHTTP, SyncZeroMQ, TypeScript
 
 TURNS = 64
 
@@ -179,3 +181,49 @@ class Requests(Case):
         with Server(lambda _: ack("1")) as node:
             variant.connect(nodes=node.url).update("a", {}, id="1")
         self.assertEqual(node.requests[0][2]["User-Agent"], f"carillon-client/{package['version']} ({language})")
+
+    @each(HTTP)
+    def test_sends_extra_headers_with_each_attempt(self, variant):
+        headers = {"CF-Access-Client-Secret": "s3cret\n", "user-agent": "shop/1"}
+        with Server(lambda _: (503, {}, b"")) as first, Server(lambda _: ack("1")) as second:
+            variant.connect(nodes=[first.url, second.url], headers=headers).update("a", {}, id="1")
+        for node in (first, second):
+            sent = {name.lower(): value for name, value in node.requests[0][2].items()}
+            self.assertEqual((sent["cf-access-client-secret"], sent["user-agent"]), ("s3cret", "shop/1"))
+            self.assertEqual(sent["authorization"], f"Bearer {nodes.tokens['backend']}")
+
+    @each(HTTP)
+    def test_refuses_bad_headers_without_quoting_a_secret(self, variant):
+        for name, value, cause in [
+            ("X-Key", "s3cret\r\nX-Other: 1", "X-Key must be one line"), ("X-Key", None, "X-Key must be one line"),
+            ("X-Key", "s3cretü", "ASCII"), ("X-Key: s3cret", "1", "invalid name"),
+            ("authorization", "Basic s3cret", "carries the token"), ("content-type", "s3cret", "the client sets"),
+        ]:
+            message = str(self.fails(BAD_INPUT, variant.connect, headers={name: value}))
+            self.assertIn(cause, message)
+            self.assertNotIn("s3cret", message)
+
+    @each([SyncZeroMQ])
+    def test_zeromq_takes_no_headers(self, variant):
+        self.assertIn("headers", str(self.fails(ValueError, variant.connect, headers={"X-Key": "1"})))
+
+    @each([SyncHTTP, AsyncZeroMQ])
+    def test_takes_a_timedelta_or_a_whole_float_for_a_number(self, variant):
+        name, minute = f"durations/{variant.name}", timedelta(minutes=1)
+        client = variant.connect(timeout_s=minute)
+        for duration, expected_s in [(10 * minute, 600), (600.0, 600), (timedelta(seconds=0.2), 1)]:
+            sent = client.update(name, {"step": 1}, stale_after_s=duration, instance=1.0, timeout_s=minute)
+            state = client.state(name)
+            self.assertAlmostEqual(state.payload["aps"]["stale-date"], state.stored_at_ms / 1000 + expected_s, delta=2)
+        self.assertEqual(client.outcome(sent, wait_s=minute / 1000).id, sent.id)
+        entry = events.at(datetime.now(UTC) + 60 * minute, end=True, dismiss_after_s=minute)
+        client.update(name, {"step": 2}, timeline=[entry])
+        self.assertEqual(len(client.list_activities(prefix=name, limit=1.0)["activities"]), 1)
+        for duration in (0.5, timedelta(seconds=-0.2)):
+            error = self.refused("bad-field", client.update, name, {"step": 3}, stale_after_s=duration)
+            self.assertEqual(error.field, "stale_after_s")
+
+    def test_a_jwt_takes_a_timedelta(self):
+        token = sign_phone_jwt("k" * 32, app="a", user="u", device="d", ttl_s=timedelta(hours=2))
+        claims = jwt.decode(token, "k" * 32, ["HS256"], audience="carillon")
+        self.assertAlmostEqual(claims["exp"], datetime.now(UTC).timestamp() + 7200, delta=60)

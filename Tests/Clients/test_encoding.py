@@ -88,6 +88,16 @@ class Encoding(unittest.TestCase):
         with self.assertRaisesRegex(TypeError, "at.. has no option 'important'"):
             events.at(due, important=True)
 
+    def test_warns_of_a_date_in_a_property_that_is_named_like_a_number(self):
+        now = datetime.now(UTC)
+        for name in ("timerEndDateInMilliseconds", "end_ms", "endMS", "startEpoch"):
+            with self.subTest(name), self.assertLogs("carillon") as log:
+                events.update("a", {"eta": now, "legs": [create_model("Leg", **{name: (datetime, now)})()]})
+            [message] = log.output
+            self.assertIn(f"content-state.legs[0].{name} is a datetime", message)
+        with self.assertNoLogs("carillon"):
+            events.update("a", {"timestamp": now, "alarms": now, "ALARMS": now, "end_ms": 1000 * now.timestamp()})
+
     def test_revisions_increase_when_the_clock_steps_back(self):
         first = events.update("a", {})
         with mock.patch("time.time_ns", return_value=0):

@@ -1,7 +1,7 @@
 """Only type-checked, against the installed package. mypy --strict fails if a line with `type: ignore` has no error."""
 
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from email.message import Message
 from typing import Literal, assert_type
 
@@ -39,6 +39,8 @@ def use(carillon: Carillon) -> None:
     timeline = [events.at(datetime.now(UTC), alert={"title": "Soon"}), events.at(datetime.now(UTC), Score(1), end=True)]
     carillon.update(Channel("match/7"), Score(0), timeline=timeline)
     assert_type(carillon.list_activities(status="lost")["activities"][0]["lost"][0]["due_at_ms"], int)
+    carillon.update("match/7", Score(0), stale_after_s=timedelta(minutes=10), timeout_s=timedelta(seconds=2))
+    Carillon("http://127.0.0.1:7781", app="a", headers={"X-Key": "key"}, default_instance=1)
     events.at(60, Score(1))  # type: ignore[arg-type]
     carillon.end("match/7", timeline=timeline)  # type: ignore[call-arg]
     carillon.update("match/7", Score(0), replace=True)  # type: ignore[call-arg]

@@ -6,11 +6,12 @@ import functools
 import os
 import threading
 import time
-from collections.abc import Callable, Coroutine, Sequence
+from collections.abc import Callable, Coroutine, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Concatenate, Literal, ParamSpec, Self, TypeVar, cast
 from weakref import WeakKeyDictionary
 
 from ._connections import AsyncHTTPTransport, HTTPTransport
+from ._encoding import Seconds
 from ._http import Endpoints
 from ._operations import Operations
 from ._process import PerProcess
@@ -50,16 +51,17 @@ def _async(
 
 
 def _prepare(
-    nodes: "str | Sequence[str] | ZeroMQ", token: str | None, ca_file: str | os.PathLike[str] | None
+    nodes: "str | Sequence[str] | ZeroMQ", token: str | None, ca_file: str | os.PathLike[str] | None,
+    headers: Mapping[str, str] | None,
 ) -> "tuple[int, int, Endpoints | ZeroMQ]":
     """Returns the number of nodes, the limit of concurrent requests, and the route to the nodes."""
     if isinstance(nodes, Sequence):
         urls = [url.strip() for url in nodes.split(",")] if isinstance(nodes, str) else nodes
-        return len(urls), _HTTP_TURNS, Endpoints(urls, token, ca_file)
+        return len(urls), _HTTP_TURNS, Endpoints(urls, token, ca_file, dict(headers or {}))
     if not hasattr(nodes, "_open"):
         raise TypeError(f"nodes must be a URL, a list of URLs or a ZeroMQ object, not {type(nodes).__name__}")
-    if token is not None or ca_file is not None:
-        raise ValueError("token and ca_file are for HTTP. ZeroMQ authenticates with key files.")
+    if token is not None or ca_file is not None or headers:
+        raise ValueError("token, ca_file and headers are for HTTP. ZeroMQ authenticates with key files.")
     return len(nodes._nodes), _ZEROMQ_TURNS, nodes
 
 
@@ -71,13 +73,15 @@ class Carillon:
     limits the whole call, including that wait. Calls raise RefusedError or UnavailableError.
 
     A call without `instance` reaches the latest run of its name. With `default_instance=1` it reaches only the first.
+    `headers` go with every HTTP request, for example to pass an access proxy.
     """
 
     def __init__(
-        self, nodes: "str | Sequence[str] | ZeroMQ", *, app: str, token: str | None = None, timeout_s: float = 30,
-        ca_file: str | os.PathLike[str] | None = None, default_instance: Literal[1] | None = None,
+        self, nodes: "str | Sequence[str] | ZeroMQ", *, app: str, token: str | None = None, timeout_s: Seconds = 30,
+        ca_file: str | os.PathLike[str] | None = None, headers: Mapping[str, str] | None = None,
+        default_instance: Literal[1] | None = None,
     ) -> None:
-        node_count, self._turn_count, route = _prepare(nodes, token, ca_file)
+        node_count, self._turn_count, route = _prepare(nodes, token, ca_file, headers)
         self._operations: Operations = Operations(app, node_count, timeout_s, default_instance)
         self._is_closed: bool = False
         self._turns: PerProcess[Turns] = PerProcess(functools.partial(Turns, self._turn_count))
@@ -147,10 +151,11 @@ class AsyncCarillon:
     """`Carillon` for asyncio. It works on any event loop. Cancelling a call does not undo a request that was sent."""
 
     def __init__(
-        self, nodes: "str | Sequence[str] | ZeroMQ", *, app: str, token: str | None = None, timeout_s: float = 30,
-        ca_file: str | os.PathLike[str] | None = None, default_instance: Literal[1] | None = None,
+        self, nodes: "str | Sequence[str] | ZeroMQ", *, app: str, token: str | None = None, timeout_s: Seconds = 30,
+        ca_file: str | os.PathLike[str] | None = None, headers: Mapping[str, str] | None = None,
+        default_instance: Literal[1] | None = None,
     ) -> None:
-        node_count, self._turn_count, route = _prepare(nodes, token, ca_file)
+        node_count, self._turn_count, route = _prepare(nodes, token, ca_file, headers)
         self._operations: Operations = Operations(app, node_count, timeout_s, default_instance)
         self._is_closed: bool = False
         self._turns: PerProcess[WeakKeyDictionary[asyncio.AbstractEventLoop, Turns]] = PerProcess(WeakKeyDictionary)

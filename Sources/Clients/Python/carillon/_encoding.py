@@ -3,12 +3,21 @@
 import base64
 import dataclasses
 import json
-from collections.abc import Mapping
+import logging
+import math
+import re
+from collections.abc import Iterator, Mapping
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
+from typing import TypeAlias
 from uuid import UUID, uuid4
 
+Seconds: TypeAlias = float | timedelta
+
+_log: logging.Logger = logging.getLogger("carillon")
+# Ends a property's name that says that the app keeps a number, such as endInMilliseconds, end_ms or endEpoch.
+_UNIT: re.Pattern[str] = re.compile(r"(?:_|(?<=[a-z\d])(?=[A-Z]))(?i:ms|millis|milliseconds|seconds|epoch|unix)$")
 _PLAIN_DIGITS_MAX: int = 40
 _UNIX_EPOCH: datetime = datetime(1970, 1, 1, tzinfo=UTC)
 _SWIFT_EPOCH: datetime = datetime(2001, 1, 1, tzinfo=UTC)
@@ -23,13 +32,16 @@ _REPLACEMENTS: dict[type, str] = {
 
 def encode(value: object) -> bytes:
     decimals: dict[str, str] = {}
+    has_dates = False
 
     def convert(item: object) -> object:
+        nonlocal has_dates
+        has_dates = has_dates or isinstance(item, datetime)
         if not isinstance(item, Decimal):
             try:
                 return _convert(item)
             except (TypeError, ValueError):
-                _raise_with_path(value, "")
+                list(_date_paths(value, ""))  # Raises the error again, with the value's path.
                 raise
         # The json module cannot write a number's digits as they are, so a unique string holds their place.
         marker = uuid4().hex
@@ -39,7 +51,27 @@ def encode(value: object) -> bytes:
     text = json.dumps(value, default=convert, allow_nan=False, ensure_ascii=False, separators=(",", ":"))
     for marker, digits in decimals.items():
         text = text.replace(f'"{marker}"', digits)
+    for path in filter(_UNIT.search, _date_paths(value, "") if has_dates else ()):
+        _log.warning(
+            "%s is a datetime, which is sent as seconds since 2001 for a Swift Date. If the app's property is a "
+            "number, pass one, such as 1000 * moment.timestamp() for Unix milliseconds.", path.removeprefix("aps."),
+        )
     return text.encode()
+
+
+def seconds(duration: Seconds) -> float:
+    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+
+
+def _as_field(value: object) -> object:
+    """The numbers in a request's fields are integers. A timedelta is rounded away from 0, which often means never."""
+    if isinstance(value, timedelta):
+        return math.ceil(seconds(value)) if value > timedelta() else math.floor(seconds(value))
+    return int(value) if isinstance(value, float) and value.is_integer() else value
+
+
+def request_fields(fields: Mapping[str, object]) -> dict[str, object]:
+    return {name: _as_field(value) for name, value in without_none(fields).items()}
 
 
 def without_none(fields: Mapping[str, object]) -> dict[str, object]:
@@ -64,21 +96,21 @@ def _digits(number: Decimal) -> str:
     return format(number, "f" if abs(number.adjusted()) < _PLAIN_DIGITS_MAX else "e")
 
 
-def _raise_with_path(value: object, path: str) -> None:
-    """Finds the first value that cannot be converted. The json module does not tell where it is."""
+def _date_paths(value: object, path: str) -> Iterator[str]:
+    """Finds each datetime, and raises at a value that cannot be converted. The json module tells no positions."""
     if isinstance(value, dict):
         for name, item in value.items():
-            _raise_with_path(item, f"{path}.{name}" if path else str(name))
+            yield from _date_paths(item, f"{path}.{name}" if path else str(name))
     elif isinstance(value, list | tuple):
         for index, item in enumerate(value):
-            _raise_with_path(item, f"{path}[{index}]")
+            yield from _date_paths(item, f"{path}[{index}]")
     elif not isinstance(value, str | int | float | Decimal | None):
         try:
             converted = _convert(value)
         except (TypeError, ValueError) as error:
             kind = TypeError if isinstance(error, TypeError) else ValueError
             raise kind(f"{path.removeprefix('aps.')}: {error}") from None
-        _raise_with_path(converted, path)
+        yield from [path] if isinstance(value, datetime) else _date_paths(converted, path)
 
 
 def _convert(value: object) -> object:

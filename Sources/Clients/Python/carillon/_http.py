@@ -46,12 +46,17 @@ _ROUTES: dict[tuple[str, str | None], tuple[str, str]] = {
 class Endpoints:
     """The HTTP API of all nodes."""
 
-    def __init__(self, urls: Sequence[str], token: str | None, ca_file: str | os.PathLike[str] | None) -> None:
+    def __init__(
+        self, urls: Sequence[str], token: str | None, ca_file: str | os.PathLike[str] | None, headers: Mapping[str, str]
+    ) -> None:
         self._urls: list[str] = [_base_url(url) for url in urls]
-        self._headers: dict[str, str] = {"User-Agent": _USER_AGENT}
+        self._headers: httpx.Headers = httpx.Headers({"User-Agent": _USER_AGENT})
+        self._headers.update({name: _header_value(name, value) for name, value in headers.items()})
         if token is not None:
             if not re.fullmatch(r"[!-~]+", token.strip()):
                 raise ValueError("token must be an HTTP token, such as the contents of data/token")
+            if "Authorization" in self._headers:
+                raise ValueError("headers cannot set Authorization, which carries the token. Use another header.")
             self._headers["Authorization"] = f"Bearer {token.strip()}"
         self.verify: ssl.SSLContext
         if ca_file is not None:
@@ -70,7 +75,7 @@ class Endpoints:
         method, route = _ROUTES[first.command, variant]
         path = re.sub(r"{(\w+)}", lambda match: _segment(match[1], fields.pop(match[1], "")), "{app}/" + route)
         timeout = httpx.Timeout(attempt.timeout_s, connect=min(_CONNECT_S, attempt.timeout_s))
-        headers = dict(self._headers)
+        headers = self._headers.copy()
         body = b"".join(map(_event_line, attempt.requests)) if first.command == "publish" else first.body
         if body is not None:
             headers["Content-Type"] = "application/x-ndjson"
@@ -113,6 +118,17 @@ def _base_url(url: str) -> str:
     if not re.fullmatch(r"https?://(\[[\w:.]+\]|[\w.-]+)(:\d+)?(/[^\s?#]*)?", url):
         raise ValueError("A node's URL must look like http://HOST:PORT or https://HOST/PATH, without credentials")
     return url.rstrip("/")
+
+
+def _header_value(name: str, value: str) -> str:
+    # The messages quote no value and no invalid name, because either may hold a secret.
+    if not re.fullmatch(r"[\w!#$%&'*+.^`|~-]+", name, re.ASCII):
+        raise ValueError("headers has an invalid name. A name has no spaces or colons.")
+    if name.lower() in ("content-type", "content-length", "transfer-encoding"):
+        raise ValueError(f"headers cannot set {name}, which the client sets for each request")
+    if not isinstance(value, str) or not re.fullmatch(r"[ -~]+", value.strip()):
+        raise ValueError(f"The header {name} must be one line of ASCII text, and not empty")
+    return value.strip()
 
 
 def _segment(name: str, value: str) -> str:

@@ -10,7 +10,7 @@ from typing import Any, Literal, TypeAlias, Unpack, cast
 from ._activities import Activity, ActivityPage, CardVerdict, Funnel, read_activity
 from ._batches import chunks, rounds
 from ._devices import Device, DevicePage, Environment
-from ._encoding import encode, unix_microseconds, without_none
+from ._encoding import Seconds, encode, request_fields, seconds, unix_microseconds, without_none
 from ._errors import BatchError, RefusedError, UnavailableError, read_error
 from ._process import PerProcess
 from ._results import Ack, Outcome, State, read_ack, read_outcome, read_state
@@ -18,6 +18,7 @@ from ._retries import Retries, Steps, deadline_after
 from ._transport import Request, Response
 from .events import Alert, Channel, EndOptions, Event, StartOptions, UpdateOptions, _Object, end, start, update
 
+_Timeout: TypeAlias = Seconds | None
 _Instance: TypeAlias = int | EllipsisType | None
 """None is the latest, and `...` the client's `default_instance`."""
 _PAYLOAD_OVERHEAD: int = 16
@@ -25,7 +26,7 @@ _log: logging.Logger = logging.getLogger("carillon")
 
 
 class Operations:
-    def __init__(self, app: str, node_count: int, timeout_s: float, default_instance: Literal[1] | None) -> None:
+    def __init__(self, app: str, node_count: int, timeout_s: Seconds, default_instance: Literal[1] | None) -> None:
         if default_instance not in (None, 1):
             raise ValueError(f"default_instance must be 1, or None for the latest, not {default_instance!r}")
         self._app: str = app
@@ -35,14 +36,14 @@ class Operations:
 
     def start(
         self, activity: str, state: _Object, *, attributes_type: str, attributes: _Object, alert: Alert,
-        timeout_s: float | None = None, **options: Unpack[StartOptions],
+        timeout_s: _Timeout = None, **options: Unpack[StartOptions],
     ) -> Steps[Ack]:
         """Starts the activity on the devices of `topics`, `users` and `devices`. A later start adds devices."""
         event = start(activity, state, attributes_type=attributes_type, attributes=attributes, alert=alert, **options)
         return self._publish_one(event, timeout_s)
 
     def update(
-        self, target: str | Channel, state: _Object, *, alert: Alert | None = None, timeout_s: float | None = None,
+        self, target: str | Channel, state: _Object, *, alert: Alert | None = None, timeout_s: _Timeout = None,
         **options: Unpack[UpdateOptions],
     ) -> Steps[Ack]:
         """Replaces the state of an activity or channel."""
@@ -50,12 +51,12 @@ class Operations:
 
     def end(
         self, target: str | Channel, state: _Object | None = None, *, alert: Alert | None = None,
-        timeout_s: float | None = None, **options: Unpack[EndOptions],
+        timeout_s: _Timeout = None, **options: Unpack[EndOptions],
     ) -> Steps[Ack]:
         """Ends an activity or channel. Without `state`, the cards keep their last one."""
         return self._publish_one(end(target, state, alert=alert, **options), timeout_s)
 
-    def publish(self, events: Iterable[Event], *, timeout_s: float | None = None) -> Steps[list[Ack]]:
+    def publish(self, events: Iterable[Event], *, timeout_s: _Timeout = None) -> Steps[list[Ack]]:
         """Publishes any number of events, in order for each target. Raises BatchError if any of them fails."""
         deadline, items = deadline_after(timeout_s), list(events)
         requests = [self._publish_request(event) for event in items]
@@ -79,13 +80,13 @@ class Operations:
             raise _batch_error("events", len(items), errors, acks)
         return [acks[index] for index in range(len(items))]
 
-    def outcome(self, ack: Ack, *, wait_s: float = 0, timeout_s: float | None = None) -> Steps[Outcome]:
+    def outcome(self, ack: Ack, *, wait_s: Seconds = 0, timeout_s: _Timeout = None) -> Steps[Outcome]:
         """Gets the outcome of one of a target's last 16 events, and waits up to `wait_s` for it to be final.
 
         `timeout_s` applies to each poll.
         """
         request = self._request("status", {**_key(ack.target), "id": ack.id, "instance": ack.instance})
-        deadline = time.monotonic() + wait_s
+        deadline = time.monotonic() + seconds(wait_s)
         pause = 0.02
         while True:
             outcome = read_outcome((yield from self._call(request, timeout_s)))
@@ -95,22 +96,22 @@ class Operations:
             yield min(pause, left)
             pause = min(2 * pause, 0.5)
 
-    def state(self, target: str | Channel, *, timeout_s: float | None = None) -> Steps[State | None]:
+    def state(self, target: str | Channel, *, timeout_s: _Timeout = None) -> Steps[State | None]:
         """Gets the latest event of an activity or channel, or None if it has none."""
         fields = yield from self._find(self._request("get", _key(target)), timeout_s)
         return None if fields is None else read_state(target, fields)
 
-    def activity(self, activity: str, *, timeout_s: float | None = None) -> Steps[Activity | None]:
+    def activity(self, activity: str, *, timeout_s: _Timeout = None) -> Steps[Activity | None]:
         """Gets an activity's tokens, starts, funnel and timeline, or None if it is unknown."""
         fields = yield from self._find(self._request("activity", {"activity": activity}), timeout_s)
         return None if fields is None else read_activity(fields)
 
-    def funnel(self, activity: str, *, timeout_s: float | None = None) -> Steps[Funnel | None]:
+    def funnel(self, activity: str, *, timeout_s: _Timeout = None) -> Steps[Funnel | None]:
         """Counts how far the starts of the latest instance have come. Returns None before the first start."""
         report = yield from self.activity(activity, timeout_s=timeout_s)
         return None if report is None else report["funnel"]
 
-    def register_devices(self, devices: Iterable[Device], *, timeout_s: float | None = None) -> Steps[None]:
+    def register_devices(self, devices: Iterable[Device], *, timeout_s: _Timeout = None) -> Steps[None]:
         """Creates or changes any number of devices and their topics. Raises BatchError if any of them fails."""
         if isinstance(devices, Mapping):
             raise TypeError("register_devices() takes a list of devices")
@@ -134,26 +135,26 @@ class Operations:
             raise _batch_error("devices", len(lines), errors, {})
 
     def remove_devices(
-        self, *, user: str | None = None, device: str | None = None, end: bool = False, timeout_s: float | None = None
+        self, *, user: str | None = None, device: str | None = None, end: bool = False, timeout_s: _Timeout = None
     ) -> Steps[int]:
         """Signs out a device, or all devices of a user, and returns their number. `end` also ends their cards."""
         fields = {"action": "remove", "user": user, "device": device, "end": end}
         return int((yield from self._call(self._request("devices", fields), timeout_s))["devices"])
 
-    def erase_user(self, user: str, *, timeout_s: float | None = None) -> Steps[int]:
+    def erase_user(self, user: str, *, timeout_s: _Timeout = None) -> Steps[int]:
         """Erases a user's devices, tokens and own activities, and returns the number of devices. It ends no cards."""
         request = self._request("devices", {"action": "erase", "user": user})
         return int((yield from self._call(request, timeout_s))["devices"])
 
     def list_devices(
         self, *, user: str | None = None, device: str | None = None, topic: str | None = None,
-        cursor: str | None = None, limit: int | None = None, timeout_s: float | None = None,
+        cursor: str | None = None, limit: int | None = None, timeout_s: _Timeout = None,
     ) -> Steps[DevicePage]:
         """Gets one page of devices."""
         fields = {"action": "list", "user": user, "device": device, "topic": topic, "cursor": cursor, "limit": limit}
         return cast(DevicePage, (yield from self._call(self._request("devices", fields), timeout_s)))
 
-    def topic_size(self, topic: str, *, timeout_s: float | None = None) -> Steps[int]:
+    def topic_size(self, topic: str, *, timeout_s: _Timeout = None) -> Steps[int]:
         """Counts the devices that follow a topic."""
         fields = {"action": "topic", "topic": topic}
         return int((yield from self._call(self._request("devices", fields), timeout_s))["size"])
@@ -161,7 +162,7 @@ class Operations:
     def register_token(
         self, activity: str, token: str, *, user: str | None = None, device: str | None = None,
         instance: _Instance = ..., generation: int | None = None, environment: Environment | None = None,
-        timeout_s: float | None = None,
+        timeout_s: _Timeout = None,
     ) -> Steps[None]:
         """Subscribes a card's update token to an activity. The card gets the latest state."""
         fields = {
@@ -173,7 +174,7 @@ class Operations:
     def remove_tokens(
         self, activity: str, *, token: str | None = None, user: str | None = None, device: str | None = None,
         instance: _Instance = ..., generation: int | None = None, reason: Literal["dismissed", "ended"] | None = None,
-        timeout_s: float | None = None,
+        timeout_s: _Timeout = None,
     ) -> Steps[None]:
         """Unsubscribes an update token, or those of a user or device."""
         fields = {
@@ -184,7 +185,7 @@ class Operations:
 
     def restart_cards(
         self, activity: str, *, user: str | None = None, device: str | None = None, instance: _Instance = ...,
-        timeout_s: float | None = None,
+        timeout_s: _Timeout = None,
     ) -> Steps[int]:
         """Quietly starts the card of a user or device again, even after a swipe. Returns the number of devices."""
         fields = {"action": "restart", "activity": activity, "user": user, "device": device, "instance": instance}
@@ -192,7 +193,7 @@ class Operations:
 
     def end_cards(
         self, activity: str, *, user: str | None = None, device: str | None = None, instance: _Instance = ...,
-        timeout_s: float | None = None,
+        timeout_s: _Timeout = None,
     ) -> Steps[int]:
         """Ends the card of a user or device until `restart_cards`. Returns the number of devices."""
         fields = {"action": "end", "activity": activity, "user": user, "device": device, "instance": instance}
@@ -200,7 +201,7 @@ class Operations:
 
     def check_card(
         self, activity: str, *, user: str | None = None, device: str, generation: int, instance: _Instance = ...,
-        timeout_s: float | None = None,
+        timeout_s: _Timeout = None,
     ) -> Steps[CardVerdict]:
         """Asks whether a phone should keep a card. A relay passes the result back to CarillonKit."""
         fields = {
@@ -210,14 +211,14 @@ class Operations:
         return cast(CardVerdict, (yield from self._call(self._request("cards", fields), timeout_s)))
 
     def move_schedule(
-        self, activity: str, not_before: datetime, *, id: str | None = None, timeout_s: float | None = None
+        self, activity: str, not_before: datetime, *, id: str | None = None, timeout_s: _Timeout = None
     ) -> Steps[int]:
         """Gives the start with this ID, or all unsent starts, a new time. Returns their number."""
         time_ms = unix_microseconds(not_before) // 1000
         fields = {"action": "move", "activity": activity, "not_before_ms": time_ms, "id": id}
         return int((yield from self._call(self._request("schedule", fields), timeout_s))["starts"])
 
-    def cancel_schedule(self, activity: str, *, id: str | None = None, timeout_s: float | None = None) -> Steps[int]:
+    def cancel_schedule(self, activity: str, *, id: str | None = None, timeout_s: _Timeout = None) -> Steps[int]:
         """Cancels the start with this ID, or all unsent starts. Returns their number."""
         fields = {"action": "cancel", "activity": activity, "id": id}
         return int((yield from self._call(self._request("schedule", fields), timeout_s))["starts"])
@@ -225,27 +226,27 @@ class Operations:
     def list_activities(
         self, *, prefix: str | None = None,
         status: Literal["scheduled", "live", "ended", "lost"] | None = None,
-        cursor: str | None = None, limit: int | None = None, timeout_s: float | None = None,
+        cursor: str | None = None, limit: int | None = None, timeout_s: _Timeout = None,
     ) -> Steps[ActivityPage]:
         """Gets one page of activities with their scheduled starts."""
         fields = {"prefix": prefix, "status": status, "cursor": cursor, "limit": limit}
         return cast(ActivityPage, (yield from self._call(self._request("activities", fields), timeout_s)))
 
     def create_channel(
-        self, name: str, *, storage: Literal["newest", "none"] | None = None, timeout_s: float | None = None
+        self, name: str, *, storage: Literal["newest", "none"] | None = None, timeout_s: _Timeout = None
     ) -> Steps[str]:
         """Creates a channel unless it exists, and returns its APNs channel ID."""
         fields = {"action": "create", "channel": name, "storage": storage}
         return str((yield from self._call(self._request("channel", fields), timeout_s))["channel_id"])
 
-    def delete_channel(self, name: str, *, timeout_s: float | None = None) -> Steps[None]:
+    def delete_channel(self, name: str, *, timeout_s: _Timeout = None) -> Steps[None]:
         """Deletes a channel, without waiting for its end to be delivered."""
         yield from self._call(self._request("channel", {"action": "delete", "channel": name}), timeout_s)
 
     def _request(self, command: str, fields: Mapping[str, object], body: bytes | None = None) -> Request:
         if fields.get("instance") is ...:
             fields = {**fields, "instance": self._default_instance}
-        return Request(command, without_none({"app": self._app, **fields}), body)
+        return Request(command, request_fields({"app": self._app, **fields}), body)
 
     def _publish_request(self, event: Event) -> Request:
         if not isinstance(event, Event):
@@ -255,10 +256,10 @@ class Operations:
             fields.setdefault("instance", self._default_instance)
         return Request("publish", without_none(fields), event._payload, event._entry_payloads)
 
-    def _publish_one(self, event: Event, timeout_s: float | None) -> Steps[Ack]:
+    def _publish_one(self, event: Event, timeout_s: _Timeout) -> Steps[Ack]:
         return _acknowledge(event, (yield from self._call(self._publish_request(event), timeout_s)))
 
-    def _find(self, request: Request, timeout_s: float | None) -> Steps[dict[str, Any] | None]:
+    def _find(self, request: Request, timeout_s: _Timeout) -> Steps[dict[str, Any] | None]:
         try:
             return (yield from self._call(request, timeout_s))
         except RefusedError as error:
@@ -266,7 +267,7 @@ class Operations:
                 raise
             return None
 
-    def _call(self, request: Request, timeout_s: float | None) -> Steps[dict[str, Any]]:
+    def _call(self, request: Request, timeout_s: _Timeout) -> Steps[dict[str, Any]]:
         response: Response = (yield from self._retries.get().send([request], deadline_after(timeout_s)))[0]
         if isinstance(response, dict):
             return response

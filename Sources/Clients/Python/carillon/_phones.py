@@ -4,13 +4,15 @@ import time
 from collections.abc import Sequence
 from typing import Literal
 
+from ._encoding import Seconds, seconds
+
 _TTL_S_MAX: int = 86_400
 _SECRET_BYTES_MIN: int = 32
 
 
 def sign_phone_jwt(
     key: str, *, app: str, user: str, device: str, topics: Sequence[str] = (), activities: Sequence[str] = (),
-    ttl_s: int = 3600, algorithm: Literal["HS256", "ES256", "EdDSA", "RS256"] = "HS256",
+    ttl_s: Seconds = 3600, algorithm: Literal["HS256", "ES256", "EdDSA", "RS256"] = "HS256",
 ) -> str:
     """Lets one device register itself, and use the topics and activities that have these prefixes.
 
@@ -22,7 +24,7 @@ def sign_phone_jwt(
         raise TypeError("topics and activities must be lists of prefixes")
     if not isinstance(user, str) or not isinstance(device, str) or not device:
         raise TypeError("user and device must be strings, and device must not be empty")
-    if not 0 < ttl_s <= _TTL_S_MAX:
+    if not 0 < seconds(ttl_s) <= _TTL_S_MAX:
         raise ValueError(f"ttl_s must be 1 to {_TTL_S_MAX:,}, not {ttl_s}")
     if algorithm not in ("HS256", "ES256", "EdDSA", "RS256"):
         raise ValueError("algorithm must be HS256, ES256, EdDSA or RS256")
@@ -30,7 +32,7 @@ def sign_phone_jwt(
     if algorithm == "HS256" and (len(key.encode()) < _SECRET_BYTES_MIN or key.startswith("-----")):
         raise ValueError(f"HS256 needs a secret of at least {_SECRET_BYTES_MIN} bytes. For a PEM key, set algorithm.")
     claims = {
-        "aud": "carillon", "app": app, "sub": user, "device": device, "exp": int(time.time() + ttl_s),
+        "aud": "carillon", "app": app, "sub": user, "device": device, "exp": int(time.time() + seconds(ttl_s)),
         "topics": list(topics), "activities": list(activities),
     }
     return jwt.encode(claims, key, algorithm)

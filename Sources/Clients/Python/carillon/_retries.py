@@ -7,6 +7,7 @@ from collections.abc import Generator, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar
 
+from ._encoding import Seconds, seconds
 from ._errors import UnavailableError
 from ._transport import Attempt, Request, Response
 
@@ -32,21 +33,21 @@ _AVOID_S: float = 15
 _log: logging.Logger = logging.getLogger("carillon")
 
 
-def deadline_after(timeout_s: float | None) -> float | None:
+def deadline_after(timeout_s: Seconds | None) -> float | None:
     """The time by which a call with its own timeout must end."""
     return None if timeout_s is None else time.monotonic() + _positive(timeout_s)
 
 
-def _positive(timeout_s: float) -> float:
-    if not timeout_s > 0:
+def _positive(timeout_s: Seconds) -> float:
+    if not seconds(timeout_s) > 0:
         raise ValueError(f"timeout_s must be positive, not {timeout_s}")
-    return timeout_s
+    return seconds(timeout_s)
 
 
 class Retries:
     """Stays with one node until it fails."""
 
-    def __init__(self, node_count: int, timeout_s: float) -> None:
+    def __init__(self, node_count: int, timeout_s: Seconds) -> None:
         if node_count == 0:
             raise ValueError("Give the address of at least one node")
         self._timeout_s: float = _positive(timeout_s)

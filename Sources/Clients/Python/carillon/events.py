@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, ClassVar, Literal, NotRequired, Protocol, TypeAlias, TypedDict, Unpack
 
-from ._encoding import encode, unix_microseconds, without_none
+from ._encoding import Seconds, encode, request_fields, unix_microseconds, without_none
 from ._process import PerProcess
 from ._signatures import with_listed_options
 
@@ -80,9 +80,9 @@ class _Options(TypedDict, total=False):
 class _RunningOptions(_Options, total=False):
     begin: bool
     """Begins the next instance if the latest has ended. `instance` then defaults to None."""
-    stale_after_s: int
-    end_after_idle_s: int
-    dismiss_after_s: int
+    stale_after_s: Seconds
+    end_after_idle_s: Seconds
+    dismiss_after_s: Seconds
     timeline: Iterable[TimelineEntry] | None
     """Up to 16 entries from `events.at`, the earliest first. They replace the pending ones, so [] clears those."""
 
@@ -97,7 +97,7 @@ class StartOptions(_RunningOptions, total=False):
     channel_id: str
     """Subscribes the cards to this channel instead of an automatic one."""
     channel_storage: Literal["newest", "none"]
-    start_expiration_s: int
+    start_expiration_s: Seconds
 
 
 class UpdateOptions(_RunningOptions, total=False):
@@ -105,7 +105,7 @@ class UpdateOptions(_RunningOptions, total=False):
 
 
 class EndOptions(_Options, total=False):
-    dismiss_after_s: int
+    dismiss_after_s: Seconds
 
 
 class EntryOptions(TypedDict, total=False):
@@ -113,9 +113,9 @@ class EntryOptions(TypedDict, total=False):
     """Default: 10."""
     fallback: bool
     relevance_score: float
-    stale_after_s: int
-    end_after_idle_s: int
-    dismiss_after_s: int
+    stale_after_s: Seconds
+    end_after_idle_s: Seconds
+    dismiss_after_s: Seconds
 
 
 @dataclass(frozen=True)
@@ -171,7 +171,7 @@ def at(
     """An entry for `timeline`: an update at that time, or with `end` the end. Without `state`, it takes the latest."""
     fields = _checked("at", options, EntryOptions.__optional_keys__) | {"at_ms": unix_microseconds(moment) // 1000}
     payload = _take_payload({"event": "end" if end else "update", "content-state": state, "alert": alert}, fields)
-    return TimelineEntry(without_none(fields), payload)
+    return TimelineEntry(request_fields(fields), payload)
 
 
 _APS_KEYS: dict[str, str] = {
@@ -200,7 +200,7 @@ def _event(
         fields["timeline"] = [entry._fields for entry in entries]
     payload = _take_payload(aps, fields)
     entry_payloads = tuple(entry._payload for entry in entries)
-    return Event(target, fields["id"], without_none(fields), payload, entry_payloads, takes_default)
+    return Event(target, fields["id"], request_fields(fields), payload, entry_payloads, takes_default)
 
 
 def _checked(function: str, options: Mapping[str, Any], known: frozenset[str]) -> dict[str, Any]:

@@ -19,13 +19,15 @@ import {
   type Target,
   type UpdateOptions,
 } from "./events.js";
-import { Endpoint, type LineErrors, query, type Request, type Result, segment } from "./http.js";
+import { Endpoint, type ExtraHeaders, type LineErrors, query, type Request, type Result, segment } from "./http.js";
 import { type Ack, describe, type Finding, type Outcome, readFindings, readState, type State } from "./results.js";
 import { Retries } from "./retries.js";
 
 export interface ClientOptions {
   app: string;
   token?: string;
+  /** They go with every request, for example to pass an access proxy. */
+  headers?: ExtraHeaders;
   /** How long each request is retried across the nodes. Time in a moving queue does not count. Default: 30. */
   timeout_s?: number;
   /** Gets each warning about an accepted event. By default they go to `console.warn`. */
@@ -43,7 +45,9 @@ export class Carillon {
   /** `nodes` is a list of URLs, or a string of URLs separated by commas. */
   constructor(nodes: string | readonly string[], options: ClientOptions) {
     const urls = typeof nodes === "string" ? nodes.split(",").map((url) => url.trim()) : (nodes ?? []);
-    const endpoints = urls.map((url) => new Endpoint(url, options.app, options.token ?? undefined));
+    const endpoints = urls.map(
+      (url) => new Endpoint(url, options.app, options.token ?? undefined, options.headers ?? {}),
+    );
     this.#retries = new Retries(endpoints, options.timeout_s ?? 30);
     this.#onWarning = options.on_warning ?? logWarning;
     this.#defaultInstance = options.default_instance ?? null;

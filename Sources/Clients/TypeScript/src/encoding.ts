@@ -1,9 +1,17 @@
 const SWIFT_EPOCH_MS = Date.UTC(2001, 0, 1);
+/** Ends a property's name that says that the app keeps a number, such as endInMilliseconds, end_ms or endEpoch. */
+const UNIT = /[a-z\d]_(ms|millis|milliseconds|seconds|epoch|unix)$/i;
 
 /** JSON as Swift's default JSONDecoder reads it. Throws where JSON.stringify would silently lose a value. */
 export function encode(value: unknown): string {
   return JSON.stringify(value, function (this: Record<string, unknown>, key: string, converted: unknown): unknown {
     const original = this[key];
+    if (original instanceof Date && UNIT.test(key.replace(/([a-z\d])([A-Z])/g, "$1_$2"))) {
+      console.warn(
+        `"${key}" is a Date, which is sent as seconds since 2001 for a Swift Date. If the app's property is a ` +
+          "number, pass one, such as date.getTime() for Unix milliseconds.",
+      );
+    }
     if (original instanceof Date) return (unixMilliseconds(original, key) - SWIFT_EPOCH_MS) / 1000;
     if (original instanceof Uint8Array) return toBase64(original);
     if (isArrayBuffer(original)) return toBase64(new Uint8Array(original));

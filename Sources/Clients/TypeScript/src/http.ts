@@ -13,6 +13,9 @@ export interface Request {
 
 type Echo = { id?: string; activity?: string; channel?: string; topic?: string; user?: string };
 
+type HeaderList = Iterable<readonly [string, string]>;
+export type ExtraHeaders = Readonly<Record<string, string>> | HeaderList;
+
 const USER_AGENT = "carillon-client/0.5.0 (TypeScript)";
 
 /** The refused lines of a device batch. */
@@ -28,9 +31,9 @@ export type Result = object | Failure;
 export class Endpoint {
   readonly #url: string;
   readonly #base: string;
-  readonly #headers: Record<string, string> = { "User-Agent": USER_AGENT };
+  readonly #headers: Record<string, string>;
 
-  constructor(url: string, app: string, token: string | undefined) {
+  constructor(url: string, app: string, token: string | undefined, headers: ExtraHeaders) {
     // The messages quote neither value, because a wrong one may hold a secret.
     if (!/^https?:\/\/(\[[\w:.]+\]|[\w.-]+)(:\d+)?(\/[^\s?#]*)?$/.test(url)) {
       throw new TypeError("A node's URL must look like http://HOST:PORT or https://HOST/PATH, without credentials");
@@ -38,6 +41,14 @@ export class Endpoint {
     if (token !== undefined && !/^[!-~]+$/.test(token.trim())) {
       throw new TypeError("token must be an HTTP token, such as the contents of data/token");
     }
+    const extra = (Symbol.iterator in headers ? [...(headers as HeaderList)] : Object.entries(headers)).map(
+      checkHeader,
+    );
+    const has = (header: string) => extra.some(([name]) => name.toLowerCase() === header);
+    if (token !== undefined && has("authorization")) {
+      throw new TypeError("headers cannot set Authorization, which carries the token. Use another header.");
+    }
+    this.#headers = Object.fromEntries(has("user-agent") ? extra : [["User-Agent", USER_AGENT], ...extra]);
     this.#url = url.replace(/\/+$/, "");
     this.#base = `${this.#url}/v1/apps/${segment("app", app)}/`;
     if (token !== undefined) this.#headers.Authorization = `Bearer ${token.trim()}`;
@@ -87,6 +98,20 @@ export class Endpoint {
     const seconds = retryAfter(response.status, response);
     return seconds === undefined ? new RefusedError(message) : new UnavailableError(message, "", seconds);
   }
+}
+
+/** The messages quote no value and no invalid name, because either may hold a secret. */
+function checkHeader([name, value]: readonly [string, string]): [string, string] {
+  if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) {
+    throw new TypeError("headers has an invalid name. A name has no spaces or colons.");
+  }
+  if (["content-type", "content-length", "transfer-encoding"].includes(name.toLowerCase())) {
+    throw new TypeError(`headers cannot set ${name}, which the client sets for each request`);
+  }
+  if (typeof value !== "string" || !/^[ -~]+$/.test(value.trim())) {
+    throw new TypeError(`The header ${name} must be one line of ASCII text, and not empty`);
+  }
+  return [name, value.trim()];
 }
 
 export function segment(name: string, value: string): string {
