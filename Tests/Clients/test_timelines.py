@@ -7,8 +7,9 @@ from datetime import UTC, datetime, timedelta, timezone
 import zmq
 from carillon import BatchError, Channel
 from carillon.zeromq import ZeroMQ
-from cases import ALERT, BAD_INPUT, START, Case, each, nodes
-from nodes import wait_for
+from cases import ALERT, BAD_INPUT, HTTP, START, Case, Log, each, nodes
+from nodes import Server, wait_for
+from sent_requests import CLIENTS, Capture
 from variants import AsyncZeroMQ, SyncZeroMQ
 
 HOUR = timedelta(hours=1)
@@ -130,3 +131,31 @@ class Timelines(Case):
             client.start("a", {}, **START, id="plain", timeline=None, replace=False)
             server.join()
         self.assertEqual((received[1]["id"], received[1].keys() & {"timeline", "replace"}), ("plain", set()))
+
+    def test_sends_the_options_of_a_plan(self):
+        """test_released_requests.py shows that calls without them send no such field."""
+        for client in CLIENTS:
+            with self.subTest(client), Capture(client) as capture:
+                for call, field, value in [
+                    ('move_schedule("a", WHEN, with_timeline=True)', "with_timeline", True),
+                    ('move_schedule("a", WHEN, with_timeline=False)', "with_timeline", False),
+                    ('start("a", {}, stale_from_event=True, **CARD)', "stale_from_event", True),
+                    ('update("a", {}, stale_from_event=True)', "stale_from_event", True),
+                    ('update("a", {}, id="e" * 255)', "id", "e" * 255),
+                ]:
+                    [request] = capture.requests(call)
+                    self.assertEqual((request.get("header") or request["body"][0])[field], value)
+                [request] = capture.requests('update("a", {}, timeline=[events.at(WHEN)] * 64)')
+                self.assertEqual(len((request.get("header") or request["body"][0])["timeline"]), 64)
+
+    @each(HTTP)
+    def test_a_move_reports_what_became_of_the_timeline(self, variant):
+        with Server(lambda _: (200, {}, json.dumps(response).encode())) as node, Log() as warnings:
+            client = variant.connect(nodes=node.url)
+            for with_timeline, result in [(True, "moved"), (False, "stayed"), (True, None)]:
+                response = {"starts": 2} | ({"timeline": result} if result else {})
+                moved = client.move_schedule("a", soon(), with_timeline=with_timeline)
+                self.assertEqual((moved, moved.timeline, warnings), (2, result, []))
+            response = {"starts": 2, "timeline": "stayed"}
+            self.assertEqual(client.move_schedule("a", soon()), 2)
+        self.assertEqual(warnings, ["The start of a moved, but not its timeline. Set with_timeline."])

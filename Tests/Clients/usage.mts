@@ -22,6 +22,9 @@ export async function use(score: Score, headers: Record<string, string | string[
   const timeline = [events.at(new Date(), undefined, { alert: { title: "Soon" } }), events.at(new Date(), score)];
   await carillon.update({ channel: "match/7" }, score, { timeline });
   new Carillon("http://127.0.0.1:7781", { app: "a", headers: { "X-Key": "key" }, default_instance: 1 });
+  const starts: number = await carillon.moveSchedule("match/7", new Date(), { id: "start" });
+  const moved = await carillon.moveSchedule("match/7", new Date(), { with_timeline: true });
+  await carillon.update("match/7", { starts }, { stale_after_s: 60, stale_from_event: moved.timeline === "moved" });
   // @ts-expect-error An end has no future.
   await carillon.end("match/7", score, { timeline });
   // @ts-expect-error Only a start replaces a run.

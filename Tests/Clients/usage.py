@@ -41,6 +41,9 @@ def use(carillon: Carillon) -> None:
     assert_type(carillon.list_activities(status="lost")["activities"][0]["lost"][0]["due_at_ms"], int)
     carillon.update("match/7", Score(0), stale_after_s=timedelta(minutes=10), timeout_s=timedelta(seconds=2))
     Carillon("http://127.0.0.1:7781", app="a", headers={"X-Key": "key"}, default_instance=1)
+    carillon.update("match/7", Score(0), stale_after_s=60, stale_from_event=True)
+    starts: int = carillon.move_schedule("match/7", datetime.now(UTC))
+    assert_type(carillon.move_schedule(f"match/{starts}", datetime.now(UTC), with_timeline=True).timeline, str | None)
     events.at(60, Score(1))  # type: ignore[arg-type]
     carillon.end("match/7", timeline=timeline)  # type: ignore[call-arg]
     carillon.update("match/7", Score(0), replace=True)  # type: ignore[call-arg]

@@ -152,6 +152,10 @@ def _encode(value):
 def _decode(value):
     if isinstance(value, list):
         return [_decode(item) for item in value]
+    if isinstance(value, dict) and isinstance(value.get("starts"), int):
+        moved = carillon.Moved(value["starts"])
+        moved.timeline = value.get("timeline")
+        return moved
     if not isinstance(value, dict) or not {"target", "instance"} <= value.keys():
         return value
     if isinstance(value["target"], dict):

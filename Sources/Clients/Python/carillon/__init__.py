@@ -6,7 +6,7 @@ from ._client import AsyncCarillon, Carillon
 from ._devices import Device, DevicePage
 from ._errors import BatchError, CarillonError, RefusedError, UnavailableError, WebhookError
 from ._phones import sign_phone_jwt
-from ._results import Ack, Finding, Outcome, State
+from ._results import Ack, Finding, Moved, Outcome, State
 from ._webhooks import WebhookMessage, verify_webhook
 from .events import Alert, Channel, Event, TimelineEntry
 
@@ -26,6 +26,7 @@ __all__ = [
     "Event",
     "Finding",
     "Funnel",
+    "Moved",
     "Outcome",
     "RefusedError",
     "State",

@@ -13,7 +13,7 @@ from ._devices import Device, DevicePage, Environment
 from ._encoding import Seconds, encode, request_fields, seconds, unix_microseconds, without_none
 from ._errors import BatchError, RefusedError, UnavailableError, read_error
 from ._process import PerProcess
-from ._results import Ack, Outcome, State, read_ack, read_outcome, read_state
+from ._results import Ack, Moved, Outcome, State, read_ack, read_outcome, read_state
 from ._retries import Retries, Steps, deadline_after
 from ._transport import Request, Response
 from .events import Alert, Channel, EndOptions, Event, StartOptions, UpdateOptions, _Object, end, start, update
@@ -211,12 +211,18 @@ class Operations:
         return cast(CardVerdict, (yield from self._call(self._request("cards", fields), timeout_s)))
 
     def move_schedule(
-        self, activity: str, not_before: datetime, *, id: str | None = None, timeout_s: _Timeout = None
-    ) -> Steps[int]:
-        """Gives the start with this ID, or all unsent starts, a new time. Returns their number."""
+        self, activity: str, not_before: datetime, *, id: str | None = None, with_timeline: bool | None = None,
+        timeout_s: _Timeout = None,
+    ) -> Steps[Moved]:
+        """Gives the start with this ID, or all unsent starts, a new time. `with_timeline` shifts the entries too."""
         time_ms = unix_microseconds(not_before) // 1000
         fields = {"action": "move", "activity": activity, "not_before_ms": time_ms, "id": id}
-        return int((yield from self._call(self._request("schedule", fields), timeout_s))["starts"])
+        result = yield from self._call(self._request("schedule", fields | {"with_timeline": with_timeline}), timeout_s)
+        moved = Moved(result["starts"])
+        moved.timeline = result.get("timeline")
+        if moved.timeline == "stayed" and with_timeline is None:
+            _log.warning("The start of %s moved, but not its timeline. Set with_timeline.", activity)
+        return moved
 
     def cancel_schedule(self, activity: str, *, id: str | None = None, timeout_s: _Timeout = None) -> Steps[int]:
         """Cancels the start with this ID, or all unsent starts. Returns their number."""

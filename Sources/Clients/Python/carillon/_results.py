@@ -76,6 +76,12 @@ class State:
         return state
 
 
+class Moved(int):
+    """The number of moved starts. `timeline` is "moved" or "stayed", or None if the node reports none."""
+
+    timeline: str | None = None
+
+
 def read_findings(entries: list[dict[str, Any]]) -> tuple[Finding, ...]:
     return tuple(Finding(*(entry.get(name, "") for name in ("rule", "severity", "path", "text"))) for entry in entries)
 

@@ -81,10 +81,12 @@ class _RunningOptions(_Options, total=False):
     begin: bool
     """Begins the next instance if the latest has ended. `instance` then defaults to None."""
     stale_after_s: Seconds
+    stale_from_event: bool
+    """Counts `stale_after_s` from this event, not from the timeline's next entry."""
     end_after_idle_s: Seconds
     dismiss_after_s: Seconds
     timeline: Iterable[TimelineEntry] | None
-    """Up to 16 entries from `events.at`, the earliest first. They replace the pending ones, so [] clears those."""
+    """Entries from `events.at`, the earliest first. They replace the pending ones, so [] clears those."""
 
 
 class StartOptions(_RunningOptions, total=False):

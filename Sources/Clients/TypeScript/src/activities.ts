@@ -47,6 +47,9 @@ export interface ActivityPage {
   next: string | null;
 }
 
+/** `timeline` is absent if the node reports none. */
+export type Moved = { starts: number; timeline?: "moved" | "stayed" };
+
 export type CardVerdict = { keep: false; reason: string } | { keep: true; payload?: object; timestamp?: number };
 
 /** Counts the devices of all starts of the latest instance. The steps are cumulative. */

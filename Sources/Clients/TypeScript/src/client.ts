@@ -4,6 +4,7 @@ import {
   type ActivityPage,
   type CardVerdict,
   type Funnel,
+  type Moved,
   readActivity,
 } from "./activities.js";
 import { chunks, rounds } from "./batches.js";
@@ -22,6 +23,8 @@ import {
 import { Endpoint, type ExtraHeaders, type LineErrors, query, type Request, type Result, segment } from "./http.js";
 import { type Ack, describe, type Finding, type Outcome, readFindings, readState, type State } from "./results.js";
 import { Retries } from "./retries.js";
+
+type Starts = { id?: string } & CallOptions;
 
 export interface ClientOptions {
   app: string;
@@ -45,9 +48,7 @@ export class Carillon {
   /** `nodes` is a list of URLs, or a string of URLs separated by commas. */
   constructor(nodes: string | readonly string[], options: ClientOptions) {
     const urls = typeof nodes === "string" ? nodes.split(",").map((url) => url.trim()) : (nodes ?? []);
-    const endpoints = urls.map(
-      (url) => new Endpoint(url, options.app, options.token ?? undefined, options.headers ?? {}),
-    );
+    const endpoints = urls.map((url) => new Endpoint(url, options.app, options.token ?? undefined, options.headers));
     this.#retries = new Retries(endpoints, options.timeout_s ?? 30);
     this.#onWarning = options.on_warning ?? logWarning;
     this.#defaultInstance = options.default_instance ?? null;
@@ -214,14 +215,20 @@ export class Carillon {
     return this.#postCard(activity, "cards/check", card);
   }
 
+  /** Moves starts and, if `with_timeline` is true, the timeline's entries by as much. Reports on both. */
+  moveSchedule(activity: string, notBefore: Date, which: Starts & { with_timeline: boolean }): Promise<Moved>;
   /** Gives the start with this ID, or all unsent starts, a new time. Returns their number. */
-  async moveSchedule(activity: string, notBefore: Date, which: { id?: string } & CallOptions = {}): Promise<number> {
-    const fields = { ...which, not_before_ms: unixMilliseconds(notBefore, "notBefore") };
-    return (await this.#post<{ starts: number }>(`${activityPath(activity)}/schedule/move`, fields)).starts;
+  moveSchedule(activity: string, notBefore: Date, which?: Starts): Promise<number>;
+  async moveSchedule(activity: string, time: Date, which?: Starts & { with_timeline?: boolean }): Promise<unknown> {
+    const fields = { ...which, not_before_ms: unixMilliseconds(time, "notBefore") };
+    const { starts, timeline } = await this.#post<Moved>(`${activityPath(activity)}/schedule/move`, fields);
+    if (fields.with_timeline != null) return { starts, timeline };
+    if (timeline === "stayed") console.warn(`The start of ${activity} moved, but not its timeline. Set with_timeline.`);
+    return starts;
   }
 
   /** Cancels the start with this ID, or all unsent starts. Returns their number. */
-  async cancelSchedule(activity: string, which: { id?: string } & CallOptions = {}): Promise<number> {
+  async cancelSchedule(activity: string, which: Starts = {}): Promise<number> {
     return (await this.#post<{ starts: number }>(`${activityPath(activity)}/schedule/cancel`, { ...which })).starts;
   }
 

@@ -33,8 +33,10 @@ interface RunningOptions extends Options {
   /** Begins the next instance if the latest has ended. `instance` then defaults to null. */
   begin?: boolean;
   stale_after_s?: number;
+  /** Counts `stale_after_s` from this event, not from the timeline's next entry. */
+  stale_from_event?: boolean;
   end_after_idle_s?: number;
-  /** Up to 16 entries from `events.at`, the earliest first. They replace the pending ones, so [] clears those. */
+  /** Entries from `events.at`, the earliest first. They replace the pending ones, so [] clears those. */
   timeline?: readonly TimelineEntry[];
 }
 

@@ -13,8 +13,7 @@ export interface Request {
 
 type Echo = { id?: string; activity?: string; channel?: string; topic?: string; user?: string };
 
-type HeaderList = Iterable<readonly [string, string]>;
-export type ExtraHeaders = Readonly<Record<string, string>> | HeaderList;
+export type ExtraHeaders = Readonly<Record<string, string>> | Iterable<readonly [string, string]>;
 
 const USER_AGENT = "carillon-client/0.5.0 (TypeScript)";
 
@@ -33,7 +32,7 @@ export class Endpoint {
   readonly #base: string;
   readonly #headers: Record<string, string>;
 
-  constructor(url: string, app: string, token: string | undefined, headers: ExtraHeaders) {
+  constructor(url: string, app: string, token: string | undefined, headers?: ExtraHeaders) {
     // The messages quote neither value, because a wrong one may hold a secret.
     if (!/^https?:\/\/(\[[\w:.]+\]|[\w.-]+)(:\d+)?(\/[^\s?#]*)?$/.test(url)) {
       throw new TypeError("A node's URL must look like http://HOST:PORT or https://HOST/PATH, without credentials");
@@ -41,9 +40,8 @@ export class Endpoint {
     if (token !== undefined && !/^[!-~]+$/.test(token.trim())) {
       throw new TypeError("token must be an HTTP token, such as the contents of data/token");
     }
-    const extra = (Symbol.iterator in headers ? [...(headers as HeaderList)] : Object.entries(headers)).map(
-      checkHeader,
-    );
+    const pairs = Symbol.iterator in Object(headers) ? [...Object(headers)] : Object.entries(headers ?? {});
+    const extra = pairs.map(checkHeader);
     const has = (header: string) => extra.some(([name]) => name.toLowerCase() === header);
     if (token !== undefined && has("authorization")) {
       throw new TypeError("headers cannot set Authorization, which carries the token. Use another header.");

@@ -1,4 +1,4 @@
-export type { Activity, ActivityFilter, ActivityPage, CardVerdict, Funnel } from "./activities.js";
+export type { Activity, ActivityFilter, ActivityPage, CardVerdict, Funnel, Moved } from "./activities.js";
 export type { CallOptions } from "./calls.js";
 export { Carillon, type ClientOptions } from "./client.js";
 export type { CardHolder, Device, DeviceFilter, DevicePage, TokenRegistration, TokenRemoval } from "./devices.js";
