@@ -27,7 +27,10 @@ class Node(PhoneBench):
 
     def launch(self, script, *arguments, **variables):
         """Runs one of the sample's scripts until the node stops."""
-        credentials = {"PRODUCER_TOKEN": self.secret("token"), "PHONE_SECRET": self.secret("phone-secret")}
+        credentials = {
+            "PRODUCER_TOKEN": self.secret("token"), "PHONE_SECRET": self.secret("phone-secret"),
+            "CONSOLE_PASSWORD": self.password,
+        }
         process = self.enter_context(subprocess.Popen(
             [sys.executable, EXAMPLES / "Backend" / script, "--url", self.url, *arguments],
             env=os.environ | credentials | variables, cwd=self.directory, text=True, stdin=subprocess.PIPE,

@@ -12,13 +12,15 @@ class Person:
         """`patience_s` is how long to look for something before answering no."""
         self.node, self.phone, self.patience_s = node, phone, patience_s
         self.transcript = ""
-        self.alerts_before_renewal = 0
+        self.earlier_starts = len(self.history())
+        self.before_renewal = (0, 0)
 
-    def run(self, *arguments, steps=range(1, 16)):
+    def run(self, *arguments, steps=range(1, 17), **variables):
         """Skips all other steps, and returns the check's exit status and report."""
         user = self.look()["user"]
         report = self.node.directory / f"{user}.md"
-        process = self.node.launch("phone_check.py", "--user", user, "--report", report, "--rounds", "2", *arguments)
+        options = ["--user", user, "--report", report, "--rounds", "2", *arguments]
+        process = self.node.launch("phone_check.py", *options, **variables)
         while character := process.stdout.read(1):
             self.transcript += character
             if self.transcript.endswith("s to skip] "):
@@ -42,7 +44,7 @@ class Person:
             for name in {card["activity"] for card in self.look()["cards"] if card["status"] != "ended"}:
                 self.use("end", activity=name)
         if "Turn the ringer on" in text:
-            self.alerts_before_renewal = self.alerts()
+            self.before_renewal = (self.alerts(), self.arrivals())
         if re.search(r"[Oo]pen the app|app open|return to the app", text):
             self.use("open")
             if "for five seconds" in text:
@@ -58,7 +60,10 @@ class Person:
             wait_for("the start", lambda: self.cards(numbers[0]) or self.look()["starts_dropped"])
             return bool(self.cards(numbers[0]))
         if "a sound" in question:
-            return self.alerts() > self.alerts_before_renewal
+            alerts, arrivals = self.before_renewal
+            return self.sees(lambda: self.arrivals() > arrivals) and self.alerts() > alerts
+        if "before this check" in question:
+            return self.earlier_starts > int(numbers[0])
         if "exactly one" in question:
             return self.sees(lambda: len(self.cards(numbers[0])) == 1)
         if "Full time" in question:
@@ -80,6 +85,9 @@ class Person:
     def history(self):
         """Every card that the phone has ever shown."""
         return self.node.control("device", device=self.look()["device"])["activities"]
+
+    def arrivals(self):
+        return len(self.history()) + self.look()["starts_dropped"]
 
     def alerts(self):
         return sum(card["rings"] for card in self.history())

@@ -17,13 +17,13 @@ class FailingCheckTests(unittest.TestCase):
     def test_each_fault_fails_its_step(self):
         phone = self.node.add_phone("anna", ios=17, start_wakes_app=False, cards_max=6, keeps_last_low_priority=True)
         person = Person(self.node, phone, patience_s=3)
-        status, report = person.run("--wait", "1", steps=[*range(1, 8), 12])
+        status, report = person.run("--wait", "1", steps=[1, *range(3, 9), 13])
 
         self.assertEqual(status, 1, person.transcript)
         for row in [
             "token is registered | FAILED | The card appeared, but the app did not report it.",
             "after a force quit | FAILED | The card appeared, but the app did not report it.",
-            "on a channel wakes the app | not tested | Channels need iOS 18.",
+            "may wake the app | not tested | Channels need iOS 18.",
             "drops the sixth | FAILED | The sixth card appeared.",
             "three cards all arrive | FAILED | An update was lost or late.",
             "old card disappears | FAILED | The app did not report the new card.",
@@ -32,13 +32,31 @@ class FailingCheckTests(unittest.TestCase):
         self.assertLess(len(person.history()), 10)
         self.assertEqual(re.findall(r"[0-9a-f]{6,}|\w{24,}|eyJ|crl_|anna", report), [])
 
-    def test_a_channel_that_does_not_wake_the_app_fails(self):
-        person = Person(self.node, self.node.add_phone("dara", ios=18, start_wakes_app=False), patience_s=60)
-        self.assertIn("on a channel wakes the app | FAILED", person.run("--wait", "1", steps=[2, 5])[1])
+    def test_a_phone_that_shows_four_cards_fails(self):
+        person = Person(self.node, self.node.add_phone("dara", ios=17, cards_max=4), patience_s=60)
+        status, report = person.run("--wait", "2", steps=[7])
+        self.assertIn("drops the sixth | FAILED | The phone shows only four cards.", report, person.transcript)
+        self.assertEqual(status, 1)
+        self.assertNotIn("Tap Allow if it asks", person.transcript)
 
-    def test_a_renewal_that_rings_fails(self):
+    def test_a_check_that_tested_nothing_is_no_success(self):
+        person = Person(self.node, self.node.add_phone("finn"), patience_s=60)
+        status, report = person.run(steps=[2], CONSOLE_PASSWORD="")
+        self.assertIn("no list | not tested | CONSOLE_PASSWORD is not set.", report)
+        self.assertEqual(status, 2, person.transcript)
+        self.assertIn("The check has tested nothing", person.transcript)
+
+    def test_a_wrong_password_does_not_pass_for_silence(self):
+        person = Person(self.node, self.node.add_phone("gil"), patience_s=60)
+        report = person.run("--idle", "0", steps=[2], CONSOLE_PASSWORD="wrong")[1]
+        self.assertIn("no list | not tested | The check cannot see the app's lists: the node refused", report)
+
+    def test_a_list_after_the_start_and_a_renewal_that_rings_fail(self):
+        """Without the idle minute, the app's last request may have crossed the start, so it lists its cards."""
         person = Person(self.node, self.node.add_phone("emil", ios=18), patience_s=60)
-        self.assertIn("old card disappears | FAILED | It was noticeable.", person.run("--wait", "60", steps=[2, 12])[1])
+        report = person.run("--wait", "60", "--idle", "0", steps=[2, 13])[1]
+        self.assertIn("no list | FAILED | The app also listed its cards", report)
+        self.assertIn("old card disappears | FAILED | It was noticeable.", report)
 
     def test_an_interrupted_check_keeps_its_results(self):
         self.node.add_phone("ben", ios=18)
@@ -47,7 +65,7 @@ class FailingCheckTests(unittest.TestCase):
         self.assertFalse((self.node.directory / "ben.md").exists())
 
         check = self.node.launch("phone_check.py", "--user", "ben", "--report", "ben.md")
-        output, _ = check.communicate("\nn\ns\n", timeout=120)
+        output, _ = check.communicate("\nn\ns\ns\n", timeout=120)
         self.assertEqual(check.returncode, 2, output)
         report = (self.node.directory / "ben.md").read_text()
         self.assertIn("out of backups | FAILED", report)

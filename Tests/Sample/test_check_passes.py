@@ -13,11 +13,12 @@ class PassingCheckTests(unittest.TestCase):
         node = self.enterContext(Node())
         node.start()
         old = node.add_phone("anna", ios=18)
-        person = Person(node, node.add_phone("anna", ios=18, channel_start_wakes_app=True), patience_s=60)
-        status, report = person.run("--wait", "60")
+        person = Person(node, node.add_phone("anna", ios=18), patience_s=60)
+        # test_check_in_real_time.py waits for the silence of step 2.
+        status, report = person.run("--wait", "60", steps=[1, *range(3, 17)])
 
         self.assertEqual(status, 0, person.transcript)
-        self.assertIn("15 of 15 passed, 0 failed. Starts sent: 8.", report, person.transcript)
+        self.assertIn("15 of 16 passed, 0 failed, 1 not tested. Starts sent: 8.", report, person.transcript)
         self.assertEqual(len(person.history()) + person.look()["starts_dropped"], 8)
         self.assertEqual(node.phone(old)["cards"], [])
         wait_for("an empty Lock Screen", lambda: not person.look()["cards"])

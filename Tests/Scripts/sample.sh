@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests the sample in Docs/Examples: its backend and the phone check against nodes with simulated phones, its Xcode
 # spec, and its formatting. Tests/Kit/check.py type-checks its Swift.
+# Arguments name files of Tests/Sample, such as check_in_real_time.
 # CARILLON_BINARY names a program that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 source Tests/Clients/tools.sh
@@ -20,7 +21,8 @@ swift format lint --strict --recursive Docs/Examples/iOS
 
 # These mostly wait for phones, so they run side by side.
 pids=()
-for name in backend check_passes check_fails; do
+if [ $# -eq 0 ]; then set -- backend check_passes check_fails check_is_fair; fi
+for name in "$@"; do
     "$libraries/python/bin/python" -m unittest discover --start-directory Tests/Sample --pattern "test_$name.py" &
     pids+=($!)
 done

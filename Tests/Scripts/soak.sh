@@ -19,6 +19,7 @@ if [ "$*" = --scenarios ]; then
     need_python
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/Load
     Tests/Scripts/libraries.sh -p 'bench_*.py'
+    Tests/Scripts/sample.sh check_in_real_time
     # These two say why they were skipped.
     Deploy/kubernetes.sh all || [ $? -eq 77 ]
     Tests/Scripts/package.sh || [ $? -eq 77 ]

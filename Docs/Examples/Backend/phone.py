@@ -7,10 +7,12 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, Literal
 
 from carillon import Ack, Carillon, events
+from lists import CardLists
 
 # Carillon repeats a lost start after 15 s unless it has expired, and repeats would spend the start budget of iOS.
 START_LIFETIME: timedelta = timedelta(seconds=14)
 APNS_WAIT_S: int = 30
+LIMITED: str = "Carillon held the start back, because the phone has reached limits.starts_per_device_hour."
 
 
 class Failed(Exception):
@@ -34,8 +36,10 @@ def find_device(carillon: Carillon, user: str, device: str | None) -> Mapping[st
 class Phone:
     """Cards have numbers, which the person sees as "Card 1" and so on."""
 
-    def __init__(self, carillon: Carillon, user: str, device: str, wait_s: float) -> None:
+    def __init__(self, carillon: Carillon, user: str, device: str, wait_s: float, lists: CardLists | None) -> None:
         self.starts: int = 0
+        self.sees_lists: bool = lists is not None
+        self._lists: CardLists | None = lists
         self._carillon: Carillon = carillon
         self._user: str = user
         self._device: str = device
@@ -61,8 +65,8 @@ class Phone:
             )
             for card in cards
         ]
-        for ack in self._carillon.publish(batch):
-            self._confirm(ack)
+        for card, ack in zip(cards, self._carillon.publish(batch), strict=True):
+            self._confirm_start(card, ack)
             self.starts += 1
 
     def restart(self, card: int) -> None:
@@ -86,7 +90,8 @@ class Phone:
         return f"{self._score}:0"
 
     def end(self, card: int, *, dismiss_after_s: int = 0) -> None:
-        self._carillon.end(self._name(card), self._state(is_over=True), dismiss_after_s=dismiss_after_s)
+        if card in self._running:
+            self._carillon.end(self._name(card), self._state(is_over=True), dismiss_after_s=dismiss_after_s)
         self._running.discard(card)
 
     def clean_up(self) -> None:
@@ -108,6 +113,20 @@ class Phone:
         activity = self._carillon.activity(self._name(card))
         return max((token["registered_at_ms"] for token in activity["tokens"]), default=0) if activity else 0
 
+    def has_listed(self, card: int, within_s: float) -> bool:
+        """Whether the app has listed its cards since that long before it registered the card's token."""
+        try:
+            listed_at = self._lists.latest_ms(self._name(card), self._device) if self._lists else 0
+        except OSError as error:
+            raise Untested(f"The check cannot see the app's lists: {error}.") from error
+        return listed_at > self.token_time(card) - 1000 * within_s
+
+    def check_limit(self, card: int) -> None:
+        """A start that Carillon's own limit holds back says nothing about the phone."""
+        if self.record(card)["card"] == "limited":
+            self.end(card)
+            raise Untested(LIMITED)
+
     def settings(self) -> Mapping[str, Any]:
         """The iOS version, both switches and the tokens, as the app has reported them."""
         devices = self._carillon.list_devices(user=self._user, device=self._device)["devices"]
@@ -123,6 +142,11 @@ class Phone:
                 return False
             time.sleep(0.2)
         return True
+
+    def _confirm_start(self, card: int, ack: Ack) -> None:
+        self.reports(lambda: self.record(card)["card"] == "limited" or self._carillon.outcome(ack).final)
+        self.check_limit(card)
+        self._confirm(ack)
 
     def _confirm(self, ack: Ack) -> None:
         outcome = self._carillon.outcome(ack, wait_s=APNS_WAIT_S)

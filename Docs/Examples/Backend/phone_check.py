@@ -1,7 +1,7 @@
 """Tests Carillon's assumptions about iOS on a phone that runs the sample app, and writes a report that you can share.
 
 The report has the iOS version and the results, and no tokens, keys, users or device IDs. The exit status is 1 if a
-step failed, and 2 if the check could not begin or finish.
+step failed, and 2 if the check tested nothing, or could not begin or finish.
 """
 
 import argparse
@@ -12,6 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from carillon import Carillon, CarillonError
+from lists import CardLists
 from phone import Failed, Phone, Untested, find_device
 from steps import Steps
 
@@ -28,8 +29,8 @@ def run(step: Callable[[], str | None]) -> tuple[str, str]:
         return "not tested", str(reason)
 
 
-def check(phone: Phone, steps: list[Callable[[], str | None]], path: Path) -> bool:
-    """Writes each result at once, so that an interrupted check keeps them. Returns whether no step failed."""
+def check(phone: Phone, steps: list[Callable[[], str | None]], path: Path) -> int:
+    """Writes each result at once, so that an interrupted check keeps them. Returns the exit status."""
     results: list[str] = []
     settings = phone.settings()
     is_simulated = SIMULATED_DEVICE.fullmatch(settings["device"]) is not None
@@ -45,19 +46,22 @@ def check(phone: Phone, steps: list[Callable[[], str | None]], path: Path) -> bo
                 print(f"| {step.__doc__} | {result} | {note} |", file=report, flush=True)
         finally:
             is_complete = len(results) == len(steps)
-            summary = f"{results.count('passed')} of {len(steps)} passed, {results.count('FAILED')} failed."
+            passed, failed, untested = map(results.count, ("passed", "FAILED", "not tested"))
+            summary = f"{passed} of {len(steps)} passed, {failed} failed, {untested} not tested."
             if not is_complete:
                 summary = f"Interrupted in step {len(results) + 1}. {summary}"
             print(f"\n{summary} Starts sent: {phone.starts}.", file=report, flush=True)
             if not results:
                 path.unlink()
                 print("\nNo step finished, so there is no report.")
+            elif not passed and not failed:
+                print(f"\nThe check has tested nothing. The reasons are in {path}.")
             elif is_complete and not is_simulated:
                 print(f'\n{summary} Please paste {path} into an issue of the kind "Phone report".')
             else:
                 print(f"\n{summary} The results are in {path}.")
             phone.clean_up()
-    return "FAILED" not in results
+    return 1 if failed else 0 if passed else 2
 
 
 def parse_options() -> argparse.Namespace:
@@ -68,11 +72,14 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--device", help="the ID that the app shows; otherwise the iPhone that registered last")
     parser.add_argument("--report", type=Path, default="phone-report.md", help="the file to create")
     parser.add_argument("--wait", type=float, default=30, help="seconds to wait for each report of the app")
+    parser.add_argument("--idle", type=float, default=70, help="seconds without a request before the silent start")
     parser.add_argument("--rounds", type=int, default=10, help="priority-10 updates for each of four cards")
     parser.add_argument("--eight-hours", action="store_true", help="test only the time limit, with one start")
     options = parser.parse_args()
     if options.rounds < 1:
         parser.error("--rounds must be at least 1")
+    if not 0 <= options.idle <= 3600:
+        parser.error("--idle must be 0 to 3600")
     if not os.environ.get("PRODUCER_TOKEN"):
         parser.error("PRODUCER_TOKEN is not set. Docs/FirstPhone.md shows how to read it.")
     if options.report.exists():
@@ -88,10 +95,11 @@ def main() -> int:
             if device is None:
                 raise Untested(f"{options.user} has no iPhone with a push-to-start token. Sign in to the app first.")
             print(f"Checking device {device['device']}, which should be the one that the app shows.")
-            phone = Phone(carillon, options.user, device["device"], options.wait)
-            steps = Steps(phone, options.rounds)
-            has_passed = check(phone, [steps.time_limit] if options.eight_hours else steps.in_order(), options.report)
-            return 0 if has_passed else 1
+            password = os.environ.get("CONSOLE_PASSWORD")
+            lists = CardLists(options.url, password) if password else None
+            phone = Phone(carillon, options.user, device["device"], options.wait, lists)
+            steps = Steps(phone, options.rounds, options.idle)
+            return check(phone, [steps.time_limit] if options.eight_hours else steps.in_order(), options.report)
     except (CarillonError, OSError, Untested, ValueError) as error:
         print(f"The check has stopped: {error}", file=sys.stderr)
     except (EOFError, KeyboardInterrupt):

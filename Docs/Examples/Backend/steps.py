@@ -2,12 +2,16 @@
 
 import time
 from collections.abc import Callable
+from typing import NoReturn
 
 from phone import Failed, Phone, Untested
 
-# Card 3 is on a channel, and card 6 is one too many.
-TOKEN_CARDS: list[int] = [1, 2, 4, 5]
+# The other cards have update tokens. One of cards 5 and 6 is too many.
+CHANNEL_CARD: int = 4
 KIT_LIST_DELAY_S: int = 2
+# The kit's list comes with a card's token, or up to 12 s after the launch.
+LIST_WAIT_S: int = 15
+STARTS_PER_HOUR: int = 10
 
 
 def prompt(text: str, keys: list[str]) -> str:
@@ -36,14 +40,16 @@ def expect(holds: bool, otherwise: str) -> None:
 class Steps:
     """A step's docstring is its line in the report. It may return a measurement."""
 
-    def __init__(self, phone: Phone, rounds: int) -> None:
+    def __init__(self, phone: Phone, rounds: int, idle_s: float) -> None:
         self._phone: Phone = phone
         self._rounds: int = rounds
+        self._idle_s: float = idle_s
+        self._fifth: int = 5
 
     def in_order(self) -> list[Callable[[], str | None]]:
         """They send eight starts, and iOS allows about ten in an hour."""
         return [
-            self.backups, self.locked, self.environment, self.force_quit, self.channel, self.sixth_card,
+            self.backups, self.silence, self.locked, self.environment, self.force_quit, self.channel, self.sixth_card,
             self.priority_5, self.priority_10, self.order, self.swipe, self.end_by_push, self.renewal,
             self.channel_renewal, self.end_by_app, self.switches,
         ]
@@ -53,14 +59,32 @@ class Steps:
         tell('Open the app, tap "Remove all cards", and let no match run.')
         expect(ask('Does the app say "Excluded from backups: yes"?'), "The directory is not excluded.")
 
+    def silence(self) -> str:
+        """A phone whose only card arrives promptly sends its token and no list"""
+        if not self._phone.sees_lists:
+            raise Untested("CONSOLE_PASSWORD is not set.")
+        tell(f"Go to the Home Screen, lock the phone and leave it alone. A card starts in {self._idle_s:.0f} s.")
+        time.sleep(self._idle_s)
+        began = time.monotonic()
+        self._phone.start(1)
+        if not self._phone.reports(lambda: self._phone.is_shown(1)):
+            raise Untested("The app registered no update token.")
+        delay = f"The token came after {time.monotonic() - began:.0f} s."
+        deadline = time.monotonic() + LIST_WAIT_S
+        while not self._phone.has_listed(1, within_s=KIT_LIST_DELAY_S):
+            if time.monotonic() > deadline:
+                return delay
+            time.sleep(0.5)
+        raise Failed(f"The app also listed its cards, as it does if it sees a start over 5 s late. {delay}")
+
     def locked(self) -> str:
         """A start wakes the app on a locked phone, and it runs until its token is registered"""
         tell("Go to the Home Screen, lock the phone and wait half a minute.")
-        return self._wake(1)
+        return self._wake(2)
 
     def environment(self) -> str:
         """The kit detects the build's APNs environment"""
-        start = self._phone.record(1)
+        start = self._phone.record(2)
         tokens = [token for token in self._phone.settings()["tokens"] if token["kind"] == "start"]
         expect(all(token["quarantine"] != "wrong-environment" for token in tokens), "APNs refused the start token.")
         if start["state"] not in ("pending", "overdue", "joined"):
@@ -70,17 +94,27 @@ class Steps:
     def force_quit(self) -> str:
         """A start wakes the app after a force quit"""
         tell("Tap Allow if a card asks. Force-quit the app in the app switcher, and lock the phone.")
-        return self._wake(2)
+        return self._wake(3)
 
     def channel(self) -> str:
-        """A start on a channel wakes the app"""
+        """A start on a channel shows its card, and may wake the app"""
         if int(self._phone.settings()["os_version"].split(".")[0] or 0) < 18:
             raise Untested("Channels need iOS 18.")
         # The kit does not report a card on a channel that runs alone.
-        if all(self._phone.record(card)["state"] == "none" for card in (1, 2)):
+        if all(self._phone.record(card)["state"] == "none" for card in (1, 2, 3)):
             self._phone.start(1)
         tell("Open the app for five seconds. Then force-quit it again, and lock the phone.")
-        return self._wake(3, on_channel=True)
+        began = time.monotonic()
+        self._phone.start(CHANNEL_CARD, on_channel=True)
+        if self._phone.record(CHANNEL_CARD)["state"] != "channel":
+            raise Untested("Carillon got no channel. Check the Broadcast capability.")
+        # Carillon assumes that a channel's card is shown if the app has never listed its cards.
+        if self._phone.is_shown(CHANNEL_CARD) and time.monotonic() - began < KIT_LIST_DELAY_S:
+            raise Untested("The app had not listed its cards before the start.")
+        if self._phone.reports(lambda: self._phone.is_shown(CHANNEL_CARD)):
+            return f"The app ran, and reported it after {time.monotonic() - began:.0f} s."
+        self._expect_card(CHANNEL_CARD, "The card did not appear.")
+        return "The app did not report it, as Carillon assumes."
 
     def sixth_card(self) -> None:
         """iOS shows five cards and drops the sixth"""
@@ -88,29 +122,39 @@ class Steps:
         for card in range(1, 5):
             if self._phone.record(card)["state"] == "none":
                 self._phone.start(card)
-        self._need([1, 2, 3, 4])
-        # Together, because Carillon sends no start to a phone that has reported five cards.
-        self._phone.start(5, 6)
+        if not self._phone.reports(lambda: all(map(self._phone.is_shown, range(1, 5)))):
+            for card in range(1, 5):
+                if not self._phone.is_shown(card):
+                    self._expect_card(card, f"Card {card} did not appear, so the phone shows fewer than five.")
+        shown: list[int] = []
         try:
-            self._need([5])
-            has_appeared = ask("Lock the phone and wait ten seconds. Is card 6 there?")
-            expect(not has_appeared and not self._phone.is_shown(6), "The sixth card appeared.")
+            # Together, because Carillon sends no start to a phone that has reported five cards. Either may win.
+            self._phone.start(5, 6)
+            self._phone.reports(lambda: self._phone.is_shown(5) or self._phone.is_shown(6))
+            tell("Lock the phone and wait ten seconds.")
+            shown = [card for card in (5, 6) if ask(f"Is card {card} there?") or self._phone.is_shown(card)]
         finally:
-            self._phone.end(6)
+            self._fifth = min(shown, default=5)
+            for card in {5, 6} - set(shown[:1]):
+                self._phone.end(card)
+        if not shown:
+            self._fail_start("The phone shows only four cards.")
+        expect(len(shown) == 1, "The sixth card appeared.")
 
     def priority_5(self) -> None:
         """Priority-5 updates to three cards all arrive"""
-        self._need([1, 2, 4])
+        self._need([1, 2, 3])
         tell("Lock the phone, and leave it dark for a minute.")
-        score = self._phone.update([1, 2, 4], priority=5)
-        expect(ask(f"Wait a minute, then look. Do cards 1, 2 and 4 all show {score}?"), "An update was lost or late.")
+        score = self._phone.update([1, 2, 3], priority=5)
+        expect(ask(f"Wait a minute, then look. Do cards 1, 2 and 3 all show {score}?"), "An update was lost or late.")
 
     def priority_10(self) -> str:
         """A burst of priority-10 updates fits the budget"""
-        self._need(TOKEN_CARDS)
-        scores = [self._phone.update(TOKEN_CARDS, priority=10) for _ in range(self._rounds)]
-        count = f"{len(scores) * len(TOKEN_CARDS)} updates"
-        expect(ask(f"Do cards 1, 2, 4 and 5 all show {scores[-1]}?"), f"Some of {count} were dropped.")
+        cards = [1, 2, 3, self._fifth]
+        self._need(cards)
+        scores = [self._phone.update(cards, priority=10) for _ in range(self._rounds)]
+        count = f"{len(scores) * len(cards)} updates"
+        expect(ask(f"Do cards 1, 2, 3 and {self._fifth} all show {scores[-1]}?"), f"Some of {count} were dropped.")
         return f"{count}."
 
     def order(self) -> None:
@@ -125,25 +169,25 @@ class Steps:
 
     def swipe(self) -> None:
         """A swipe is reported as a dismissal"""
-        self._need([5])
-        tell("Swipe card 5 off the Lock Screen, then open the app.")
-        self._expect_reason(5, "dismissed")
+        self._need([self._fifth])
+        tell(f"Swipe card {self._fifth} off the Lock Screen, then open the app.")
+        self._expect_reason(self._fifth, "dismissed")
 
     def end_by_push(self) -> None:
         """An end by push leaves the final state on the Lock Screen"""
-        self._need([4])
-        self._phone.end(4, dismiss_after_s=300)
-        expect(ask('Does card 4 say "Full time"?'), "The card did not show its end.")
+        self._need([3])
+        self._phone.end(3, dismiss_after_s=300)
+        expect(ask('Does card 3 say "Full time"?'), "The card did not show its end.")
 
     def renewal(self) -> None:
         """A renewal makes no sound, and the old card disappears"""
         self._renew(1)
 
     def channel_renewal(self) -> None:
-        """A renewal on a channel makes no sound, and the app removes the old card"""
-        if self._phone.record(3)["state"] != "channel":
-            raise Untested("Card 3 is not on a channel.")
-        self._renew(3)
+        """A renewal on a channel makes no sound, and the opened app removes the old card"""
+        if self._phone.record(CHANNEL_CARD)["state"] != "channel":
+            raise Untested(f"Card {CHANNEL_CARD} is not on a channel.")
+        self._renew(CHANNEL_CARD)
 
     def end_by_app(self) -> None:
         """A card that the app ends is not taken for a swipe"""
@@ -164,20 +208,26 @@ class Steps:
         tell("Leave card 1 alone for a little over eight hours, then open the app.")
         self._expect_reason(1, "time-limit", state="ended")
 
-    def _wake(self, card: int, *, on_channel: bool = False) -> str:
+    def _wake(self, card: int) -> str:
         began = time.monotonic()
-        self._phone.start(card, on_channel=on_channel)
-        if on_channel and self._phone.record(card)["state"] != "channel":
-            raise Untested("Carillon got no channel. Check the Broadcast capability.")
-        # Carillon assumes that a channel's card is shown if the app has never listed its cards.
-        if on_channel and self._phone.is_shown(card) and time.monotonic() - began < KIT_LIST_DELAY_S:
-            raise Untested("The app had not listed its cards before the start.")
+        self._phone.start(card)
         if self._phone.reports(lambda: self._phone.is_shown(card)):
             return f"Reported after {time.monotonic() - began:.0f} s."
         if self._phone.record(card)["card"] == "no-update-token":
             raise Failed("The app registered no update token. iOS may withhold it until the user taps Allow.")
-        expect(ask(f"Is card {card} there?"), "The card did not appear.")
+        self._expect_card(card, "The card did not appear.")
         raise Failed("The card appeared, but the app did not report it.")
+
+    def _expect_card(self, card: int, otherwise: str) -> None:
+        if not ask(f"Is card {card} there?"):
+            self._fail_start(otherwise)
+
+    def _fail_start(self, problem: str) -> NoReturn:
+        """iOS drops a start beyond its budget without a sign, so only the person can rule that out."""
+        spare = STARTS_PER_HOUR - self._phone.starts
+        if ask(f"Did the phone get more than {spare} starts in the hour before this check, such as kick-offs?"):
+            raise Untested(f"iOS has probably dropped the start. It allows about {STARTS_PER_HOUR} in an hour.")
+        raise Failed(problem)
 
     def _need(self, cards: list[int]) -> None:
         """Makes sure that updates reach these cards, so that one failed step does not fail the rest."""
@@ -196,16 +246,17 @@ class Steps:
         tell("Turn the ringer on, go to the Home Screen and lock the phone. Watch it, and your watch if you wear one.")
         old = self._phone.token_time(card)
         self._phone.restart(card)
+        problems = ["It was noticeable."] if ask("Wait ten seconds. Was there a sound or a vibration?") else []
+        self._phone.check_limit(card)
+        if card == CHANNEL_CARD:  # Its start need not wake the app.
+            tell("Open the app for five seconds.")
 
         def is_replaced() -> bool:
-            return self._phone.token_time(card) > old if card in TOKEN_CARDS else self._phone.is_shown(card)
+            return self._phone.is_shown(card) if card == CHANNEL_CARD else self._phone.token_time(card) > old
 
         if not self._phone.reports(is_replaced):
             self._phone.end(card)  # Carillon would repeat the start.
-            raise Failed("The app did not report the new card.")
-        problems = []
-        if ask("Was there a sound or a vibration?"):
-            problems.append("It was noticeable.")
+            self._fail_start("The app did not report the new card.")
         if not ask(f"Is there exactly one card {card}?"):
             problems.append("The old card stayed, or both went.")
         expect(not problems, " ".join(problems))
