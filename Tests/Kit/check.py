@@ -18,6 +18,8 @@ GUIDES: list[str] = ["Guides/Sports.md"]
 OTHER_PAGES: list[str] = ["Kit.md", "Guides/Delivery.md", "Guides/Flight.md", "Guides/Home.md", "Guides/Plugins.md"]
 SAMPLE: Path = ROOT / "Docs/Examples/iOS"
 APP_LINES_MAX: int = 15
+# The second is the default of new projects in Xcode 26.
+ISOLATIONS: list[list[str]] = [[], ["-default-isolation", "MainActor"]]
 FEATURES: list[str] = ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"]
 
 
@@ -44,7 +46,8 @@ def check_page(page: str) -> None:
     blocks = re.findall(r"^(?:```swift|cat >\w+\.swift <<'END')\n(.*?)^(?:```|END)\n", text, re.MULTILINE | re.DOTALL)
     source = OUTPUT / f"{Path(page).stem}App.swift"
     source.write_text("\n".join(blocks))
-    compile_module(source.stem, [source], [])
+    for flags in ISOLATIONS:
+        compile_module(source.stem, [source], flags)
     lines = sum(map(count_app_lines, blocks))
     print(f"kit: Docs/{page}: {lines} lines of app code")
     if page in GUIDES and not 0 < lines <= APP_LINES_MAX:
