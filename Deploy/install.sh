@@ -12,9 +12,12 @@ toolchain_packages=(binutils g++ libc6-dev libcurl4-openssl-dev libedit2 libncur
 build_packages=(libzmq3-dev libnghttp2-dev libssl-dev libsqlite3-dev libtomlplusplus-dev libjemalloc-dev
     libmicrohttpd-dev zlib1g-dev libcurl4-openssl-dev)
 # what the tests talk to besides: a Python producer and independent HTTP/2 programs
-test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables tinyproxy-bin zsh fish)
+test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables tinyproxy-bin zsh fish
+    xz-utils)
 # producers and APNs clients of others, for the tests
 python_packages=('pyzmq>=26,<28' 'aioapns>=4,<5' 'h2>=4.1,<5' 'standardwebhooks>=1,<2' 'pyjwt[crypto]>=2.8,<3')
+# the other languages of Docs/Clients, which clients.sh skips if they are missing
+example_packages=(nodejs default-jdk-headless php-cli golang-go)
 # what the benchmarks compare with
 bench_packages=(nghttp2-client rapidjson-dev)
 # Redis and a worker in Go, which `carillon-bench goals` compares with; it skips those comparisons without them
@@ -44,6 +47,11 @@ need_swift() {
 
 need_packages() { # NAME...: installs the Debian packages that are missing
     local missing=() name
+    if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
+        echo "This script needs Debian or Ubuntu. Elsewhere, as on a Mac, run Carillon in a container:" \
+            "Deploy/start.sh" >&2
+        exit 69
+    fi
     for name in "$@"; do
         if ! dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed'; then missing+=("$name"); fi
     done

@@ -35,6 +35,8 @@ jobs:
           generate-run-shell: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: Deploy/test.sh
+      - name: Install the languages of the example clients
+        run: bash -c 'source Deploy/install.sh && need_packages "${example_packages[@]}"'
       - name: Test the guides, the libraries, the API and the console
         run: |
           export CARILLON_BINARY="$PWD/.build/release/carillon"
