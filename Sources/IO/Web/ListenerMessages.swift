@@ -10,6 +10,8 @@ public enum ListenerRequest: Sendable {
     case message(ProducerMessage, HTTPCaller)
     /// Asks whether the core loop is running and ready. The `ListenerResponse.pulse` reply repeats `number`.
     case pulse(number: Int64)
+    /// The same from a thread of the phone listener.
+    case phonePulse(number: Int64, thread: Int)
     /// Asks for the node's status document, for the health and metrics probes. The reply repeats `number`.
     case status(number: Int64)
     /// Reports the HTTP bearer tokens that expire within 30 days, whenever that list changes.

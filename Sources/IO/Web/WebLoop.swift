@@ -46,7 +46,7 @@ actor WebLoop {
     private let node: ListenerNode
     private let poller = Poller()
     private let api: APISite?
-    private let probes: ProbeSite?
+    private let probes: ProbeSite
     private let phones: PhoneSite?
     private let apiServer: HTTPServer?
     private let probeServer: HTTPServer?
@@ -79,6 +79,7 @@ actor WebLoop {
         warnsOfIdentity = (phones?.thread ?? 0) == 0
         self.settings = settings
         self.node = node
+        probes = ProbeSite(node, phoneThread: phones?.thread)
         // The capacity must hold the responses to all batch items that `BatchLoad` admits, with room for receipts.
         responses = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
         poller.add(thread.wakeup.descriptor, tag: Tag.woken.rawValue)
@@ -87,22 +88,22 @@ actor WebLoop {
             let site: any HTTPHandler =
                 phoneSite ?? APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: wakeup)
             apiServer = try HTTPServer(
-                listener, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue, handler: site)
+                listener, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue,
+                handler: ReadySite(probes, beside: site))
             counts = listener.counts
             (api, apiPort) = (site as? APISite, listener.socket.port)
         } else {
             (api, apiServer, apiPort, counts) = (nil, nil, nil, nil)
         }
         if let place = settings.probes {
-            let site = ProbeSite(node)
             let listener = try place.listen()
             var limits = HTTPServer.Limits()
             (limits.connections, limits.connectionsPerAddress) = (64, 16)
             probeServer = try HTTPServer(
-                HTTPListener(listener, limits), nil, poller: poller, tag: Tag.probes.rawValue, handler: site)
-            (probes, probePort) = (site, listener.port)
+                HTTPListener(listener, limits), nil, poller: poller, tag: Tag.probes.rawValue, handler: probes)
+            probePort = listener.port
         } else {
-            (probes, probeServer, probePort) = (nil, nil, nil)
+            (probeServer, probePort) = (nil, nil)
         }
     }
 
@@ -177,7 +178,7 @@ actor WebLoop {
     private func followStage(now: Int64) {
         let stage: Stage = stage.withLock { $0 }
         guard stage != .serving else { return }
-        probes?.isStopping = true
+        probes.isStopping = true
         apiServer?.keepsAlive = false
         guard stage == .finishing else { return }
         api?.outcomes.stop()
@@ -205,8 +206,8 @@ actor WebLoop {
                 guard case .success(let message) = GatewayMessage.decode(frames) else { continue }
                 api?.take(message, for: name)
                 phones?.take(response: message)
-            case .pulse(let number, let isReady, let isLive): probes?.take(number, isReady: isReady, isLive: isLive)
-            case .status(let number, let document): probes?.take(number, document)
+            case .pulse(let number, let isReady, let isLive): probes.take(number, isReady: isReady, isLive: isLive)
+            case .status(let number, let document): probes.take(number, document)
             }
         }
         batch.removeAll(keepingCapacity: batch.count < 4096)
@@ -215,7 +216,7 @@ actor WebLoop {
     private func look(now: Int64) {
         lookAt = now + Self.lookMilliseconds
         api?.look(now: now)
-        probes?.look(now: now)
+        probes.look(now: now)
         phones?.look(now: now)
         apiServer?.look(now: now)
         probeServer?.look(now: now)

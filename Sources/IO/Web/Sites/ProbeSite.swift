@@ -18,6 +18,7 @@ final class ProbeSite: HTTPHandler {
     }
 
     private let node: ListenerNode
+    private let phoneThread: Int?
     private var questions: [Int64: [Question]] = [:]
     private var lastNumber: Int64 = 0
     /// The number of the outstanding `ListenerRequest.status`, which concurrent probes share. Nil if there is none.
@@ -27,7 +28,7 @@ final class ProbeSite: HTTPHandler {
     /// Whether the node is stopping, which makes `/ready` fail although the core still serves requests.
     var isStopping: Bool = false
 
-    init(_ node: ListenerNode) { self.node = node }
+    init(_ node: ListenerNode, phoneThread: Int? = nil) { (self.node, self.phoneThread) = (node, phoneThread) }
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening {
         guard Probe(target: exchange.request.target) != nil else {
@@ -42,7 +43,8 @@ final class ProbeSite: HTTPHandler {
         let question = Question(probe: probe, exchange: exchange, askedAt: now)
         guard probe.needsStatus else {
             lastNumber += 1
-            guard node.asked.post(.pulse(number: lastNumber)) else { return Self.silence }
+            let ofPhones: ListenerRequest? = phoneThread.map { .phonePulse(number: lastNumber, thread: $0) }
+            guard node.asked.post(ofPhones ?? .pulse(number: lastNumber)) else { return Self.silence }
             questions[lastNumber] = [question]
             return nil
         }

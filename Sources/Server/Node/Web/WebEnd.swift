@@ -56,6 +56,9 @@ final class WebEnd {
             case .pulse(let number):
                 let (isReady, isLive) = probe()
                 responses.post(.pulse(number: number, isReady: isReady, isLive: isLive))
+            case .phonePulse(let number, let thread):
+                let (isReady, isLive): (Bool, Bool) = probe()
+                service.responses(phoneThread: thread).post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): endingTokens = tokens
             case .identityFault(let fault): identityFault = fault.map { $0.detail }
             case .certificateValidity(let validity): certificateValidity = validity
