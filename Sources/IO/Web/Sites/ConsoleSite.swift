@@ -126,7 +126,9 @@ final class ConsoleSite {
     private func take(_ phones: SimulatedPhones, _ exchange: HTTPExchange, _ visit: Visit) {
         guard visits[ObjectIdentifier(exchange)] != nil else { return }
         visit.phones = phones
-        if exchange.request.method == "POST", phones.refusal == nil {
+        if PhoneScript.isSent(exchange.request), let result = phones.listing {
+            exchange.respond(PhoneScript.response(result))
+        } else if exchange.request.method == "POST", phones.refusal == nil {
             let location = HTTPResponse.Field("Location", PhoneForm.address)
             exchange.respond(HTTPResponse(303, [], contentType: "text/plain", header: [location]))
         } else if let response = askStatus(exchange, visit) {

@@ -71,7 +71,9 @@ final class SimulatorSite {
         guard access.admits(owner) else {
             throw Fault(.notAllowed, "Phones need an admin or a reader with `payloads = true`, for all simulated apps")
         }
-        let form: PhoneForm? = request.method == "POST" ? try PhoneForm(request.body, key: formKey) : nil
+        let script: Result<JSONValue, Fault>? = PhoneScript.isSent(request) ? PhoneScript.command(request.body) : nil
+        let form: PhoneForm? =
+            request.method == "POST" && script == nil ? try PhoneForm(request.body, key: formKey) : nil
         guard work.count < Self.threadsMax else { throw Fault(.overloaded) }
         lastNumber += 1
         let overview = SimulatedPhones(apps: access.apps, formKey: formKey)
@@ -79,7 +81,8 @@ final class SimulatorSite {
         let hasStarted: Bool = thread.startIfPossible { [results, control = access.control.send, number = lastNumber] in
             var phones: SimulatedPhones = overview
             if let form, case .failure(let fault) = control(form.command) { phones.refusal = fault }
-            phones.listing = control(["command": "phones", "limit": .count(SimulatedPhones.shownMax)])
+            phones.listing =
+                script?.flatMap(control) ?? control(["command": "phones", "limit": .count(SimulatedPhones.shownMax)])
             _ = results.post((number: number, phones: phones))
         }
         guard hasStarted else { throw Fault(.overloaded) }
