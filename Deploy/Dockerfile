@@ -2,6 +2,8 @@
 #
 #     docker build -f Deploy/Dockerfile -t carillon .
 #
+# Without a command it runs a single node on a volume (Docs/Hosting.md).
+#
 # To pin the base images, pass SWIFT_IMAGE and DEBIAN_IMAGE with digests that you have verified. Both must be of the
 # same Debian release.
 ARG SWIFT_VERSION=6.3.1
@@ -16,11 +18,12 @@ RUN apt-get update -qq \
         libmicrohttpd-dev zlib1g-dev libcurl4-openssl-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /build
-# Tests come along because the package names them; nothing of them is built.
+# Tests stay out, so that changing one compiles nothing. Without its suites, the package names only this folder of them.
+ENV CARILLON_TESTS=none
+RUN mkdir -p Tests/CoreFixtures && touch Tests/CoreFixtures/Empty.swift
 COPY Package.swift ./
 COPY Sources Sources
-COPY Tests Tests
-RUN swift build -c release --static-swift-stdlib --product carillon \
+RUN swift build -c release --static-swift-stdlib --product carillon -debug-info-format none \
         --explicit-target-dependency-import-check error -Xswiftc -cross-module-optimization \
         -Xswiftc -enforce-exclusivity=unchecked -Xswiftc -disable-dynamic-actor-isolation \
     && install -D -s "$(swift build -c release --static-swift-stdlib --show-bin-path)/carillon" /out/carillon
@@ -56,8 +59,6 @@ RUN cd /usr/share/doc/carillon \
     && rm contents.sh
 # Relative paths of the configuration are relative to its directory, so databases and keys lie below data/ here.
 COPY cluster.toml Deploy/match.json /var/lib/carillon/
-# Deploy/start.sh runs this on a volume at /var/lib/carillon/single.
-COPY Deploy/prepare-volume.sh /usr/share/carillon/
 WORKDIR /var/lib/carillon
 USER 900:900
 # Producers and admins, control plane, data plane of the mesh; HTTP for phones, callers, probes and metrics.
@@ -65,4 +66,4 @@ EXPOSE 7701 7711 7721 7771 7781 7791
 # Drain: new events are refused, owned keys are handed over, requests in flight end.
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/local/bin/carillon"]
-CMD ["--help"]
+CMD ["node", "--container"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts one Carillon node in a container, with its console and phone listener (Docs/Production.md, "One container").
+# Starts one Carillon node in a container, with its console and phone listener (Docs/Hosting.md).
 # It needs only Docker or podman, and keeps to POSIX sh because macOS has an old bash.
 set -eu
 
@@ -15,6 +15,8 @@ Starts one node with the APNs simulator, or with Apple's APNs if you give the fi
   --key-id ID         the key's ID, if the file was renamed
   --environment NAME  sandbox for Xcode builds (default), production for TestFlight and the App Store;
                       leave it out for the simulator
+  --fcm-key-file FILE your Firebase service account's key, to reach Android with or without Apple's key
+  --app NAME          the app's name in Carillon (default: cricket)
   --lan               let phones on your network reach the phone listener, without TLS
   --image NAME        run this image instead of building the clone
   --engine COMMAND    docker or podman (default: the first that responds)
@@ -29,7 +31,8 @@ fail() { # STATUS MESSAGE
 name=carillon
 label=carillon.started-by
 home=/var/lib/carillon/single
-key_file='' team_id='' bundle_id='' key_id='' environment='' image='' engine='' phones_host=127.0.0.1
+key_file='' team_id='' bundle_id='' key_id='' environment='' fcm_key_file='' app=cricket
+image='' engine='' phones_host=127.0.0.1 variables='' trial='' next=''
 
 set_option() { # OPTION VALUE
     case $1 in
@@ -38,6 +41,8 @@ set_option() { # OPTION VALUE
     --bundle-id) bundle_id=$2 ;;
     --key-id) key_id=$2 ;;
     --environment) environment=$2 ;;
+    --fcm-key-file) fcm_key_file=$2 ;;
+    --app) app=$2 ;;
     --image) image=$2 ;;
     --engine) engine=$2 ;;
     # A word that does not look like an option is not repeated, because it may be a secret.
@@ -59,13 +64,14 @@ check_apple_options() {
     if [ ${#team_id} -ne 10 ] || [ "$team_id" != "${team_id#*[!A-Za-z0-9]}" ]; then
         fail 64 "--team-id must be 10 letters and digits. Your Apple Developer account shows it under Membership."
     fi
-    # The value is not repeated, because it may be the key's text.
-    if [ -d "$key_file" ] || [ ! -r "$key_file" ]; then
-        fail 66 "Cannot read the file of --key-file. Give the path of the .p8 file that you downloaded from Apple."
-    fi
-    # A pipe can be read only once, so its key is left to `carillon init`.
-    if [ -f "$key_file" ] && ! grep -q 'BEGIN .*PRIVATE KEY' <"$key_file"; then
-        fail 78 "CRL-A101: The file of --key-file has no BEGIN PRIVATE KEY line. Give the .p8 file from Apple."
+    check_file --key-file "$key_file"
+    key_id=${key_id:-$(printf '%s\n' "${key_file##*/}" | sed -n 's/^AuthKey_\([A-Za-z0-9]*\).*/\1/p')}
+    if [ -z "$key_id" ]; then fail 64 "--key-id is required, because the file is not named AuthKey_ID.p8."; fi
+}
+
+check_file() { # OPTION FILE. The value is not repeated, because it may be the key's text.
+    if [ -d "$2" ] || [ ! -r "$2" ]; then
+        fail 66 "Cannot read the file of $1. Give the path of the key that you downloaded."
     fi
 }
 
@@ -85,53 +91,72 @@ build_image() {
         fail 70 "The image did not build. If the compiler was killed, give the engine's virtual machine more memory."
 }
 
-run() { # OPTION... IMAGE COMMAND...
-    "$engine" run --volume "$volume:$home" --workdir "$home" --read-only --tmpfs /tmp --cap-drop ALL \
+container() { # run|create OPTION... IMAGE COMMAND...
+    verb=$1
+    shift
+    "$engine" "$verb" --volume "$volume:$home" --workdir "$home" --read-only --tmpfs /tmp --cap-drop ALL \
         --security-opt no-new-privileges "$@"
 }
 
-# The key goes in on standard input, so that it is in no command line and the container need not read your files.
-prepare_volume() {
-    if [ -n "$key_file" ]; then
-        set -- "${key_file##*/}" --environment "$environment" --bundle-id "$bundle_id" --team-id "$team_id"
-        if [ -n "$key_id" ]; then set -- "$@" --key-id "$key_id"; fi
-    fi
-    run --rm --interactive --network none --entrypoint /bin/sh "$image" /usr/share/carillon/prepare-volume.sh "$@" \
-        <"${key_file:-/dev/null}"
+set_variable() { # SETTING VALUE: of the app
+    variable=CARILLON_APP_$(printf %s "$app" | LC_ALL=C tr 'a-z-' 'A-Z_')_$1
+    export "$variable=$2"
+    variables="$variables --env=$variable"
+}
+
+# A key goes to the volume unread and on standard input, so that it is in no command line and no container's variables.
+copy_key() { # SETTING FILE
+    copy=$keys/$1/${2##*/}
+    # shellcheck disable=SC2016
+    container run --rm --interactive --network none --entrypoint /bin/sh "$image" \
+        -c 'umask 077 && mkdir -p "${0%/*}" && cat >"$0"' "$copy" <"$2" ||
+        fail 73 "Cannot copy the key to the volume $volume."
+    set_variable "$1" "$copy"
 }
 
 inspect() { # TEMPLATE
     "$engine" container inspect --format "$1" "$name" 2>/dev/null
 }
 
-remove_container() {
-    labels=$(inspect '{{json .Config.Labels}}') || return 0
-    case $labels in
-    *"\"$label\""*) ;;
-    *) fail 73 "Another container is named $name. Rename it with: $engine rename $name NEW-NAME" ;;
-    esac
-    former=$(inspect '{{range .Mounts}}{{if eq .Destination "'$home'"}}{{.Name}}{{end}}{{end}}')
-    "$engine" stop -t 30 "$name" >/dev/null
-    "$engine" rm "$name" >/dev/null
+clean_up() {
+    for id in $trial $next; do "$engine" rm --force "$id" >/dev/null 2>&1 || true; done
+    if [ -n "$next" ] && [ "$was_running" = true ]; then "$engine" start "$name" >/dev/null; fi
+}
+
+# The engine checks its options, and the node its variables and keys, while the former container keeps running.
+try_options() { # OPTION...
+    # shellcheck disable=SC2086
+    trial=$(container create $variables "$@" "$image" node --container --check) ||
+        fail 64 "$engine refused the image or an option after --. Nothing was changed."
+    said=$("$engine" start --attach "$trial" 2>&1) || {
+        status=$?
+        # Other failures, such as a port that the former container still holds, can be over by the real start.
+        case $status in 64 | 65 | 66 | 73 | 78) fail "$status" "$said" ;; esac
+    }
+}
+
+# The former container is removed only when the new one is ready, and is started again otherwise.
+replace_container() { # OPTION...
+    # shellcheck disable=SC2086
+    next=$(container create --label "$label=start.sh" --log-driver json-file --log-opt max-size=50m \
+        --publish 127.0.0.1:7781:7781 --publish "$phones_host:7771:7771" \
+        --env CARILLON_NODE_N1_ADVERTISE_HOST=127.0.0.1 $variables "$@" "$image" node --container)
+    if [ -n "$was_running" ]; then "$engine" stop -t 30 "$name" >/dev/null; fi
+    "$engine" start "$next" >/dev/null ||
+        fail 69 "The container did not start. If port 7771 or 7781 is in use, stop that program and run this again."
+    if ! "$engine" exec "$next" curl --silent --fail --noproxy '*' --output /dev/null --retry 120 --retry-delay 1 \
+        --retry-all-errors http://127.0.0.1:7791/ready 2>/dev/null; then
+        "$engine" logs --tail 20 "$next" >&2 || true
+        fail 69 "The node did not become ready. The end of its log is above."
+    fi
+    ready=$next next=''
+    former=$(inspect '{{range .Mounts}}{{if eq .Destination "'$home'"}}{{.Name}}{{end}}{{end}}') || former=$volume
+    if [ -n "$was_running" ]; then "$engine" rm "$name" >/dev/null; fi
+    "$engine" rename "$ready" "$name"
+    "$engine" exec "$name" find . -maxdepth 1 -name 'given-keys.*' ! -name "$keys" -exec rm -r '{}' +
     if [ "$former" != "$volume" ]; then
         echo "Switching from the volume $former, which is kept, to $volume. Each has its own secrets and devices."
     fi
-}
-
-start_container() { # OPTION...
-    run --detach --name "$name" --label "$label=start.sh" --log-driver json-file --log-opt max-size=50m \
-        --publish 127.0.0.1:7781:7781 --publish "$phones_host:7771:7771" \
-        --env 'CARILLON_NODE_N1_HTTP=tcp://*:7781' --env CARILLON_NODE_N1_HTTP_UNENCRYPTED_FOR_EVERYONE=true \
-        --env 'CARILLON_NODE_N1_PHONES=tcp://*:7771' --env CARILLON_NODE_N1_PHONES_UNENCRYPTED_FOR_EVERYONE=true \
-        --env CARILLON_NODE_N1_ADVERTISE_HOST=127.0.0.1 "$@" "$image" node >/dev/null ||
-        fail 69 "The container did not start. If port 7771 or 7781 is in use, stop that program and run this again."
-}
-
-wait_until_ready() {
-    "$engine" exec "$name" curl --silent --fail --noproxy '*' --output /dev/null --retry 120 --retry-delay 1 \
-        --retry-all-errors http://127.0.0.1:7791/ready 2>/dev/null && return
-    "$engine" logs --tail 20 "$name" >&2 || true
-    fail 69 "The node did not become ready. The end of its log is above."
 }
 
 print_next_steps() {
@@ -140,17 +165,19 @@ print_next_steps() {
         host=$(scutil --get LocalHostName 2>/dev/null || uname -n)
         phones="http://${host%%.*}.local:7771 (open to your network, without TLS)"
     fi
+    step="check your key: $engine exec $name carillon doctor"
     if [ -n "$key_file" ]; then
         target="Apple's $environment environment, for $bundle_id"
-        next="check the key with Apple: $engine exec $name carillon doctor"
+    elif [ -n "$fcm_key_file" ]; then
+        target="Google's FCM, and the APNs simulator in place of Apple"
     else
         target="the APNs simulator"
-        next="add a simulated phone at http://127.0.0.1:7781/console/phones and start a card as in README.md."
+        step="add a simulated phone at http://127.0.0.1:7781/console/phones and start a card as in README.md."
     fi
     cat <<END
 
 Carillon is running with $target.
-The app is named cricket, and its data is in the volume $volume.
+The app is named $app, and its data is in the volume $volume.
 
   HTTP API and console  http://127.0.0.1:7781/ (any user name)
   Phone listener        $phones
@@ -162,7 +189,7 @@ The app is named cricket, and its data is in the volume $volume.
   Read the log          $engine logs --follow $name
   Stop the node         $engine stop $name
 
-Next, $next
+Next, $step
 Docs/FirstPhone.md leads to a card on your phone.
 END
 }
@@ -180,16 +207,35 @@ done
 
 # Tokens and channels are valid for one app in one environment, so each such pair has a volume of its own.
 volume=carillon-simulator
+if [ -n "$fcm_key_file" ]; then
+    check_file --fcm-key-file "$fcm_key_file"
+    volume=carillon-android
+fi
+case $app in *[!A-Za-z0-9_-]*) fail 64 "--app may have only lowercase letters, digits, - and _." ;; esac
 if [ -n "$key_file$team_id$bundle_id$key_id$environment" ]; then
     environment=${environment:-sandbox}
     check_apple_options
     volume=carillon-$environment-$bundle_id
+    set_variable ENVIRONMENT "$environment"
+    set_variable BUNDLE_ID "$bundle_id"
+    set_variable TEAM_ID "$team_id"
+    set_variable KEY_ID "$key_id"
 fi
+if [ "$app" != cricket ]; then volume=$volume-$app variables="$variables --env=CARILLON_APP=$app"; fi
 
 find_engine
+# It is true or false, or empty without a former container.
+was_running=$(inspect '{{.State.Running}}') || was_running=''
+if [ -n "$was_running" ] && ! inspect '{{json .Config.Labels}}' | grep -qF "\"$label\""; then
+    fail 73 "Another container is named $name. Rename it with: $engine rename $name NEW-NAME"
+fi
 if [ -z "$image" ]; then build_image; fi
-prepare_volume
-remove_container
-start_container "$@"
-wait_until_ready
+
+trap clean_up EXIT
+trap 'exit 130' INT TERM
+keys=given-keys.$(date +%s).$$
+if [ -n "$key_file" ]; then copy_key KEY_FILE "$key_file"; fi
+if [ -n "$fcm_key_file" ]; then copy_key FCM_KEY_FILE "$fcm_key_file"; fi
+try_options "$@"
+replace_container "$@"
 print_next_steps

@@ -34,12 +34,13 @@ import Testing
         #expect(made.next(in: "here", option: "").contains("here/data/phone-secret"))
     }
 
-    @Test func oneLineTurnsOnAndroid() throws {
-        let made: NewCluster = try cluster([])
+    @Test func androidIsOnWithTheSimulatorAndOneLineAwayWithApple() throws {
+        #expect(try settings(try cluster([])).apps[0].fcmKeyFile == "data/simulator/service-account.json")
+        let made = try cluster(["--bundle-id", "a.b", "--team-id", "ABCDE12345", "--key-file", "AuthKey_ABC123DEFG.p8"])
         #expect(try !settings(made).apps[0].sendsToAndroid)
         let text: [UInt8] = Array(made.configuration.replacing("# fcm_key_file", with: "fcm_key_file").utf8)
         let changed: Settings = try Settings.parse(text, file: "cluster.toml", environment: [:]).get().settings
-        #expect(changed.apps[0].fcmKeyFile == "data/simulator/service-account.json")
+        #expect(changed.apps[0].fcmKeyFile == "data/keys/service-account.json")
     }
 
     @Test func apple() throws {

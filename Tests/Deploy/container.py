@@ -1,4 +1,4 @@
-"""Runs Deploy/start.sh as a user would: from an empty volume, after restarts, and with an APNs key.
+"""Runs Deploy/start.sh and its image as a user would: from an empty volume, after restarts, and with an APNs key.
 
     container.py ENGINE [OPTION OF start.sh...]
 
@@ -10,11 +10,11 @@ import base64
 import hmac
 import http.client
 import json
+import re
 import subprocess
 import sys
 import tempfile
 import time
-import tomllib
 import unittest
 from pathlib import Path
 
@@ -23,7 +23,8 @@ from harness import ROOT, wait_for
 ENGINE, *OPTIONS = sys.argv[1:]
 HTTP, PHONES = 7781, 7771
 APP = "/v1/apps/cricket"
-VOLUMES = ["carillon-simulator", "carillon-sandbox-com.example.ride"]
+VOLUMES = ["carillon-simulator", "carillon-sandbox-com.example.ride", "carillon-plain"]
+HOME = "/var/lib/carillon/single"
 # With a key, the container gets no network, and loopback stands in for Apple's hosts.
 OFFLINE = ["--", "--network", "none"] + [
     f"--env=CARILLON_ENVIRONMENT_SANDBOX_{kind}_HOST=127.0.0.1" for kind in ["SEND", "MANAGE"]
@@ -57,6 +58,13 @@ def call(port, line, token=None, body=None):
         connection.close()
 
 
+def is_ready(port):
+    try:
+        return call(port, "GET /ready")[0] == 200
+    except OSError:
+        return False
+
+
 def jwt(secret):
     def encode(data):
         return base64.urlsafe_b64encode(data).rstrip(b"=")
@@ -84,6 +92,7 @@ class OneContainer(unittest.TestCase):
     def setUp(self):
         names = engine("ps", "--all", "--format", "{{.Names}}").split() + engine("volume", "ls", "--quiet").split()
         self.assertFalse({"carillon", *VOLUMES} & set(names), "the test would delete this container or volume")
+        self.others = set(engine("ps", "--all", "--quiet").split())
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for command in [["volume", "rm", "--force", *VOLUMES], ["rm", "--force", "carillon"]]:
             self.addCleanup(subprocess.run, [ENGINE, *command], capture_output=True, check=False)
@@ -105,12 +114,75 @@ class OneContainer(unittest.TestCase):
         wait_for("the device after a crash", self.has_device)
         self.check_delivery("match%2F2")
 
+        self.check_bad_options()
         self.check_apple(first)
 
         self.assertIn(".local:7771", self.start_again("--lan"))
         self.assertEqual(published(), {"7771/tcp": ["0.0.0.0"], "7781/tcp": ["127.0.0.1"]})
         self.assertEqual(secrets(), first)
         self.assertTrue(self.has_device())
+        self.assertEqual(len(set(engine("ps", "--all", "--quiet").split()) - self.others), 1, "a container is left")
+
+        engine("rm", "--force", "carillon")
+        self.check_plain_run()
+        self.check_earlier_volume()
+        self.check_awkward_volumes()
+
+    def check_bad_options(self):
+        state = ["container", "inspect", "--format", "{{.Id}} {{.State.StartedAt}}", "carillon"]
+        before = engine(*state)
+        self.assertIn("memroy", self.start_again("--", "--memroy", "1g", status=64))
+        self.assertIn("STALE_AFTER_S", self.start_again("--", "-e", "CARILLON_APP_CRICKET_STALE_AFTER_S=x", status=78))
+        self.assertEqual(engine(*state), before)
+        # Only the real start finds this.
+        self.start_again("--", "--entrypoint", "/bin/false", status=69)
+        self.assertEqual(engine(*state).split()[0], before.split()[0])
+        wait_for("the former container", self.has_device)
+
+    def run_plain(self, *options):
+        """The first command of Docs/Hosting.md."""
+        line = re.search(r"^docker (run .*) IMAGE$", (ROOT / "Docs/Hosting.md").read_text(), re.MULTILINE)[1]
+        engine(*line.replace("-v carillon:", "-v carillon-plain:").split(), *options, self.image)
+
+    def serve_plain(self, *options):
+        self.run_plain(*options)
+        for port in [HTTP, PHONES]:
+            wait_for("/ready", lambda port=port: is_ready(port), pause=0.2)
+        engine("exec", "carillon", "carillon", "status", "--exit-when-healthy")
+        self.assertEqual(call(HTTP, f"GET {APP}/devices?user=anna", read("single/data/token"))[0], 200)
+        token = read("single/data/token")
+        engine("stop", "carillon")
+        engine("rm", "carillon")
+        return token
+
+    def refusal(self):
+        self.run_plain()
+        self.assertEqual(engine("wait", "carillon"), "73")
+        text = log()
+        engine("rm", "carillon")
+        return text
+
+    def in_volume(self, script, user="0"):
+        options = ["--rm", "--user", user, "-v", f"carillon-plain:{HOME}", "-w", HOME, "--entrypoint", "sh"]
+        return engine("run", *options, self.image, "-ec", script)
+
+    def check_plain_run(self):
+        token = self.serve_plain()
+        self.assertEqual(self.serve_plain(), token)
+
+    def check_earlier_volume(self):
+        """Up to 0.5, start.sh put what `init` writes on the volume, with listeners on loopback."""
+        token = self.in_volume("rm -r ./*; carillon init --phones >/dev/null 2>&1; cat data/token", user="900")
+        self.assertEqual(self.serve_plain(), token)
+
+    def check_awkward_volumes(self):
+        self.in_volume("chown -R 0:0 .")
+        self.assertIn("docker run --user 0", self.refusal())
+        token = self.serve_plain("--user", "0")
+        # The node may write to these files, but cannot change their modes.
+        self.in_volume("chmod -R 777 .")
+        self.assertIn("CARILLON_KEYS_DIRECTORY=/tmp/keys", self.refusal())
+        self.assertEqual(self.serve_plain("-e", "CARILLON_KEYS_DIRECTORY=/tmp/keys"), token)
 
     def check_credentials(self):
         device = {"os_version": "18.2", "add_topics": ["team.red"]}
@@ -134,7 +206,7 @@ class OneContainer(unittest.TestCase):
         wait_for("the simulated phone", lambda: f'shows {{"match":"{channel}"}}' in log())
 
     def check_card(self):
-        engine("exec", "carillon", "carillon", "apns-simulator", "add", "--user", "ann")
+        engine("exec", "carillon", "carillon", "apns-simulator", "add", "--user", "anna")
         start = {
             "event": "start",
             "attributes-type": "Match",
@@ -142,7 +214,8 @@ class OneContainer(unittest.TestCase):
             "content-state": {"home": 0},
             "alert": {"title": "Kick-off"},
         }
-        self.assertEqual(call(HTTP, f"POST {APP}/activities/final/events?user=ann", self.token, {"aps": start})[0], 202)
+        line = f"POST {APP}/activities/final/events?user=anna"
+        self.assertEqual(call(HTTP, line, self.token, {"aps": start})[0], 202)
         wait_for("the card", lambda: "Reds v Blues" in call(HTTP, "GET /console/phones", self.password)[1], pause=0.3)
 
     def apple(self, key_id, team):
@@ -158,7 +231,7 @@ class OneContainer(unittest.TestCase):
         self.assertIn("Unknown option --team.", self.start_again("--team=hidden", status=64))
         self.assertNotIn("hidden", self.start_again("-----BEGIN PRIVATE KEY-----\nhidden", status=64))
         key.write_text("not a key")
-        self.assertIn("no BEGIN PRIVATE KEY line", self.start_again(*options, status=78))
+        self.assertIn("no PEM private key found", self.start_again(*options, status=78))
         key.write_text("-----BEGIN PRIVATE KEY-----\nnot a key")
         self.assertIn("CRL-A101", self.start_again(*options, status=78))
         self.assertTrue(self.has_device(), "a refused start must leave the node running")
@@ -170,10 +243,14 @@ class OneContainer(unittest.TestCase):
         self.assertNotIn("anna", engine("exec", "carillon", "carillon", "device", "list", "--app", "cricket"))
 
         key, options = self.apple("BBBBBBBBBB", "TEAM000002")
+        key.write_text(key.read_text(), encoding="utf-16")
         self.start_again(*options)
-        app = tomllib.loads(read("cluster.toml"))["app"]["cricket"]
-        self.assertEqual([app["environment"], app["key_id"], app["team_id"]], ["sandbox", "BBBBBBBBBB", "TEAM000002"])
-        self.assertEqual(read(app["key_file"]), key.read_text().strip())
+        variables = engine("exec", "carillon", "env")
+        for setting in ["ENVIRONMENT=sandbox", "KEY_ID=BBBBBBBBBB", "TEAM_ID=TEAM000002"]:
+            self.assertIn(f"CARILLON_APP_CRICKET_{setting}", variables)
+        copies = engine("exec", "carillon", "sh", "-c", "cat given-keys.*/*/* | base64 -w 0")
+        self.assertEqual(base64.b64decode(copies), key.read_bytes())
+        self.assertNotIn(key.read_text("utf-16").splitlines()[1], engine("container", "inspect", "carillon"))
         self.assertEqual(secrets(), own)
 
 

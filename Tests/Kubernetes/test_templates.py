@@ -102,7 +102,8 @@ class TemplateTests(unittest.TestCase):
             run(CARILLON, "init", "--config", file)
             expected = tomllib.loads(file.read_text())
         del expected["node"], expected["cluster"]["voters"], expected["simulator"]["starts_with_node"]
-        del expected["app"]["cricket"]["key_file"], expected["producer"]["server"]["apps"]
+        del expected["app"]["cricket"]["key_file"], expected["app"]["cricket"]["fcm_key_file"]
+        del expected["producer"]["server"]["apps"]
 
         def subset(actual: Any, shape: Any) -> Any:
             if not isinstance(shape, dict):

@@ -54,8 +54,8 @@ carillon init </dev/null >/tmp/init.log 2>&1
 carillon node >/tmp/node.log 2>&1 </dev/null &
 trap 'tail -n 20 /tmp/node.log >&2' ERR
 curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors --output /dev/null http://127.0.0.1:7791/ready
-sed -n '/^ *TOKEN=/,/^$/p' /tmp/init.log | bash -e
-until grep -m 1 'phone shows {"home":1,"away":0}' /tmp/node.log; do
+sed -n '/^ *carillon apns-simulator add/,/^$/p' /tmp/init.log | bash -e
+until carillon apns-simulator control '{"command":"phones"}' | grep 'Reds v Blues'; do
     [ "$SECONDS" -lt 120 ]
     sleep 0.1
 done

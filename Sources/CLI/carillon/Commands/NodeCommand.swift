@@ -22,6 +22,9 @@ enum NodeCommand {
                 .variable("CARILLON_NAME"),
             .flag("check", "Check files, keys, ports and disk without starting the node."),
             .flag("restored", "Start after restoring all nodes from backups, without resending old events."),
+            .flag(
+                "container",
+                "First set up a single node from variables (Docs/Hosting.md). Serves plain HTTP on every interface."),
             .flag("end-with-parent", "Exit when the parent process exits."),
         ],
         examples: [
@@ -105,6 +108,13 @@ enum NodeCommand {
     }
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        if invocation.flag("container") {
+            let wasSetUp: Bool = try ContainerVolume(program).prepare(isTrial: invocation.flag("check"))
+            if invocation.flag("check"), !wasSetUp {
+                program.console.say("\(program.configPath): a node can be set up")
+                return .success
+            }
+        }
         var settings = try program.settings()
         let name = try name(invocation, settings)
         if invocation.flag("check") {

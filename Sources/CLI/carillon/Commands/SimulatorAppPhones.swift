@@ -69,7 +69,7 @@ extension PhoneApp {
     /// Phones use a phone listener if the simulator can sign its JWTs, and otherwise the HTTP API, as through a relay.
     /// Listeners with TLS are left out, because their certificates are for names that may not lead here.
     init(_ app: AppSettings, in settings: Settings) {
-        self.init(name: app.name, bundleID: app.bundleID, servesAndroid: app.sendsToAndroid)
+        self.init(name: app.name, bundleID: app.bundleID, servesAndroid: app.simulatesAndroid)
         func url(_ bound: String, certificate: String, of node: NodeSettings) -> String? {
             guard certificate.isEmpty, let endpoint = Endpoint(bound) else { return nil }
             let anyHost: String = node.advertiseHost.isEmpty ? "127.0.0.1" : node.advertiseHost

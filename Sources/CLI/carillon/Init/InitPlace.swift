@@ -13,7 +13,7 @@ struct InitPlace {
         let meaning: String
     }
 
-    private static let tokenMilliseconds: Int64 = 365 * 86_400_000
+    static let tokenMilliseconds: Int64 = 365 * 86_400_000
 
     let configuration: String
     /// The directory of the configuration file.
@@ -25,7 +25,7 @@ struct InitPlace {
         directory = end.map { $0 == configuration.startIndex ? "/" : String(configuration[..<$0]) } ?? "."
     }
 
-    private func path(_ name: String) -> String { directory == "." ? name : directory + "/" + name }
+    func path(_ name: String) -> String { directory == "." ? name : directory + "/" + name }
 
     private func keys(_ role: Certificate.Role) -> String { path("data/keys/\(role.rawValue)") }
 
@@ -54,11 +54,17 @@ struct InitPlace {
         }
     }
 
-    private func writeAll(_ cluster: NewCluster, _ key: [UInt8]?) throws(Fault) -> [File] {
-        for role in Certificate.Role.allCases { try KeysCommands.makeDirectory(keys(role)) }
-        for (role, name) in [(Certificate.Role.node, NewCluster.node), (.admin, NewCluster.admin)] {
-            try Certificate.generate(name: name, role: role).write(directory: keys(role))
+    /// Creates a directory for each role below `root`, and the node's and the admin's key unless they exist.
+    func writeKeys(in root: String) throws(Fault) {
+        for role in Certificate.Role.allCases { try KeysCommands.makeDirectory("\(root)/\(role.rawValue)") }
+        for (role, name) in [(Certificate.Role.node, NewCluster.node), (.admin, NewCluster.admin)]
+        where access("\(root)/\(role.rawValue)/\(name).key_secret", F_OK) != 0 {
+            try Certificate.generate(name: name, role: role).write(directory: "\(root)/\(role.rawValue)")
         }
+    }
+
+    private func writeAll(_ cluster: NewCluster, _ key: [UInt8]?) throws(Fault) -> [File] {
+        try writeKeys(in: path("data/keys"))
         var files = [
             File(path: configuration, meaning: "the configuration"),
             File(path: path("data/keys"), meaning: "the node and admin keys"),
@@ -87,7 +93,7 @@ struct InitPlace {
     }
 
     /// 256 bits in hexadecimal, from the system's cryptographic generator.
-    private static func newSecret() -> String {
+    static func newSecret() -> String {
         (0..<64).map { _ in String(UInt8.random(in: 0..<16), radix: 16) }.joined()
     }
 

@@ -17,13 +17,21 @@ struct NewCluster {
     var teamID = "SIMTEAM001"
     var keyID = "SIMKEY0001"
     var listensToPhones: Bool = false
+    /// Whether Android messages go to Google, while the simulator stands in for Apple.
+    var isAndroidOnly: Bool = false
 
     /// Below the directory of the configuration.
     var keyFile: String {
         environment == .simulator ? "data/simulator/AuthKey_\(keyID).p8" : "data/keys/AuthKey_\(keyID).p8"
     }
     /// The simulator creates its own service account.
-    private var fcmKeyFile: String { "data/\(environment == .simulator ? "simulator" : "keys")/service-account.json" }
+    private var android: String {
+        let own: String = "fcm_key_file = \"data/keys/service-account.json\""
+        if isAndroidOnly { return own + "\nfcm_to_google = true" }
+        return environment == .simulator
+            ? "fcm_key_file = \"data/simulator/service-account.json\"   # Android; remove it or use yours with Apple"
+            : "# \(own)   # also send to Android (Docs/Android.md)"
+    }
     static let tokenFile = "data/token"
     static let passwordFile = "data/console-password"
     static let phoneSecretFile: String = "data/phone-secret"
@@ -72,7 +80,7 @@ struct NewCluster {
             end_after_idle_s = 28800    # and ends after eight hours without one
             start_expiration_s = 1800   # APNs keeps a start for an offline phone this long
             identify_cards = true       # starts tell the app which activity they belong to\(phoneKeys)
-            # fcm_key_file = "\(fcmKeyFile)"   # also send to Android (Docs/Android.md)
+            \(android)
 
             [network]
             proxy_from_environment = true   # reach APNs through HTTPS_PROXY, if it is set
@@ -114,17 +122,14 @@ struct NewCluster {
     /// What to do next. `directory` is that of the configuration, `option` what commands need to find it.
     func next(in directory: String, option: String) -> String {
         let place = directory == "." ? "" : directory + "/"
-        let phones =
-            environment == .simulator
-            ? "The node's terminal prints what the simulated phone shows."
-            : "To get the channel ID that your app subscribes to, run: "
-                + "carillon channel show match/7 --app \(app)\(option)"
+        let isSimulated: Bool = environment == .simulator
+        let phone: String = isSimulated ? "carillon apns-simulator add --user anna\(option)\n    " : ""
         var notes: [String] = [
-            phones, "The console is at \(Self.address)/ (any user name, password in \(place)\(Self.passwordFile)).",
+            isSimulated
+                ? "The card appears at \(Self.address)/console/phones."
+                : "Sign in to your app as anna first, and use the type, attributes and state that it declares.",
+            "The console is at \(Self.address)/ (any user name, password in \(place)\(Self.passwordFile)).",
         ]
-        if environment == .simulator {
-            notes.append("To see cards, add a simulated phone at \(Self.address)/console/phones.")
-        }
         if listensToPhones {
             notes.append(
                 "Apps register at http://127.0.0.1:7771. Sign their JWTs with \(place)\(Self.phoneSecretFile) (HS256).")
@@ -137,16 +142,17 @@ struct NewCluster {
             Docs/FirstPhone.md has the checklist for your Apple account and app. Then start the node:
             """
         return """
-            \(environment == .simulator ? "Next, start the node:" : check)
+            \(isSimulated ? "Next, start the node:" : check)
 
                 carillon node\(option)
 
-            and then, from another terminal:
+            and then start a card from another terminal:
 
-                TOKEN=$(cat \(place)\(Self.tokenFile))
-                curl -H "Authorization: Bearer $TOKEN" -H "Idempotency-Key: goal-1" \\
-                     --json '{"aps":{"event":"update","content-state":{"home":1,"away":0}}}' \\
-                     \(Self.address)/v1/apps/\(app)/channels/match%2F7/events
+                \(phone)TOKEN=$(cat \(place)\(Self.tokenFile))
+                curl -H "Authorization: Bearer $TOKEN" -H "Idempotency-Key: hello-1" \\
+                     --json '{"aps":{"event":"start","attributes-type":"Match","attributes":{"title":"Reds v Blues"},
+                              "content-state":{"home":1,"away":0},"alert":{"title":"Hello"}}}' \\
+                     '\(Self.address)/v1/apps/\(app)/activities/hello/events?user=anna'
 
             \(notes.joined(separator: "\n"))
             """

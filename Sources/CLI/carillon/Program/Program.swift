@@ -28,7 +28,9 @@ struct Program {
         let path: String = invocation?.text("config") ?? "cluster.toml"
         let isDefault: Bool = invocation.map { $0.origin("config") == .fallback && $0.command != "init" } ?? false
         let usesSystem: Bool = isDefault && access(path, F_OK) != 0 && access(Self.systemConfigPath, F_OK) == 0
-        configPath = usesSystem ? Self.systemConfigPath : path
+        let isContainer: Bool = invocation.map { $0.command == "node" && $0.flag("container") } ?? false
+        let usesVolume: Bool = isDefault && (isContainer || access(ContainerVolume.configPath, F_OK) == 0)
+        configPath = usesVolume ? ContainerVolume.configPath : usesSystem ? Self.systemConfigPath : path
         let loss = Lock<Fault?>(nil)
         self.loss = loss
         console = Console(
@@ -55,6 +57,11 @@ struct Program {
         }
     }
 
+    /// Checks a configuration that is not written yet. Its warnings are left for when it is read.
+    func settings(_ text: [UInt8]) throws(Fault) -> Settings {
+        try Settings.parse(text, file: configPath, environment: environment).mapError { $0.faults[0] }.get().settings
+    }
+
     /// Like `settings()`, but errors become warnings as long as the nodes can be read: a mistake elsewhere in the file
     /// must not keep an operator from querying the cluster.
     func settingsToAsk() throws(Fault) -> Settings {
@@ -69,7 +76,7 @@ struct Program {
 
     /// Reads the configuration whenever it is called.
     var loader: @Sendable () -> Result<LoadedSettings, SettingsProblems> {
-        let variables = Grammar.carillon.variables.union(Self.ownVariables)
+        let variables = Grammar.carillon.variables.union(Self.ownVariables).union(ContainerPlan.slots.map(\.variable))
         return { [configPath, environment] in
             Settings.load(path: configPath, environment: environment, otherVariables: variables)
         }

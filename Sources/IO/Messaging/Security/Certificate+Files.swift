@@ -10,7 +10,8 @@ extension Certificate {
         let file = try CertificateFile.read(path)
         if secret, !file.isPrivate {
             let mode = String(file.mode & 0o777, radix: 8)
-            throw Fault(.secretPermissions, "mode \(mode) is too open", at: KeyDirectory.locate(path))
+            let detail: String = "mode \(mode) is too open; if its volume ignores chmod, move keys.directory off it"
+            throw Fault(.secretPermissions, detail, at: KeyDirectory.locate(path))
         }
         let certificate = try CertificateText.parse(file.bytes, stem: CertificateFile.stem(of: path), path: path)
         guard secret else { return certificate.publicPart }

@@ -36,6 +36,11 @@ public struct AccessToken: Sendable {
         return AccessToken(text: text, path: path, formerPath: path == next ? first : nil)
     }
 
+    /// The text of the file that lets `name` in with a token that was created elsewhere.
+    package static func file(for token: String, of name: String, expiresAtMilliseconds: Int64) -> String {
+        TokenFile(hash: hash(token), expiresAtMilliseconds: expiresAtMilliseconds).text(of: name)
+    }
+
     /// The name and expiry of an existing token, read from its file. The token itself is not stored.
     public struct Known: Sendable, Hashable {
         /// The name of the token's owner.

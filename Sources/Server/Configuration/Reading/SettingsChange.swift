@@ -25,6 +25,7 @@ public struct SettingsChange: Sendable, Hashable {
         (settings.producers, settings.admins, settings.readers) = (new.producers, new.admins, new.readers)
         settings.apps = old.apps.map { app in
             guard var read = new.apps.first(where: { $0.name == app.name }) else { return app }
+            read.fcmToGoogle = app.fcmToGoogle
             guard read.environment != app.environment else { return read }
             // The app keeps its old APNs environment until the restart. It also keeps its old bundle ID and
             // credentials, because the new ones may be valid only in the new environment.

@@ -24,7 +24,7 @@ extension Settings {
             said += app.lifecycleValues.map { "\($0)" }
             if app.tracksCards { said.append("cards \(app.renewAfterMilliseconds)") }
             if !app.cardAttribute.isEmpty { said.append("attribute \(app.cardAttribute)") }
-            if app.sendsToAndroid { said.append("android \(app.fcmPerMinute)") }
+            if app.sendsToAndroid { said.append("android \(app.fcmPerMinute)\(app.fcmToGoogle ? " google" : "")") }
             let ceiling: [String] = clusterPerSecond(of: app) > 0 ? ["\(clusterPerSecond(of: app))"] : []
             return ("app.\(app.name)", Self.mark([said + ceiling, app.attributesTypes]))
         }

@@ -36,6 +36,9 @@ public struct AppSettings: Sendable, Hashable {
     package var fcmKeyFile: String = ""
     package var fcmKey: Secret?
     package var sendsToAndroid: Bool { fcmKey != nil || !fcmKeyFile.isEmpty }
+    /// Whether Android messages go to Google although `environment` is the simulator.
+    package var fcmToGoogle: Bool = false
+    package var simulatesAndroid: Bool { sendsToAndroid && environment == .simulator && !fcmToGoogle }
     /// The quota of the app's Firebase project, in messages per minute.
     package var fcmPerMinute: Int = 600_000
     /// The path of the file from `carillon schema` that describes the app's Swift types. If it is empty, payloads are
@@ -116,6 +119,9 @@ extension AppSettings: NamedSection {
             identify_cards. CARILLON_APP_NAME_FCM_KEY can hold the JSON or its base64 instead. The simulator creates \
             service-account.json beside its APNs key.
             """, optional: true),
+        .boolean(
+            "fcm_to_google", \.fcmToGoogle,
+            "Send Android messages to Google even if `environment` is simulator, for an app without an Apple key."),
         .integer(
             "fcm_per_minute", \.fcmPerMinute, 60...1_000_000_000,
             "The Firebase project's quota of messages per minute. All nodes and apps together stay below it."),

@@ -15,7 +15,7 @@ enum AndroidDoctor {
         } catch {
             guard error.code != .fcmKeyInvalid else { return [Diagnosis(.android, .failed, error)] }
             let remedy: String =
-                app.environment == .simulator
+                app.simulatesAndroid
                 ? "Start the simulator with carillon apns-simulator."
                 : "Check that this machine can reach \(FCMApp.tokenHost) and \(FCMApp.host) on port 443."
             return [Diagnosis(.android, .failed, error, remedy: remedy)]

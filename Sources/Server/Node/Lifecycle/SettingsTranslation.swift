@@ -250,14 +250,14 @@ extension APNsApp {
 
 extension FCMApp {
     /// Derives the app's FCM settings; nil if it does not send to Android. An app in the `simulator` environment gets
-    /// the simulator's endpoints instead of Google's.
+    /// the simulator's endpoints instead of Google's, unless it sets `fcm_to_google`.
     init?(_ app: AppSettings, _ settings: Settings) {
         guard app.sendsToAndroid else { return nil }
         self.init(
             keyFile: app.fcmKeyFile, key: app.fcmKey, send: APNsEndpoint(host: Self.host, port: 443, settings.network),
             tokens: APNsEndpoint(host: Self.tokenHost, port: 443, settings.network))
         perMinute = app.fcmPerMinute
-        guard app.environment == .simulator else { return }
+        guard app.simulatesAndroid else { return }
         let simulator: APNsApp = APNsApp(app, settings)
         (send, tokens, caFile, serverName) = (simulator.send, simulator.send, simulator.caFile, simulator.serverName)
     }

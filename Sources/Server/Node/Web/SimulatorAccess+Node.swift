@@ -13,7 +13,7 @@ extension SimulatorAccess {
         let apps: [AppSettings] = settings.apps.filter { $0.environment == .simulator }
         guard let control, !apps.isEmpty else { return nil }
         let names: [String] = apps.map(\.name)
-        self.init(apps: apps.map { .init(name: $0.name, servesAndroid: $0.sendsToAndroid) }, control: control) {
+        self.init(apps: apps.map { .init(name: $0.name, servesAndroid: $0.simulatesAndroid) }, control: control) {
             owner in
             let current: GatewaySettings = rules.withLock { $0 }
             return names.allSatisfy {
