@@ -6,7 +6,7 @@
 # No registry is asked: base images are made here. `Deploy/containers.sh` puts the program that Deploy/test.sh has
 # built, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container.
 # `--monitoring` also starts Prometheus and checks what it sees. `--image-only` stops after printing the size of the
-# image. Deploy/start.sh is tested before the cluster; `--one-container` stops after that.
+# image. A single container, Deploy/start.sh and the tutorials come before the cluster; `--one-container` stops there.
 # Other arguments go to `carillon demo`.
 #
 # Everything runs in a network namespace without a way out, and podman's state lies in a mount namespace, so that
@@ -220,6 +220,16 @@ if [ "$image_only" -eq 1 ]; then
     exit
 fi
 
+stage "a changed test leaves the image as it is"
+mkdir -p "$work/context/Tests/WireTests"
+cp -a .dockerignore Package.swift Sources Deploy LICENSE cluster.toml "$work/context"
+echo changed >"$work/context/Tests/WireTests/Changed.swift"
+build_image localhost/carillon:again Deploy/Dockerfile "$work/context"
+if [ "$(podman_here image inspect --format '{{.Id}}' localhost/carillon:{latest,again} | sort -u | wc -l)" -ne 1 ]; then
+    echo "containers: the image was built again" >&2
+    exit 1
+fi
+
 # MARK: What is known of nodes
 
 asked() { pod exec carillon_ops_1 /usr/local/bin/carillon "$@"; }
@@ -275,6 +285,20 @@ chmod 755 "$work/podman"
 stage "one container from Deploy/start.sh"
 # The script's own build finds every layer of the image above, if it is in the same format.
 BUILDAH_FORMAT=docker nsenter --net="$spaces/net" timeout 600 python3 Tests/Deploy/container.py "$work/podman"
+
+stage "the tutorials, from a container with only Python, its client and curl"
+mkdir "$work/reader"
+"$(dirname "$compose")/pip" install --quiet --disable-pip-version-check --target "$work/reader/packages" \
+    "$work/context/Sources/Clients/Python"
+cat >"$work/reader/Dockerfile" <<EOF
+FROM docker.io/library/debian:bookworm-slim
+RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends python3 curl
+COPY packages /packages
+ENV PYTHONPATH=/packages
+EOF
+build_image localhost/reader:latest "$work/reader/Dockerfile" "$work/reader"
+timeout 600 python3 Tests/Guides/play.py tutorials --engine "$work/podman" \
+    --image localhost/carillon:latest --reader localhost/reader:latest
 if [ "$one_container" -eq 1 ]; then exit; fi
 
 # MARK: The cluster

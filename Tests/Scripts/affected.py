@@ -24,8 +24,9 @@ RULES: dict[str, tuple[str, ...]] = {
     "script Tests/Scripts/sample.sh": ("Docs/Examples/Backend/*", "Docs/Examples/iOS/*", "Tests/Sample/*"),
     "script Tests/Scripts/android.sh": ("Sources/Clients/Kotlin/*", "Tests/Kotlin/*", "Docs/Examples/Android/*"),
     "script Tests/Scripts/console.sh": ("*/Pages/Assets/*", "*/Pages/Simulator/*", "Tests/Browser/*"),
-    "script Tests/Scripts/guides.sh {}": ("Docs/Guides/[!P]*.md", "Docs/Recipes.md"),
     "script Tests/Scripts/released-guides.sh": ("Tests/Compatibility/follow_guide.py",),
+    "script Tests/Scripts/guides.sh {}": ("Docs/Guides/[!P]*.md", "Docs/Guides/Pa*.md", "Docs/Recipes.md"),
+    "script Tests/Scripts/guides.sh": ("Docs/Libraries.md", "Docs/Examples/phones.py", "Tests/Guides/*"),
     "script python3 Tests/Kit/check.py": ("Sources/Clients/CarillonKit/*", "Tests/Kit/*", "Docs/Examples/iOS/*"),
 }
 # The modules that ClusterTests covers besides its own.

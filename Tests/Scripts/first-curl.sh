@@ -37,12 +37,13 @@ await() { # a command, and a pattern for its output
 }
 
 stage "add a phone"
-phones --data "key=$(phones | sed -n 's/.*name="key" value="\([^"]*\)".*/\1/p')&do=add&app=cricket&user=ann"
+phones --data "key=$(phones | sed -n 's/.*name="key" value="\([^"]*\)".*/\1/p')&do=add&app=cricket&user=anna"
 await phones 'Follows no topic\.</p>'
 
 stage "start, update, end"
-example=$(sed -n '/^TOKEN=/,/^```/{/^```/q;p}' README.md)
+example=$(sed -n '/^send() {/,/^```/{/^```/q;p}' README.md)
 cd "$home"
+PRODUCER_TOKEN=$token
 for shown in '' 'live active.*<bdi>0</bdi>.*Kick-off' 'live active.*<bdi>1</bdi>.*Goal' 'live ended'; do
     eval "${example%%$'\n\n'*}" # the example's next paragraph
     example=${example#*$'\n\n'}
