@@ -48,7 +48,7 @@ import Wire
     }
 
     @Test(arguments: [
-        (#""app":"a","channel":"c","id":"i""#, "seq"), (#""seq":1.0,"app":"a","channel":"c","id":"i""#, "seq"),
+        (#""app":"a","channel":"c","id":"i""#, "seq"), (#""seq":1.5,"app":"a","channel":"c","id":"i""#, "seq"),
         (#""seq":"1","app":"a","channel":"c","id":"i""#, "seq"),
         (#""seq":9007199254740992,"app":"a","channel":"c","id":"i""#, "seq"),
         (#""seq":99999999999999999999,"app":"a","channel":"c","id":"i""#, "seq"),
@@ -63,7 +63,7 @@ import Wire
         (#""seq":1,"app":"a","channel":"c","id":"i","priority":7"#, "priority"),
         (#""seq":1,"app":"a","channel":"c","id":"i","revision":9223372036854775808"#, "revision"),
         (#""seq":1,"app":"a","channel":"c","id":"i","expires_at_ms":-1"#, "expires_at_ms"),
-        (#""seq":1,"app":"a","channel":"c","id":"i","not_before_ms":1e3"#, "not_before_ms"),
+        (#""seq":1,"app":"a","channel":"c","id":"i","not_before_ms":1e-3"#, "not_before_ms"),
     ])
     func badMembersAreNamed(members: String, field: String) {
         let fault = fault(#"{"command":"publish","# + members + "}", "{}")

@@ -1,4 +1,5 @@
 internal import Codes
+internal import LiveActivity
 internal import Wire
 
 /// The `apns-priority` and `apns-expiration` request headers. They are defaults for the events of the request.
@@ -20,12 +21,13 @@ struct APNsHeaders {
     init(_ request: HTTPRequest) throws(APIRequest.Refused) {
         if let text = request.header["apns-priority"], !text.isEmpty {
             // APNs also accepts priority 1. Carillon sends nothing below 5, so 1 becomes 5.
-            priority = text == "1" ? 5 : UInt8(text)
+            priority = text == "1" ? 5 : UInt8.wholeNumber(text)
             guard priority == 5 || priority == 10 else { throw Self.refusal("apns-priority", text, "5 or 10") }
         }
         if let text = request.header["apns-expiration"], !text.isEmpty {
-            guard let seconds = Int64(text), seconds == 0 || Self.plausibleSeconds.contains(seconds) else {
-                throw Self.refusal("apns-expiration", text, "0 or a time in seconds since 1970")
+            guard let seconds = Int64.wholeNumber(text), seconds == 0 || Self.plausibleSeconds.contains(seconds)
+            else {
+                throw Self.refusal("apns-expiration", text, "0 or a time in whole seconds since 1970")
             }
             expirationSeconds = seconds
         }

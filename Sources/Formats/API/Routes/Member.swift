@@ -46,8 +46,9 @@ struct Member: Sendable, Hashable {
         case .array, .object: return HTTPResponse(refusing: .badField, "`\(name)` belongs in the body", field: name)
         case .text: json.member(name, value)
         case .integer:
-            guard let number = Int64(value) else {
-                return HTTPResponse(refusing: .badField, "`\(name)` must be an integer", field: name)
+            guard let number = Int64.wholeNumber(value) else {
+                let advice: String = value.contains(".") ? "; round it, and send it without a decimal point" : ""
+                return HTTPResponse(refusing: .badField, "`\(name)` must be an integer" + advice, field: name)
             }
             json.member(name, number)
         case .flag:

@@ -29,6 +29,8 @@ struct LineField {
     /// The field's name, shortened because a secret token may have been written there by mistake.
     private var name: String { String(decoding: JSONText.bytes(bytes.span, member.name).prefix(20), as: UTF8.self) }
 
+    private var spelling: String { String(decoding: bytes[member.value], as: UTF8.self) }
+
     func fault(_ rule: String) -> WireFault { WireFault(.badField, "`\(name)` \(rule)", field: name) }
 
     func unknown(among names: [String]) -> WireFault {
@@ -38,11 +40,12 @@ struct LineField {
     /// Reads the value as text with a byte length in `sizes`. An integer is accepted as its digits, because other
     /// systems often export numeric IDs.
     func text(_ sizes: ClosedRange<Int>, allowsDecimal: Bool = false) throws(WireFault) -> [UInt8] {
-        guard member.kind.isString || member.kind == .integer || allowsDecimal && member.kind == .decimal else {
+        let whole: Int64? = member.kind == .decimal && !allowsDecimal ? Int64.wholeNumber(spelling) : nil
+        guard member.kind.isString || member.kind == .integer || allowsDecimal && member.kind.isNumber || whole != nil
+        else {
             throw fault("needs a string, not \(member.kind.words)")
         }
-        let value =
-            member.kind == .escapedString ? JSONText.bytes(bytes.span, member.value) : Array(bytes[member.value])
+        let value: [UInt8] = whole.map { Array(String($0).utf8) } ?? JSONText.bytes(bytes.span, member.value)
         guard sizes.contains(value.count) else {
             throw fault("needs \(sizes.lowerBound) to \(sizes.upperBound) bytes, not \(value.count)")
         }
@@ -56,8 +59,8 @@ struct LineField {
     }
 
     func integer<Number: FixedWidthInteger>(_ range: ClosedRange<Number>) throws(WireFault) -> Number {
-        guard let value = Number(String(decoding: bytes[member.value], as: UTF8.self)), range.contains(value) else {
-            throw fault("must be an integer from \(range.lowerBound) to \(range.upperBound)")
+        guard let value = Number.wholeNumber(spelling), range.contains(value) else {
+            throw fault(member.kind.integerRule(range))
         }
         return value
     }

@@ -89,9 +89,11 @@ struct HeaderReader {
     /// Reads an integer if it is there.
     mutating func integer(_ name: StaticString, in range: ClosedRange<Int64>) throws(WireFault) -> Int64? {
         guard let member = find(name) else { return nil }
-        guard member.kind == .integer, let value = JSONText.integer(bytes.span, member.value), range.contains(value)
-        else {
-            throw fault(name, "must be an integer from \(range.lowerBound) to \(range.upperBound)")
+        let value: Int64? =
+            member.kind == .decimal
+            ? Int64.wholeNumber(JSONText.string(bytes.span, member.value)) : JSONText.integer(bytes.span, member.value)
+        guard member.kind.isNumber, let value, range.contains(value) else {
+            throw fault(name, member.kind.integerRule(range))
         }
         return value
     }

@@ -221,10 +221,10 @@ struct LineCoder {
     private mutating func number<Number: FixedWidthInteger>(
         _ member: HeaderMember, _ name: StaticString, _ range: ClosedRange<Number>
     ) -> Number {
-        if let value = Number(String(decoding: line[member.value], as: UTF8.self)), range.contains(value) {
+        if let value = Number.wholeNumber(String(decoding: line[member.value], as: UTF8.self)), range.contains(value) {
             return value
         }
-        require(false, name, "must be an integer from \(range.lowerBound) to \(range.upperBound)")
+        require(false, name, member.kind.integerRule(range))
         return range.lowerBound
     }
 

@@ -154,11 +154,11 @@ enum ControlCommand {
                 .everything
             }
         let demand: Condition.Demand
-        if let timestamp = value["stamp"]?.integer {
+        if let timestamp = value["stamp"]?.whole {
             demand = .timestampAtLeast(timestamp)
         } else if let field = value["field"]?.string, let wanted = value["value"] {
             demand = .field(name: field, value: wanted)
-        } else if let alerts = value["rings"]?.integer {
+        } else if let alerts = value["rings"]?.whole {
             demand = .alerts(Int(clamping: alerts))
         } else if value["ended"]?.bool == true {
             demand = .ended
@@ -191,9 +191,13 @@ struct ControlMembers {
     /// A number from 0 to 10^9.
     func count(_ name: String, default missing: Int? = nil) throws(Fault) -> Int {
         if value[name] == nil, let missing { return missing }
-        guard let number = value[name]?.integer, (0...1_000_000_000).contains(number) else {
-            throw Fault(.simulatorCommand, "must be a number from 0 to 1000000000", at: name)
+        guard let number = value[name]?.whole, (0...1_000_000_000).contains(number) else {
+            throw Fault(.simulatorCommand, "must be an integer from 0 to 1000000000", at: name)
         }
         return Int(number)
     }
+}
+
+extension JSONValue {
+    fileprivate var whole: Int64? { integer ?? double.flatMap { Int64(exactly: $0) } }
 }
