@@ -423,7 +423,7 @@ extension Code {
     /// A node could not reload its configuration file because it is invalid. A restart with that file would fail.
     public static let fileRefused = condition(
         150, "file-refused", "A node rejected its configuration file and is still using the previous configuration.",
-        "Fix the errors that carillon reload --check reports, then run carillon reload.", isWarning: true)
+        "Fix the errors that carillon reload --dry-run reports, then run carillon reload.", isWarning: true)
     /// Changed settings are waiting for a restart. Only some, such as rights, schemas and keys, apply on a reload.
     public static let restartNeeded = condition(
         151, "restart-needed", "Some changed settings take effect only after a restart.",

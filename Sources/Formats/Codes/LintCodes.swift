@@ -154,6 +154,11 @@ extension Code {
     public static let schemaUnknownKey = Code(
         "CRL-L425", "schema-unknown-key", "A key is not a property of the app's type; the device ignores it.",
         "Check its spelling, or remove it.")
+    /// The value for a numeric property seems to be an encoded Swift `Date`.
+    public static let schemaDateInNumber: Code = Code(
+        "CRL-L426", "schema-date-in-number",
+        "A numeric property holds seconds since 2001, like a Swift Date. The app probably expects Unix time.",
+        "Send a number in the unit that the app reads. If it does count from 2001, declare it as Date in the schema.")
 
     /// A start without alert.
     public static let alertMissingOnStart = Code(
@@ -297,7 +302,7 @@ extension Code {
         timestampNotNewer, timestampPast,
         contentStateMissing, contentStateType, contentStateMissingOnEnd, contentStateTooLarge, attributesTypeMissing,
         attributesMissing, attributesTypeUnknown, attributesOnUpdate, schemaMissingKey, schemaType, schemaEnum,
-        schemaDateString, schemaDateEpoch, schemaUnknownKey,
+        schemaDateString, schemaDateEpoch, schemaUnknownKey, schemaDateInNumber,
         alertMissingOnStart, alertType, alertFlatLoc, alertLocShape,
         soundOutsideAlert, dateType, dateNull, dateMilliseconds, dismissalOnNonEnd, dismissalBeyond4h, staleInPast,
         relevanceType, inputPushConflict, inputPushTokenValue, inputPushChannelFormat, inputPushOnNonStart,

@@ -84,6 +84,9 @@ extension LintRule {
         LintRule(
             .schemaUnknownKey, .warning,
             update(#""content-state":{"homeScore":1,"phase":"live","kickoff":811692800}"#), need: .schema),
+        LintRule(
+            .schemaDateInNumber, .warning,
+            update(#""content-state":{"homeScore":1,"phase":"live","endsAtMs":811693400}"#), need: .schema),
     ]
 
     private static let alerts = [

@@ -69,8 +69,11 @@ extension LintRule {
         ## Schemas
 
         The device decodes `content-state` and `attributes` with a default `JSONDecoder`. A schema describes what
-        decodes. A node uses the app's `schema_file`, and `attributes_types` selects the type for each event. Nodes
-        do not report `schema-unknown-key`, because another version of the app may read the key.
+        decodes. A node uses the app's `schema_file`, and `attributes_types` selects the type for each event.
+
+        `carillon lint` reports every `schema-unknown-key`. A node reports only a key that differs from a property in
+        case, `_` or `-`, because another version of the app may read any other. `schema-date-in-number` needs a value
+        within a year of now, and either a fraction or a name that suggests a time, such as `endDate` or `startedAt`.
 
         ```json
         \(exampleSchema)

@@ -46,6 +46,7 @@ public struct LintRule: Sendable {
     public static let exampleSchema = """
         {"types": {"MatchAttributes": {
           "attributes": {"matchID": "String"},
-          "contentState": {"homeScore": "Int", "kickOff": "Date?", "phase": {"enum": ["live", "done"]}}}}}
+          "contentState": {
+            "homeScore": "Int", "kickOff": "Date?", "endsAtMs": "Double?", "phase": {"enum": ["live", "done"]}}}}}
         """
 }

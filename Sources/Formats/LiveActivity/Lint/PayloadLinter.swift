@@ -10,6 +10,8 @@ public struct PayloadLinter: Sendable {
     public var schemas: SchemaSet?
     /// Whether to warn about payload keys that are not in the schema. They may be intended for a newer app version.
     public var warnsOfUnknownKeys: Bool
+    /// Whether to warn at least about keys that differ from a property only in case, `_` or `-`.
+    package var warnsOfMisspelledKeys: Bool = false
 
     /// Makes a linter.
     public init(
@@ -30,7 +32,9 @@ public struct PayloadLinter: Sendable {
     ) -> PayloadReport {
         var report = inspector.inspect(payload, as: kind, nowMilliseconds: nowMilliseconds)
         checkHistory(&report, history, payload)
-        if let schemas { check(&report, schemas, payload, unknownKeys: warnsOfUnknownKeys) }
+        let advice: SchemaCheck.Advice = SchemaCheck.Advice(
+            unknownKeys: warnsOfUnknownKeys, misspelledKeys: warnsOfMisspelledKeys, nowSeconds: nowMilliseconds / 1000)
+        if let schemas { check(&report, schemas, payload, advice) }
         if !report.isAcceptable {
             report.layout = nil
             // Drop the unknown-key warnings. If such a key is a misspelled required one, the missing-key error names
@@ -63,16 +67,16 @@ public struct PayloadLinter: Sendable {
         }
     }
 
-    private func check(_ report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>, unknownKeys: Bool) {
+    private func check(
+        _ report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>, _ advice: SchemaCheck.Advice
+    ) {
         guard let type = type(of: &report, schemas, payload) else { return }
         if let range = report.contentStateRange {
-            let findings = type.contentStateTable.findings(
-                in: payload, at: range, root: "aps.content-state", unknownKeys: unknownKeys)
+            let findings = type.contentStateTable.findings(in: payload, at: range, root: "aps.content-state", advice)
             for finding in findings { report.add(finding) }
         }
         if report.event == .start, let range = report.attributesRange {
-            let findings = type.attributesTable.findings(
-                in: payload, at: range, root: "aps.attributes", unknownKeys: unknownKeys)
+            let findings = type.attributesTable.findings(in: payload, at: range, root: "aps.attributes", advice)
             for finding in findings { report.add(finding) }
         }
     }

@@ -10,10 +10,12 @@ extension SchemaTable {
 
     /// Checks the object at `range` of a valid JSON payload against this type, and returns the findings. Their paths
     /// begin with `root`, such as `aps.content-state`.
-    func findings(in payload: Span<UInt8>, at range: Range<Int>, root: String, unknownKeys: Bool) -> [Finding] {
+    func findings(in payload: Span<UInt8>, at range: Range<Int>, root: String, _ advice: SchemaCheck.Advice)
+        -> [Finding]
+    {
         let bytes = payload.extracting(range)
         var check = SchemaCheck(self)
-        check.notesUnknownKeys = unknownKeys
+        check.advice = advice
         do throws(JSONFault) { try JSONScanner.scan(bytes, visitor: &check) } catch { return [] }
         guard !check.mismatches.isEmpty else { return [] }
         var findings: [Finding] = []

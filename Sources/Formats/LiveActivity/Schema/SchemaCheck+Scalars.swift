@@ -25,6 +25,31 @@ extension SchemaCheck {
         }
         guard matches else { return noteType(kind, range, node) }
         if isBound, let value = Self.number(kind, range, bytes) { checkBound(value, range) }
+        if kind.isNumber, range.count >= 9 { checkForDate(kind, range, bytes) }
+    }
+
+    /// Client libraries encode a date as Swift does, which is wrong for a property that holds Unix time. A count can
+    /// have such a value too, so it takes a second sign.
+    private mutating func checkForDate(_ kind: JSONKind, _ range: Range<Int>, _ bytes: Span<UInt8>) {
+        guard let now = advice.nowSeconds, let value = Self.number(kind, range, bytes),
+            (value + 978_307_200 - Double(now)).magnitude < 366 * 86_400
+        else { return }
+        var name: String = ""
+        for case .name(let step) in steps() { name = JSONText.string(bytes, step) }
+        guard Int64(exactly: value) == nil || Self.suggestsTime(name) else { return }
+        note(
+            .schemaDateInNumber, at: range.lowerBound,
+            "\(name.prefix(64)) is a number, not a Date, but its value looks like seconds since 2001")
+    }
+
+    private static func suggestsTime(_ name: String) -> Bool {
+        let spaced: String = name.map { !$0.isLetter ? " " : $0.isUppercase ? " \($0)" : "\($0)" }.joined()
+        let stems: [String] = [
+            "time", "date", "start", "end", "expir", "arriv", "depart", "deadline", "milli", "epoch",
+        ]
+        return (spaced + " " + name).lowercased().split(separator: " ").contains { word in
+            ["at", "ms", "eta", "due", "until", "since", "unix"].contains(word) || stems.contains { word.hasPrefix($0) }
+        }
     }
 
     /// Whether the current value is a bound of a range.

@@ -27,7 +27,15 @@ struct SchemaCheck: JSONVisitor {
         var missing: (node: Int, object: Range<Int>)?
 
         /// Whether the mismatch makes decoding fail on the device. False for a mere warning.
-        var isError: Bool { code != .schemaUnknownKey && code != .schemaDateEpoch }
+        var isError: Bool { code != .schemaUnknownKey && code != .schemaDateEpoch && code != .schemaDateInNumber }
+    }
+
+    /// Which warnings to give about a document that decodes.
+    struct Advice {
+        var unknownKeys: Bool = false
+        var misspelledKeys: Bool = false
+        /// Unix time, by which a date in a numeric property is recognized.
+        var nowSeconds: Int64?
     }
 
     /// An open container that is being checked.
@@ -56,8 +64,7 @@ struct SchemaCheck: JSONVisitor {
     static let mismatchesMax = PayloadInspector.findingsMax
 
     let table: SchemaTable
-    /// Whether to warn of fields that the struct does not have, which a decoder ignores.
-    var notesUnknownKeys = false
+    var advice: Advice = Advice()
     private(set) var mismatches: [Mismatch] = []
     /// The innermost open container. It is kept apart from `outer` for speed, because every name and value uses it.
     var top: Frame
@@ -84,7 +91,7 @@ struct SchemaCheck: JSONVisitor {
                 escaped
                 ? table.member(of: node, unescaped: JSONText.bytes(bytes, range))
                 : table.member(of: node, named: range, in: bytes, hint: top.hint)
-            enter(found, range)
+            enter(found, range, bytes)
         case .dictionary(keysAreIntegers: true):
             if Int64(JSONText.string(bytes, range)) == nil {
                 note(.schemaType, at: range.lowerBound - 1, "expected an integer as the dictionary key")
@@ -95,12 +102,12 @@ struct SchemaCheck: JSONVisitor {
 
     /// Prepares for the value of the field with index `found`, which is nil if the Swift type has no such field.
     @inline(__always)
-    private mutating func enter(_ found: Int?, _ range: Range<Int>) {
+    private mutating func enter(_ found: Int?, _ range: Range<Int>, _ bytes: Span<UInt8>) {
         let node = top.node
         top.position += 1
         guard let found else {
             top.expected = -1
-            if notesUnknownKeys {
+            if advice.unknownKeys || advice.misspelledKeys && isMisspelled(JSONText.string(bytes, range), in: node) {
                 let known = node.count == 0 ? "no keys" : names(of: node)
                 note(.schemaUnknownKey, at: range.lowerBound - 1, "the device ignores this key: the type has \(known)")
             }
@@ -110,6 +117,10 @@ struct SchemaCheck: JSONVisitor {
         top.hint = found + 1
         top.expected = member.node
         if !member.isOptional { top.found += 1 }
+    }
+
+    private func isMisspelled(_ key: String, in node: SchemaTable.Node) -> Bool {
+        table.members[node.first..<node.first + node.count].contains { Lookalike.isLike(table.name(of: $0), key) }
     }
 
     mutating func scalar(_ kind: JSONKind, _ range: Range<Int>, depth: Int, in bytes: Span<UInt8>) {
@@ -204,7 +215,7 @@ struct SchemaCheck: JSONVisitor {
         mismatches.append(mismatch)
     }
 
-    private func steps() -> [Step] {
+    func steps() -> [Step] {
         let frames = depth > 0 ? outer + [top] : []
         return frames.map { frame in
             switch frame.node.kind {

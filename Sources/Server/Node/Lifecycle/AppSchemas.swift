@@ -36,27 +36,25 @@ package struct AppSchemas: Sendable {
     }
 
     private static func rules(_ app: AppSettings, _ bytes: [UInt8]?) throws(Fault) -> [AppLinters.Rule] {
-        // Carillon adds `aps.timestamp` later, so a payload may omit it.
-        let inspector = PayloadInspector()
-        guard let bytes else {
-            return [AppLinters.Rule(linter: PayloadLinter(inspector: inspector))]
-        }
+        guard let bytes else { return [AppLinters.Rule(linter: linter(nil))] }
         let schemas = try SchemaSet(reading: bytes, place: app.schemaFile)
         let place = "app.\(app.name).attributes_types"
-        let any = AppLinters.Rule(
-            linter: PayloadLinter(inspector: inspector, schemas: schemas, warnsOfUnknownKeys: true))
+        let any = AppLinters.Rule(linter: linter(schemas))
         var rules: [AppLinters.Rule] = []
         for text in app.attributesTypes {
             guard text != "*" else { return rules + [any] }
             let sign = text.lastIndex(of: "=")
             let name = sign.map { String(text[text.index(after: $0)...]) } ?? text
             let prefix = sign.map { Array(text[..<$0].utf8) } ?? []
-            let only = try schemas.only(name, place: place)
-            rules.append(
-                AppLinters.Rule(
-                    prefix: prefix, linter: PayloadLinter(inspector: inspector, schemas: only, warnsOfUnknownKeys: true)
-                ))
+            rules.append(AppLinters.Rule(prefix: prefix, linter: linter(try schemas.only(name, place: place))))
         }
         return rules + [any]
+    }
+
+    /// Carillon adds `aps.timestamp` later, so a payload may omit it. It may also have keys for another app version.
+    private static func linter(_ schemas: SchemaSet?) -> PayloadLinter {
+        var linter: PayloadLinter = PayloadLinter(inspector: PayloadInspector(), schemas: schemas)
+        linter.warnsOfMisspelledKeys = true
+        return linter
     }
 }
