@@ -43,6 +43,11 @@ public enum KeyDirectory {
         access(directory, F_OK) == 0 || (try? names(in: directory)) != nil
     }
 
+    /// Whether there is anything at `path` but an empty directory. What cannot be listed counts.
+    package static func holdsData(_ path: String) -> Bool {
+        do { return try entries(of: path)?.isEmpty == false } catch { return true }
+    }
+
     private static func entries(of directory: String) throws(Fault) -> [String]? {
         guard let stream = opendir(directory) else {
             if crl_errno() == ENOENT { return nil }

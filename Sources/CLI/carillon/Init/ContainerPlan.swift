@@ -26,7 +26,9 @@ struct ContainerPlan {
 
     /// Empty variables count as unset, as platforms show them for fields that were left blank.
     init(_ environment: [String: String]) {
-        variables = environment.mapValues { $0.filter { !$0.isNewline } }.filter { !$0.value.isEmpty }
+        let secrets: [String: String] = environment.filter { Self.slots.map(\.variable).contains($0.key) }
+        variables = environment.mapValues(Quotes.removed).merging(secrets) { $1 }
+            .mapValues { $0.filter { !$0.isNewline } }.filter { !$0.value.isEmpty }
     }
 
     /// The secret that the slot's variable gives, or nil.

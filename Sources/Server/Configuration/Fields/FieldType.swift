@@ -19,6 +19,15 @@ enum FieldValue: Sendable, Equatable {
     /// A hint for the user about the value's first character that only looks like ASCII, such as a curly quote pasted
     /// from a web page. Nil if there is none.
     var lookalike: String? { texts.compactMap { SavedText($0.utf8).lookalike()?.advice }.first }
+
+    /// Whether the value has what a shell or the file's syntax would have removed or expanded.
+    var hasLeftovers: Bool {
+        texts.contains { text in
+            let isIPv6: Bool = text.hasPrefix("[") && text.count { $0 == ":" } > 1
+            return text.first.map("\"'[~$ ".contains) == true && !isIPv6 || text.last.map("\"' ".contains) == true
+                || text.firstRange(of: " #") != nil
+        }
+    }
 }
 
 /// The type and range of a setting; used to check files and environment variables and to generate the reference.
@@ -59,10 +68,12 @@ enum FieldType: Sendable {
         }
     }
 
-    /// Checks the text of an environment variable; lists are separated by commas.
+    /// Checks the text of an environment variable. A list is separated by commas, or written as in the file.
     func check(variable text: String) -> Result<FieldValue, Fault> {
         let wrong = Result<FieldValue, Fault>.failure(Fault(.wrongType, "expected \(description)"))
         switch self {
+        case .integer where text.contains("."):
+            return .failure(Fault(.wrongType, "expected \(description), without a decimal point"))
         case .integer: return Int64(text.filter { $0 != "_" }).map { check(.integer($0)) } ?? wrong
         case .number: return Double(text).map { check(.number($0)) } ?? wrong
         case .boolean:
@@ -73,10 +84,12 @@ enum FieldType: Sendable {
             }
         case .text, .word, .path: return check(.text(text))
         case .list(_, let optional):
+            let entries: [TomlEntry] =
+                (try? TomlParser.parse(Array("list = \(text)".utf8), file: "").get())?.table ?? []
+            if entries.count == 1, case .array(let nodes) = entries[0].node.value { return checkList(nodes) }
             let words = text.split(separator: ",", omittingEmptySubsequences: false).map(trimmed)
             if optional, words == [""] { return check(.list([])) }
-            // An empty element is written as "", because an empty variable can mean an empty list.
-            return check(.list(words.map { $0 == "\"\"" ? "" : $0 }))
+            return check(.list(words.map(Quotes.removed)))
         }
     }
 

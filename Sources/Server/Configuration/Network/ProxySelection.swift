@@ -35,7 +35,7 @@ enum ProxySelection {
     private static func readVariables(into settings: inout Settings, _ reader: inout SettingsReader) {
         guard let variable = reader.firstVariable(of: ["https_proxy", "HTTPS_PROXY"]) else { return }
         let listed: String = reader.firstVariable(of: ["no_proxy", "NO_PROXY"])?.value ?? ""
-        let entries: [String] = listed.split { $0 == "," || $0.isWhitespace }.map(String.init)
+        let entries: [String] = listed.split { ",\"'".contains($0) || $0.isWhitespace }.map(String.init)
         let bypass: ProxyBypass = ProxyBypass(ProxyBypass.loopback + settings.network.noProxy + entries)
         // `HTTPS_PROXY` may be meant for other programs. It causes a hint or an error only if it would apply to one of
         // the APNs hosts of a configured app.

@@ -1,4 +1,5 @@
 internal import Codes
+internal import Loops
 
 /// Reads sections from the TOML tree and the environment, and collects all errors instead of stopping at the first.
 ///
@@ -104,7 +105,12 @@ struct SettingsReader {
         let variable: String = Variables.name(of: key)
         variables[variable] = key
         guard let text = environment[variable], !text.isEmpty else { return nil }
-        return Secret(text, origin: "environment variable \(variable)")
+        let secret: Secret = Secret(text, origin: "environment variable \(variable)")
+        if Quotes.inside(text) != nil {
+            let detail: String = "the value is in quotes, which are never removed from a secret; set it without them"
+            warnings.append(Fault(.badValue, detail, at: secret.description))
+        }
+        return secret
     }
 
     /// The name of the node that `[this_node]` configures, from `CARILLON_NAME`. Returns nil if that is unset, and
@@ -144,7 +150,7 @@ struct SettingsReader {
         variables[variable] = key
         if let text = environment[variable] {
             origins[key] = ("environment variable \(variable)", SourcePosition(line: .max))
-            store(field.type.check(variable: text), field, key, into: &section)
+            store(check(variable: text, field, key), field, key, into: &section)
         } else if let entry {
             origins[key] = (place(entry.node.position), entry.node.position)
             store(field.type.check(entry.node), field, key, into: &section)
@@ -154,6 +160,27 @@ struct SettingsReader {
             }
             resolve(field, &section)
         }
+    }
+
+    /// Reads a variable without its quotes. Earlier releases kept them, so a path that holds data still does.
+    private mutating func check<Section>(
+        variable text: String, _ field: Field<Section>, _ key: String
+    ) -> Result<FieldValue, Fault> {
+        var meant: String = Quotes.removed(from: text)
+        var warning: String = "the value is taken literally, with its quote, bracket, space, comment, ~ or $"
+        switch field.type {
+        case .path where meant != text && KeyDirectory.holdsData(directory + text):
+            warning =
+                "its quotes are kept, because \(directory + text) already holds data; stop the node, move the data to "
+                + "\(meant), and remove the quotes"
+            meant = text
+        // "" is the empty element, because an empty variable is the empty list.
+        case .list where meant.isEmpty && text.contains("\""): meant = text
+        default: break
+        }
+        let result: Result<FieldValue, Fault> = field.type.check(variable: meant)
+        if (try? result.get())?.hasLeftovers == true { warn(.badValue, "\(field.name): \(warning)", at: key) }
+        return result
     }
 
     private mutating func store<Section>(

@@ -17,7 +17,9 @@ extension Settings {
 
         - The file starts with `config_version = \(version)`.
         - Flags override environment variables, which override the file. A variable is named `CARILLON_SECTION_KEY`, in
-          upper case with `_` for punctuation. Separate list items with commas. Unknown variables cause a warning.
+          upper case with `_` for punctuation. Unknown variables cause a warning.
+        - In a variable, write a list as `a,b` or as `["a", "b"]`. Quotes around a value are removed. They are kept,
+          with a warning, around a secret, and around a path if data is already stored under the name with the quotes.
         - Unknown settings and values out of range are errors, each reported with its line and column.
         - Paths, including those in variables, are relative to the directory of the file.
         - The file holds no secrets, only their paths. `CARILLON_APP_NAME_KEY` can hold the text of an app's APNs key.
@@ -41,13 +43,28 @@ extension Settings {
     /// Returns the help text of `carillon config explain` for a setting or section, such as `delivery.connections` or
     /// `budget.app`. Fails with `unknown-setting` if there is no such name.
     public static func explain(_ key: String) -> Result<String, Fault> {
+        find(key).map { section, setting in setting.map { explained($0, key) } ?? explained(section) }
+    }
+
+    /// What `explain` says of each setting, by field. `fallback` is a JSON value, and null if the setting is required.
+    package static func describe(_ key: String) throws(Fault) -> [(texts: [(String, String)], fallback: String)] {
+        let (section, setting): (SectionDescription, KeyDescription?) = try find(key).get()
+        return (setting.map { [$0] } ?? section.keys).map { one in
+            let path: String = setting == nil ? "\(key).\(one.name)" : key
+            let texts: [(String, String)] = [
+                ("key", path), ("description", one.meaning), ("type", one.type.description),
+                ("variable", Variables.name(of: path)),
+            ]
+            return (texts, one.required ? "null" : literal(one.fallback))
+        }
+    }
+
+    private static func find(_ key: String) -> Result<(SectionDescription, KeyDescription?), Fault> {
         for section in SectionDescription.all {
-            if matches(section, key) { return .success(explained(section)) }
+            if matches(section, key) { return .success((section, nil)) }
             guard let dot = key.lastIndex(of: "."), matches(section, String(key[..<dot])) else { continue }
             let name = key[key.index(after: dot)...]
-            if let found = section.keys.first(where: { $0.name == name }) {
-                return .success(explained(found, key))
-            }
+            if let found = section.keys.first(where: { $0.name == name }) { return .success((section, found)) }
         }
         let known = SectionDescription.all.flatMap { section in
             [section.path] + section.keys.map { "\(section.path).\($0.name)" }
