@@ -23,7 +23,14 @@ import Wire
         #expect(try read("[]").entries.isEmpty)
     }
 
+    @Test func wholeNumbersMayHaveADecimalPoint() throws {
+        let file = try read(#"[{"in_s":600.0,"payload":{}},{"at_ms":1.7900009E12,"payload":{}}]"#)
+        #expect(file.entries.map(\.atMilliseconds) == [now + 600_000, now + 900_000])
+    }
+
     @Test(arguments: [
+        (#"[{"in_s":0.5,"payload":{}}]"#, "or a fraction"),
+        (#"[{"at_ms":1790000060000.5,"payload":{}}]"#, "without a decimal point"),
         ("", "plan.json:1:1"), ("[{},]", "remove the trailing comma"), (#"{"aps":{}}"#, "expected an array"),
         (#"[{"in_s":"10m","payload":{}}]"#, "timeline[0].in_s: must be a whole number"),
         (#"[{"in_s":1,"at_ms":1,"payload":{}}]"#, "cannot be combined"),

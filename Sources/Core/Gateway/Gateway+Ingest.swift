@@ -208,6 +208,8 @@ extension Gateway {
         case .bye(let sequence):
             session.bye = sequence
             closeIfDone(session)
+        case .nodeStatus(let query) where query.wantsApps:
+            respond(.nodeStatus(sequence: query.sequence, document: apps(of: session)), to: session.connection)
         case .nodeStatus(let query) where !query.mayNeedAnother:
             effects.append(.document(query, for: session.connection))
         case .hello, .get, .status, .register, .unregister, .activity, .forget, .channel, .recover, .remove, .reload,

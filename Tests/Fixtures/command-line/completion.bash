@@ -1,32 +1,30 @@
 # bash completion for bell: source <(bell completion bash)
 _bell() {
-    local word="${COMP_WORDS[COMP_CWORD]}" previous="${COMP_WORDS[COMP_CWORD-1]}" first="" second="" i
-    for ((i = 1; i < COMP_CWORD; i++)); do
-        case "${COMP_WORDS[i]}" in
-            --config|-c|--output|-o|--storage|--timeout|--limit|-n|--app|--tag) ((i++)) ;;
-            -*) ;;
-            *) if [ -z "$first" ]; then first="${COMP_WORDS[i]}"
-               elif [ -z "$second" ]; then second="${COMP_WORDS[i]}"; fi ;;
+    local word="${COMP_WORDS[COMP_CWORD]#=}" typed at='' option='' given='' offers='' options='' files=''
+    COMPREPLY=()
+    for typed in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+        if [ -n "$option" ]; then [ "$typed" = '=' ] || option=''; continue; fi
+        case "$at $typed" in
+            *' :'|*' --config'|*' -c'|*' --output'|*' -o'|' channel create --storage'|' channel create --timeout'|' channel list --limit'|' channel list -n'|' publish --app'|' publish --tag') option=$typed ;;
+            ' channel'|' channel create'|' channel list'|' publish') at="$at $typed" ;;
+            ' help'|"$at -"?*) ;;
+            *) given=1 ;;
         esac
     done
-    COMPREPLY=()
-    case "$previous" in
-        --config|-c) COMPREPLY=($(compgen -f -- "$word")); return ;;
-        --output|-o) COMPREPLY=($(compgen -W "table json wide" -- "$word")); return ;;
-        --storage) COMPREPLY=($(compgen -W "none latest" -- "$word")); return ;;
-        --timeout) :; return ;;
-        --limit|-n) :; return ;;
-        --app) :; return ;;
-        --tag) :; return ;;
+    case "$at $option" in
+        *' --config'|*' -c') mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
+        *' --output'|*' -o') COMPREPLY=($(compgen -W 'table json wide' -- "$word")) ;;
+        ' channel create --storage') COMPREPLY=($(compgen -W 'none latest' -- "$word")) ;;
     esac
-    case "$first" in
-        "") COMPREPLY=($(compgen -W "channel publish help --config --output --no-color" -- "$word")); return ;;
-        channel) if [ -z "$second" ]; then COMPREPLY=($(compgen -W "create list" -- "$word")); return; fi ;;
+    [ -z "$option" ] || return 0
+    case "$at" in
+        '') offers='channel publish help'; options='--config --output --no-color --help' ;;
+        ' channel') offers='create list'; options='--config --output --no-color --help' ;;
+        ' channel create') offers=''; options='--storage --timeout --config --output --no-color --help' ;;
+        ' channel list') offers=''; options='--limit --config --output --no-color --help' ;;
+        ' publish') offers=''; options='--app --tag --important --quiet --config --output --no-color --help'; files=-f ;;
     esac
-    case "$first $second" in
-        "channel create") COMPREPLY=($(compgen -W "--storage --timeout --config --output --no-color --help" -- "$word")) ;;
-        "channel list") COMPREPLY=($(compgen -W "--limit --config --output --no-color --help" -- "$word")) ;;
-        "publish "*) COMPREPLY=($(compgen -f -W "--app --tag --important --quiet --config --output --no-color --help" -- "$word")) ;;
-    esac
+    if [[ -z $offers || -n $given || $word == -* ]]; then offers=$options; fi
+    mapfile -t COMPREPLY < <(compgen $files -W "$offers" -- "$word")
 }
-complete -F _bell bell
+complete -o filenames -F _bell bell

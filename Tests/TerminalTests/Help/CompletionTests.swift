@@ -27,6 +27,17 @@ import Testing
         #expect(try run("bash", text) == proposals + "\n")
     }
 
+    /// Bash splits a word at `=` and `:`.
+    @Test(arguments: [
+        (["bell", "channel", "create", "--storage", "=", "n"], "none"),
+        (["bell", "channel", "create", "--storage", "="], "none latest"),
+        (["bell", "--config", "=", "a", ":", "b", "channel", ""], "create list"),
+        (["bell", "help", "channel", "c"], "create"),
+    ])
+    func bashCompletesSplitWords(words: [String], proposals: String) throws {
+        try bashCompletes(words: words, proposals: proposals)
+    }
+
     /// fish prints what it would offer, each with its description, in an order of its own.
     @Test(.enabled(if: access("/usr/bin/fish", X_OK) == 0, "fish is not installed"), arguments: CompletionTests.cases)
     func fishCompletes(words: [String], proposals: String) throws {

@@ -79,9 +79,8 @@ import Testing
         close(talk[1])
         let (output, diagnostics) = (text(data[0]), text(talk[0]))
         #expect(output == "{\n  \"name\": \"n1\"\n}\n")
-        #expect(
-            diagnostics
-                == "working\nerror: unknown command 'a?' (CRL-U100 no-such-command). See carillon --help.\n")
+        #expect(diagnostics.hasPrefix("working\n" + #"{"severity":"error","code":"CRL-U100","#))
+        #expect(diagnostics.hasSuffix(#"'a\u001b' (CRL-U100 no-such-command). See carillon --help."}"# + "\n"))
         #expect(!console.isTerminal)
     }
 

@@ -10,10 +10,15 @@ public struct CommandArgument: Sendable, Hashable {
     public var isRepeated = false
     /// Shells complete file names.
     public var isPath = false
+    /// The words that shells offer for it; only the first argument has any.
+    public var words: [String] = []
 
     /// Makes an argument.
-    public init(_ name: String, _ help: String, optional: Bool = false, repeated: Bool = false, path: Bool = false) {
-        (self.name, self.help) = (name, help)
+    public init(
+        _ name: String, _ help: String, optional: Bool = false, repeated: Bool = false, path: Bool = false,
+        words: [String] = []
+    ) {
+        (self.name, self.help, self.words) = (name, help, words)
         (isOptional, isRepeated, isPath) = (optional, repeated, path)
     }
 }

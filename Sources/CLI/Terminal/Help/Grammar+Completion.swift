@@ -1,86 +1,96 @@
+/// What completion offers, and the script for bash.
 extension Grammar {
-    /// A script for bash: `source <(carillon completion bash)`.
-    ///
-    /// Completes commands, options, the words of options, and files where a path is meant.
-    public func bashCompletion() -> String {
-        """
-        # bash completion for \(program): source <(\(program) completion bash)
-        _\(program)() {
-            local word="${COMP_WORDS[COMP_CWORD]}" previous="${COMP_WORDS[COMP_CWORD-1]}" first="" second="" i
-            for ((i = 1; i < COMP_CWORD; i++)); do
-                case "${COMP_WORDS[i]}" in
-                    \(valueOptions)) ((i++)) ;;
-                    -*) ;;
-                    *) if [ -z "$first" ]; then first="${COMP_WORDS[i]}"
-                       elif [ -z "$second" ]; then second="${COMP_WORDS[i]}"; fi ;;
-                esac
-            done
-            COMPREPLY=()
-            case "$previous" in
-        \(valueCases)    esac
-            case "$first" in
-                "") COMPREPLY=($(compgen -W "\(beginnings)" -- "$word")); return ;;
-        \(nounCases)    esac
-            case "$first $second" in
-        \(commandCases)    esac
+    /// What may follow some words of a command line.
+    struct Place {
+        /// A command, a noun, or empty at the beginning.
+        let name: String
+        /// Subcommands, or the words of the first argument.
+        let words: [(word: String, help: String)]
+        let options: [CommandOption]
+        let takesFiles: Bool
+
+        /// The place as the scripts' variable `at` holds it.
+        var key: String { name.isEmpty ? "" : " " + name }
+    }
+
+    var places: [Place] {
+        let beginnings: [(word: String, help: String)] = firstWords.map { word in
+            (word, command(word)?.summary ?? commands(under: word).map { $0.words[1] }.joined(separator: ", "))
         }
-        complete -F _\(program) \(program)
-
-        """
-    }
-
-    var beginnings: String { (firstWords + ["help"] + names(globals)).joined(separator: " ") }
-
-    var allOptions: [CommandOption] { globals + commands.flatMap(\.options) }
-
-    /// Options whose next word is a value, as a pattern.
-    var valueOptions: String {
-        unique(allOptions.filter { $0.kind != .flag }.flatMap(spellings)).joined(separator: "|")
-    }
-
-    private var valueCases: String {
-        var text = ""
-        var seen: Set<String> = []
-        for option in allOptions where option.kind != .flag {
-            let fresh = spellings(option).filter { seen.insert($0).inserted }
-            guard !fresh.isEmpty else { continue }
-            let action: String
-            switch option.kind {
-            case .word(let words): action = "COMPREPLY=($(compgen -W \"\(words.joined(separator: " "))\" -- \"$word\"))"
-            case .path: action = "COMPREPLY=($(compgen -f -- \"$word\"))"
-            default: action = ":"
+        let names: [String] = firstWords.filter { command($0) == nil } + commands.map(\.name)
+        return [Place(name: "", words: beginnings + [("help", "Show help.")], options: [], takesFiles: false)]
+            + names.map { name in
+                let arguments: [CommandArgument] = command(name)?.arguments ?? []
+                let verbs: [(word: String, help: String)] = commands(under: name).map { ($0.words[1], $0.summary) }
+                return Place(
+                    name: name, words: verbs + (arguments.first?.words ?? []).map { ($0, "") },
+                    options: command(name)?.options ?? [], takesFiles: arguments.contains(where: \.isPath))
             }
-            text += "        \(fresh.joined(separator: "|"))) \(action); return ;;\n"
+    }
+
+    /// A script for bash: `source <(carillon completion bash)`.
+    public func bashCompletion() -> String {
+        let offers: [String] = places.map { place in
+            let options: [String] = (place.options + globals).map { "--" + $0.name } + ["--help"]
+            return "        '\(place.key)') offers='\(place.words.map(\.word).joined(separator: " "))'; "
+                + "options='\(options.joined(separator: " "))'\(place.takesFiles ? "; files=-f" : "") ;;\n"
         }
-        return text
+        let values: String = valueCases(
+            words: { "COMPREPLY=($(compgen -W '\($0)' -- \"$word\"))" },
+            files: "mapfile -t COMPREPLY < <(compgen -f -- \"$word\")")
+        return """
+            # bash completion for \(program): source <(\(program) completion bash)
+            _\(program)() {
+                local word="${COMP_WORDS[COMP_CWORD]#=}" typed at='' option='' given='' offers='' options='' files=''
+                COMPREPLY=()
+                for typed in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+            \(step)
+                done
+            \(values)
+                case "$at" in
+            \(offers.joined())    esac
+                if [[ -z $offers || -n $given || $word == -* ]]; then offers=$options; fi
+                mapfile -t COMPREPLY < <(compgen $files -W "$offers" -- "$word")
+            }
+            complete -o filenames -F _\(program) \(program)
+
+            """
     }
 
-    private var nounCases: String {
-        firstWords.compactMap { noun in
-            let verbs = commands(under: noun).map { $0.words[1] }
-            guard !verbs.isEmpty else { return nil }
-            return "        \(noun)) if [ -z \"$second\" ]; then "
-                + "COMPREPLY=($(compgen -W \"\(verbs.joined(separator: " "))\" -- \"$word\")); return; fi ;;\n"
-        }.joined()
+    /// For bash and zsh: takes the word `typed`, and keeps the place in `at`, an option that awaits its value in
+    /// `option`, and whether an argument was given in `given`. Bash makes `=` and `:` words of their own.
+    var step: String {
+        """
+                if [ -n "$option" ]; then [ "$typed" = '=' ] || option=''; continue; fi
+                case "$at $typed" in
+                    *' :'|\(valueOptions.map(\.pattern).joined(separator: "|"))) option=$typed ;;
+                    \(places.dropFirst().map { "'\($0.key)'" }.joined(separator: "|"))) at="$at $typed" ;;
+                    ' help'|"$at -"?*) ;;
+                    *) given=1 ;;
+                esac
+        """
     }
 
-    private var commandCases: String {
-        commands.map { command in
-            let pattern = command.words.count == 1 ? "\"\(command.name) \"*" : "\"\(command.name)\""
-            let words = (names(command.options + globals) + ["--help"]).joined(separator: " ")
-            let files = command.arguments.contains { $0.isPath } ? " -f" : ""
-            return "        \(pattern)) COMPREPLY=($(compgen\(files) -W \"\(words)\" -- \"$word\")) ;;\n"
-        }.joined()
+    /// For bash and zsh: completes the value of `option` and returns, if there is such an option.
+    func valueCases(words: (String) -> String, files: String) -> String {
+        var cases: String = ""
+        for (pattern, kind) in valueOptions {
+            if case .word(let all) = kind { cases += "        \(pattern)) \(words(all.joined(separator: " "))) ;;\n" }
+            if kind == .path { cases += "        \(pattern)) \(files) ;;\n" }
+        }
+        return "    case \"$at $option\" in\n\(cases)    esac\n    [ -z \"$option\" ] || return 0"
     }
 
-    func names(_ options: [CommandOption]) -> [String] { options.map { "--" + $0.name } }
-
-    func spellings(_ option: CommandOption) -> [String] {
-        ["--" + option.name] + (option.short.map { ["-\($0)"] } ?? [])
+    /// The options that take a value, by place, because one name may mean different things in two commands.
+    private var valueOptions: [(pattern: String, kind: CommandOption.Kind)] {
+        ([("*'", globals)] + places.map { ("'" + $0.key, $0.options) }).flatMap { start, options in
+            options.filter { $0.kind != .flag }.map { option in
+                (option.spellings.map { "\(start) \($0)'" }.joined(separator: "|"), option.kind)
+            }
+        }
     }
+}
 
-    func unique(_ words: [String]) -> [String] {
-        var seen: Set<String> = []
-        return words.filter { seen.insert($0).inserted }
-    }
+extension CommandOption {
+    var spellings: [String] { ["--" + name] + (short.map { ["-\($0)"] } ?? []) }
 }

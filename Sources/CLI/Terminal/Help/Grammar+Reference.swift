@@ -8,6 +8,10 @@ extension Grammar {
             configuration file, default. `--key value` and `--key=value` are equivalent; `--` ends the
             options. Data goes to standard output, everything else to standard error.
 
+            With `-o json`, data is one JSON value, and each error or warning is a JSON object on a line of standard
+            error. `CARILLON_OUTPUT` does not affect `metrics`, `config explain`, `config default`, `completion` and
+            `demo`. `--app` is optional if you may use only one app. `--dry-run` previews a change, even with `--yes`.
+
             ## Global options
 
             \(optionTable(globals))
@@ -38,11 +42,5 @@ extension Grammar {
                 let variable = option.variable.map { "`\($0)`" } ?? ""
                 return "| `\(letter)--\(option.name)\(value)` | \(option.help) | \(fallback) | \(variable) |\n"
             }.joined()
-    }
-}
-
-extension String {
-    fileprivate func replacing(_ character: Character, with text: String) -> String {
-        reduce(into: "") { $0 += $1 == character ? text : String($1) }
     }
 }

@@ -65,14 +65,36 @@ public struct Console: Sendable {
     public func say(_ line: String) { Descriptor.writeAll(diagnostics, line + "\n") }
 
     /// Prints a warning on standard error.
-    public func warn(_ fault: Fault) {
-        say(diagnosticsPainter("warning:", .yellow) + " " + Printable.text(fault.description))
-    }
+    public func warn(_ fault: Fault) { say(fault, "warning", .yellow) }
 
     /// Prints an error on standard error, and returns the exit status for it.
     @discardableResult
     public func fail(_ fault: Fault) -> ExitStatus {
-        say(diagnosticsPainter("error:", .red) + " " + Printable.text(fault.description))
+        say(fault, "error", .red)
         return fault.code.exit
+    }
+
+    /// Says what a command has done, on standard error. If the format is JSON, also prints `json` as its data.
+    public func report(_ sentence: String, json: JSONValue) {
+        say(Printable.text(sentence))
+        if format == .json { write(json: json.pretty + "\n") }
+    }
+
+    private func say(_ fault: Fault, _ severity: String, _ style: Style) {
+        guard format == .json else {
+            return say(diagnosticsPainter(severity + ":", style) + " " + Printable.text(fault.description))
+        }
+        say(Printable.json(fault.json(severity: severity).line))
+    }
+}
+
+extension Fault {
+    /// The fault as `-o json` prints it. `message` is the line that the other formats print.
+    public func json(severity: String) -> JSONValue {
+        [
+            "severity": .string(severity), "code": .string(code.id), "slug": .string(code.slug),
+            "place": .string(place), "text": .string(detail), "action": .string(code.action),
+            "message": .string("\(severity): \(description)"),
+        ]
     }
 }

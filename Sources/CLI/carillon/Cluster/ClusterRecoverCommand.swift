@@ -26,6 +26,7 @@ enum ClusterRecoverCommand {
         options: [
             .text("name", "NAME", "The node to recover from.").variable("CARILLON_NAME").required(),
             .flag("accept-loss", "Confirm the recovery. Without this flag, only inspect the data directory."),
+            Confirmation.dryRun,
             .text("stopped", "NAMES", "Comma-separated nodes to treat as stopped even though DNS fails for them."),
         ],
         examples: [
@@ -36,7 +37,7 @@ enum ClusterRecoverCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let settings = try program.settings()
         let name = invocation.text("name") ?? ""
-        let isMeant = invocation.flag("accept-loss")
+        let isMeant = invocation.flag("accept-loss") && !invocation.flag("dry-run")
         var all = settings
         all.nodes += settings.seedNodes
         let stopped = try stoppedNodes(invocation.text("stopped") ?? "", among: all.nodes.map(\.name))
@@ -59,7 +60,7 @@ enum ClusterRecoverCommand {
             program.console.say(
                 "May be lost: channel, membership and placement changes missing from this log, and events stored only "
                     + "on the lost disks. Add --accept-loss to recover from this node.")
-            return .usage
+            return invocation.flag("dry-run") ? .success : .usage
         }
         program.console.say(
             Printable.text(

@@ -17,6 +17,9 @@ enum MembersCommand {
             CommandExample("carillon members", "Lists all members with state, zone and shards."),
             CommandExample("carillon members --node n2 -o wide", "Lists them as n2 sees them, with addresses."),
         ])
+    static let alias: Command = Command(
+        "node list", "The same as carillon members.", options: Program.askingOptions,
+        examples: [CommandExample("carillon node list", "Lists all members with state, zone and shards.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let circle = try NodeCircle(program, invocation)

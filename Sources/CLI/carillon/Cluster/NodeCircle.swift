@@ -45,6 +45,7 @@ final class NodeCircle: Sendable {
         let timeout = min(Reach(invocation).timeoutMilliseconds, max(patience, Self.remoteMilliseconds))
         let client = remote.client(timeoutMilliseconds: timeout)
         if let only {
+            try RemoteCluster.requireMember(only, client)
             self.init(links: [(only, .success(client.relaying(to: only)))], discovers: false)
         } else {
             self.init(links: [], entrance: (remote.url, client), discovers: true)

@@ -37,7 +37,8 @@ enum NodeRemoveCommand {
                 $0["cluster"]?["coordinator"]?.string != nil && $0["cluster"]?["coordinator"] == $0["node"]
             }
             if let members = leader?["members"]?.array, !members.contains(where: { $0["name"]?.string == name }) {
-                program.console.say(Printable.text("Removed \(name). Its replicas are being rebuilt on other nodes."))
+                program.console.report(
+                    "Removed \(name). Its replicas are being rebuilt on other nodes.", json: ["removed": .string(name)])
                 if invocation.flag("accept-loss") {
                     program.console.say("Shards that needed it remain stuck. Run: carillon shard recover --all")
                 }

@@ -7,13 +7,16 @@ enum PlacementCommands {
     private static let names: CommandArgument = CommandArgument(
         "NAME", "Node names, as listed by carillon members.", repeated: true)
     private static let ignoreUnknown: CommandOption = .flag("ignore-unknown", "Skip names that are not members.")
-    private static let wait: CommandOption = .flag("wait", "Wait until the cluster is balanced, and show the progress.")
-    private static let noWait: CommandOption = .flag("no-wait", "Return as soon as the change is stored.")
-    private static let common: [CommandOption] =
+
+    /// `waits`: what the command does without `--wait` and `--no-wait`.
+    private static func common(waits: Bool) -> [CommandOption] {
         [
+            .flag("wait", "Wait for the moves, and show the progress." + (waits ? " This is the default." : "")),
+            .flag("no-wait", "Return as soon as the change is stored." + (waits ? "" : " This is the default.")),
             .flag("dry-run", "Show the resulting moves without changing anything."),
             .duration("within", "How long to wait for the moves.").fallback("30m"),
         ] + Program.askingOptions
+    }
 
     static let drain: Command = Command(
         "node drain", "Move all shards off nodes, and wait until they are empty.",
@@ -24,7 +27,8 @@ enum PlacementCommands {
             which exits with status 75.
             """,
         arguments: [names],
-        options: [.flag("all-except", "Drain all members except the named ones."), ignoreUnknown, noWait] + common,
+        options: [.flag("all-except", "Drain all members except the named ones."), ignoreUnknown]
+            + common(waits: true),
         examples: [
             CommandExample("carillon node drain n4 n5", "Empties two nodes before a scale-down."),
             CommandExample("carillon node drain n4 --dry-run", "Shows how many shards would move."),
@@ -33,7 +37,7 @@ enum PlacementCommands {
     static let resume: Command = Command(
         "node resume", "Let drained nodes take shards again.",
         details: "Also cancels a drain in progress. A stopped node gets its shards once it is back.",
-        arguments: [names], options: [ignoreUnknown, wait] + common,
+        arguments: [names], options: [ignoreUnknown] + common(waits: false),
         examples: [CommandExample("carillon node resume n4 --wait", "Resumes n4 and waits for its shards.")])
 
     static let weight: Command = Command(
@@ -42,7 +46,7 @@ enum PlacementCommands {
         arguments: [
             CommandArgument("NAME", "Node name, as listed by carillon members."),
             CommandArgument("WEIGHT", "0 to 1000, or default for the configured weight."),
-        ], options: [noWait] + common,
+        ], options: common(waits: true),
         examples: [CommandExample("carillon node weight n4 200", "Gives n4 twice the usual share.")])
 
     static let rebalance: Command = Command(
@@ -51,8 +55,12 @@ enum PlacementCommands {
             The cluster rebalances automatically when nodes or weights change. A pause stops those moves and drains. \
             Failover, the handoff of a stopping node and the rebuilding of lost replicas continue.
             """,
-        arguments: [CommandArgument("ACTION", "One of status (the default), pause and resume.", optional: true)],
-        options: [wait] + common,
+        arguments: [
+            CommandArgument(
+                "ACTION", "One of status (the default), pause and resume.", optional: true,
+                words: ["status", "pause", "resume"])
+        ],
+        options: common(waits: false),
         examples: [
             CommandExample("carillon rebalance", "Shows each node's shards, its target and the remaining moves."),
             CommandExample("carillon rebalance pause", "Stops planned moves, for example during peak traffic."),

@@ -27,6 +27,9 @@ struct PlacementSession {
     private let withinMilliseconds: Int64
 
     init(_ program: Program, _ invocation: Invocation) throws(Fault) {
+        if invocation.flag("wait"), invocation.flag("no-wait") {
+            throw Fault(.badOptionValue, "cannot be combined with --wait", at: "--no-wait")
+        }
         console = program.console
         client = try program.client(invocation)
         isDryRun = invocation.flag("dry-run")

@@ -15,10 +15,13 @@ enum ReloadCommand {
             nothing changes. SIGHUP reloads a single node. Exits with status 78 if a node rejects its file, or 69 if \
             a node does not respond. A stopped node reads its file at startup.
             """,
-        options: [.flag("check", "Validate and show the changes without applying them.")] + Program.askingOptions,
+        options: [
+            .flag("dry-run", "Validate and show the changes without applying them."),
+            .flag("check", "The same as --dry-run."),
+        ] + Program.askingOptions,
         examples: [
             CommandExample("carillon reload", "Applies changes, such as a new [producer.NAME], on every node."),
-            CommandExample("carillon reload --check", "Shows what would change and what needs a restart."),
+            CommandExample("carillon reload --dry-run", "Shows what would change and what needs a restart."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -27,7 +30,8 @@ enum ReloadCommand {
         defer { circle.close() }
         var responses = circle.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
         let documents = try responses.documents()
-        if !invocation.flag("check"), documents.allSatisfy({ $0["taken"]?.bool == true }) {
+        let isTrial: Bool = invocation.flag("dry-run") || invocation.flag("check")
+        if !isTrial, documents.allSatisfy({ $0["taken"]?.bool == true }) {
             // A node that has missed the trial might refuse its file after the others have taken theirs.
             let silent = responses.filter { $0.document == nil }.map(\.name)
             let taken = circle.ask(except: silent) { client throws(Refusal) in try await client.reload() }

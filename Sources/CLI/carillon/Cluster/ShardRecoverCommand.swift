@@ -26,6 +26,7 @@ enum ShardRecoverCommand {
         options: [
             .flag("all", "Recover all stuck shards."),
             .flag("accept-loss", "Confirm the recovery. Without this flag, only show what may be lost."),
+            Confirmation.dryRun,
             .duration("within", "How long to wait for the shards to become available.").fallback("60s"),
         ] + Program.askingOptions,
         examples: [
@@ -39,7 +40,9 @@ enum ShardRecoverCommand {
         let (start, within) = (Clock.bootMilliseconds(), invocation.milliseconds("within") ?? 60_000)
         let deadline = start + within
         let (unserved, view) = try waitForVerdicts(shard, until: start + within / 2, program, invocation)
-        guard invocation.flag("accept-loss") else { return try explain(shard, unserved, program, invocation) }
+        guard invocation.flag("accept-loss"), !invocation.flag("dry-run") else {
+            return try explain(shard, unserved, program, invocation)
+        }
         var loss: LossAcceptance = LossAcceptance(of: view?.stuckGroups(of: shard) ?? [], epochs: view?.epochs ?? [:])
         loss.confirm(try accept(shard, program, invocation))
         var lost: PlanList = PlanList()
@@ -181,7 +184,7 @@ enum ShardRecoverCommand {
         return left
     }
 
-    /// Shows what would be lost. If shards are stuck it returns the usage status, because nothing was recovered.
+    /// Shows what would be lost. Unless that was asked for, stuck shards give the usage status.
     private static func explain(
         _ shard: UInt16?, _ unserved: Set<Int64>, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
@@ -196,7 +199,7 @@ enum ShardRecoverCommand {
         guard !stuck.isEmpty else { return nothingToDo(shard, unserved, program) }
         for group in stuck { program.console.say(Printable.text("May be lost: \(group.loss).")) }
         program.console.say("Add --accept-loss to recover without the missing replicas.")
-        return .usage
+        return invocation.flag("dry-run") ? .success : .usage
     }
 
     private static func nothingToDo(_ shard: UInt16?, _ unserved: Set<Int64>, _ program: Program) -> ExitStatus {

@@ -17,16 +17,16 @@ enum ShardsCommand {
             .text("key", "APP/KIND/NAME", "Show the shard of this key, for example cricket/channel/match/7."),
             .flag("all", "List every shard."),
             .flag("stuck", "List stuck shards and the cause."),
-        ] + Program.askingOptions,
+        ] + Naming.nameOptions + Program.askingOptions,
         examples: [
             CommandExample("carillon shards", "Shows a summary for each node."),
-            CommandExample("carillon shards --key cricket/channel/match/7", "Shows which node owns a channel."),
+            CommandExample("carillon shards --channel match/7", "Shows which node owns a channel."),
             CommandExample("carillon shards --stuck", "Lists stuck shards."),
             CommandExample("carillon shards --all -o json", "Prints the placement of all shards."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        var target: Target?
+        var target: Target? = try Naming.selection(program, invocation)
         if let text = invocation.text("key") { target = try key(text) }
         // Only the coordinator knows what is stuck, whichever node was named.
         let circle = try NodeCircle(program, invocation, asksAll: invocation.flag("stuck"))

@@ -15,13 +15,14 @@ enum TraceCommand {
             """,
         arguments: [CommandArgument("ID", "The event ID.")],
         options: [CommandOption.text("key", "APP/KIND/NAME", "Show only the trace of this channel or activity.")]
-            + Program.askingOptions,
+            + Naming.nameOptions + Program.askingOptions,
         examples: [CommandExample("carillon trace goal-17", "Shows the stages of an event.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let id = EventID(invocation.argument("ID") ?? "") else {
             throw Fault(.badOptionValue, "must be 1 to 64 printable bytes", at: "ID")
         }
+        let named: Key? = try Naming.selection(program, invocation)?.name
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
         let responses = circle.ask(.trace(id))
@@ -29,7 +30,7 @@ enum TraceCommand {
         for response in responses {
             if case .failure(let fault) = response.result { program.console.say("\(response.name): \(fault)") }
         }
-        let key: String = invocation.text("key") ?? ""
+        let key: String = named.map { "\($0.app)/\($0.kind.name)/\($0.name)" } ?? invocation.text("key") ?? ""
         let traces = TraceStep.byKey(responses, key: key)
         if program.console.format == .json {
             program.console.show(TraceStep.table([]), json: .array(traces.joined().map(\.json)))

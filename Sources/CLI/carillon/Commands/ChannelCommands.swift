@@ -6,8 +6,7 @@ internal import Wire
 
 /// `carillon channel …`: broadcast channels by name.
 enum ChannelCommands {
-    static let app = CommandOption.text("app", "APP", "Section [app.NAME] of the configuration.")
-        .variable("CARILLON_APP").required()
+    private static let app: CommandOption = Program.appOption
     private static let name = CommandArgument("NAME", "Name of the channel, for example match/7.")
 
     static let create = Command(
@@ -39,7 +38,7 @@ enum ChannelCommands {
         "channel delete", "Permanently delete a channel at APNs.",
         details: "The ID cannot be reused and subscribers get no more updates, so publish the end event first.",
         arguments: [name],
-        options: [app, .flag("yes", "Confirm. Without it, nothing changes.")] + Program.askingOptions,
+        options: [app] + Confirmation.options + Program.askingOptions,
         examples: [CommandExample("carillon channel delete match/7 --app cricket --yes", "Deletes a channel.")])
     static let restore = Command(
         "channel restore", "Restore a channel's previous ID.",
@@ -49,10 +48,8 @@ enum ChannelCommands {
             receives every event. channel reconcile lists previous IDs.
             """,
         arguments: [name],
-        options: [
-            app, .text("id", "ID", "The APNs channel ID, in base64.").required(),
-            .flag("yes", "Confirm. Without it, nothing changes."),
-        ] + Program.askingOptions,
+        options: [app, .text("id", "ID", "The APNs channel ID, in base64.").required()] + Confirmation.options
+            + Program.askingOptions,
         examples: [
             CommandExample(
                 "carillon channel restore match/7 --app cricket --id dHN0LXNyY2gtY2hubA== --yes",
@@ -79,33 +76,29 @@ enum ChannelCommands {
 
     static func delete(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let name = invocation.argument("NAME") ?? ""
-        guard invocation.flag("yes") else {
-            program.console.say("Would delete channel \(Printable.text(name)) permanently. Add --yes to confirm.")
-            return .usage
+        do { if invocation.flag("dry-run") { _ = try request(.show, storage: nil, program, invocation) } } catch {
+            guard error.code == .unknownChannel else { throw error }
+            program.console.report("The app has no channel \(name).", json: ["dry_run": true, "would": "do nothing"])
+            return .success
         }
+        let change: String = "delete channel \(name) permanently"
+        if let status = Confirmation.withhold(change, program, invocation) { return status }
         let deleted = try request(.delete, storage: nil, program, invocation)
-        program.console.say(
-            deleted.isEmpty
-                ? "The app has no channel \(Printable.text(name))." : "Deleted \(Printable.text(name)).")
+        program.console.report(
+            deleted.isEmpty ? "The app has no channel \(name)." : "Deleted \(name).",
+            json: ["name": .string(name), "deleted": .bool(!deleted.isEmpty)])
         return .success
     }
 
     static func restore(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let (name, id) = (invocation.argument("NAME") ?? "", invocation.text("id") ?? "")
-        guard invocation.flag("yes") else {
-            program.console.say("Would give \(Printable.text(name)) the channel \(Printable.text(id)).")
-            program.console.say("Add --yes to confirm.")
-            return .usage
-        }
-        let request = ChannelRequest(
-            action: .restore, app: invocation.text("app") ?? "", channel: name, channelID: id)
-        let response = try program.ask(invocation) { client throws(Refusal) in try await client.channel(request) }
-        print(response.channels, program)
+        if let status = Confirmation.withhold("give \(name) the channel \(id)", program, invocation) { return status }
+        print(try request(.restore, storage: nil, id: id, program, invocation), program)
         return .success
     }
 
     static func list(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let app = invocation.text("app") ?? ""
+        let app: String = try program.app(invocation)
         print(try program.ask(invocation) { client throws(Refusal) in try await client.channels(app: app) }, program)
         return .success
     }
@@ -115,7 +108,7 @@ enum ChannelCommands {
         _ invocation: Invocation
     ) throws(Fault) -> [ChannelDescription] {
         let request = ChannelRequest(
-            sequence: 0, action: action, app: invocation.text("app") ?? "", channel: invocation.argument("NAME") ?? "",
+            sequence: 0, action: action, app: try program.app(invocation), channel: invocation.argument("NAME") ?? "",
             channelID: id, storage: storage)
         return try program.ask(invocation) { client throws(Refusal) in try await client.channel(request) }.channels
     }

@@ -10,7 +10,7 @@ enum ConfigCommands {
         "config check", "Validate the configuration.",
         details: """
             Prints each error as file:line:column with a suggestion, and exits with status 78 if there are any. To \
-            check APNs keys (.p8) too, use carillon node --check or carillon reload --check.
+            check APNs keys (.p8) too, use carillon node --check or carillon reload --dry-run.
             """,
         examples: [CommandExample("carillon config check --config cluster.toml", "Checks a file.")])
     static let explain = Command(
@@ -30,7 +30,7 @@ enum ConfigCommands {
             case .failure(let problems): (problems.faults, problems.warnings)
             }
         if program.console.format == .json {
-            let items = faults.map { item($0, "error") } + warnings.map { item($0, "warning") }
+            let items = faults.map { $0.json(severity: "error") } + warnings.map { $0.json(severity: "warning") }
             program.console.write(JSONValue.array(items).pretty + "\n")
         } else {
             for warning in warnings { program.console.warn(warning) }
@@ -40,20 +40,22 @@ enum ConfigCommands {
         return faults.isEmpty ? .success : .config
     }
 
-    private static func item(_ fault: Fault, _ severity: String) -> JSONValue {
-        [
-            "severity": .string(severity), "code": .string(fault.code.id), "slug": .string(fault.code.slug),
-            "place": .string(fault.place), "text": .string(fault.detail), "action": .string(fault.code.action),
-        ]
-    }
-
     static func explain(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        program.console.write(try Settings.explain(invocation.argument("KEY") ?? "").get() + "\n")
+        let key: String = invocation.argument("KEY") ?? ""
+        let settings: [JSONValue] = try Settings.describe(key).map { texts, fallback in
+            let bytes: [UInt8] = Array(fallback.utf8)
+            let value: JSONValue = (try? JSONValue(parsing: bytes.span)) ?? JSONValue.null
+            return .object(texts.map { JSONValue.Member($0, .string($1)) } + [JSONValue.Member("default", value)])
+        }
+        let text: String = invocation.asksForJSON ? JSONValue.array(settings).pretty : try Settings.explain(key).get()
+        program.console.write(text + "\n")
         return .success
     }
 
     static func initial(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        program.console.write(Settings.defaultFile(nodes: invocation.integer("nodes") ?? 3))
+        let text: String = Settings.defaultFile(nodes: invocation.integer("nodes") ?? 3)
+        let json: JSONValue = ["toml": .string(text)]
+        program.console.write(invocation.asksForJSON ? json.pretty + "\n" : text)
         return .success
     }
 }

@@ -6,8 +6,6 @@ internal import Wire
 
 /// `carillon device add`, `list` and `remove`, and `carillon topic show`.
 enum DeviceCommands {
-    private static let app: CommandOption = .text("app", "APP", "App name, as in [app.NAME].")
-        .variable("CARILLON_APP").required()
     private static let identity: [CommandOption] = [
         .text("user", "ID", "Your ID for the user."),
         .text("device", "ID", "Your ID for the device. Without --user, a device that has no user."),
@@ -45,7 +43,7 @@ enum DeviceCommands {
             is refused, the command names it and exits with status 65. A device that has APNs tokens ignores \
             --fcm-token, unless you add --os-version Android.
             """,
-        options: [[app], identity, profile, [file], Program.askingOptions].flatMap { $0 },
+        options: [[Program.appOption], identity, profile, [file], Program.askingOptions].flatMap { $0 },
         examples: [
             CommandExample(
                 "carillon device add --app cricket --user u1 --device d1 --os-version 18.2 --topic team.red",
@@ -54,7 +52,7 @@ enum DeviceCommands {
         ])
     static let list: Command = Command(
         "device list", "List devices by user or topic.",
-        options: [[app], identity, paging, Program.askingOptions].flatMap { $0 },
+        options: [[Program.appOption], identity, paging, Program.askingOptions].flatMap { $0 },
         examples: [
             CommandExample("carillon device list --app cricket --user u1", "Lists a user's devices."),
             CommandExample("carillon device list --app cricket --topic team.red -o json", "Lists a topic's devices."),
@@ -62,24 +60,23 @@ enum DeviceCommands {
     static let remove: Command = Command(
         "device remove", "Sign out a device, or all devices of a user.",
         details: "Removes the profile, topics and tokens. " + channelNote,
-        options: [[app], identity, [end], Program.askingOptions].flatMap { $0 },
+        options: [[Program.appOption], identity, [end], Confirmation.optional, Program.askingOptions].flatMap { $0 },
         examples: [
             CommandExample("carillon device remove --app cricket --user u1 --device d1 --end", "Signs out one phone."),
             CommandExample("carillon device remove --app cricket --user u1", "Removes all devices of a user."),
         ])
     static let topic: Command = Command(
         "topic show", "Show how many devices follow a topic.", arguments: [CommandArgument("TOPIC", "The topic.")],
-        options: [app] + Program.askingOptions,
+        options: [Program.appOption] + Program.askingOptions,
         examples: [
             CommandExample("carillon topic show team.red --app cricket", "Shows the topic's size."),
             CommandExample("carillon topic show team.red --app cricket -o json", "Prints it as JSON."),
         ])
 
     static func add(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let app = invocation.text("app") ?? ""
         if let path = invocation.text("file") {
             try invocation.refuse((identity + profile).map(\.name), because: "cannot be used with --file")
-            return try FileUpload(path: path, app: app) { .update($0) }.run(program, invocation)
+            return try FileUpload(path: path, app: program.app(invocation)) { .update($0) }.run(program, invocation)
         }
         guard let name = invocation.text("device") else { throw Fault(.argumentMissing, "specify --device or --file") }
         let (topics, replaces) = (invocation.all("topic"), invocation.flag("replace-topics"))
@@ -93,6 +90,7 @@ enum DeviceCommands {
         (device.muteTopics, device.unmuteTopics) = (invocation.all("mute-topic"), invocation.all("unmute-topic"))
         (device.endTopics, device.fcmToken) = (invocation.all("end-topic"), try fcmToken(invocation))
         for field in DeviceTraits.fields { device.traits[field] = field.value(in: invocation) }
+        let app: String = try program.app(invocation)
         let result = try program.ask(invocation) { [device] client throws(Refusal) in
             try await client.register(devices: [device], app: app)
         }
@@ -123,20 +121,28 @@ enum DeviceCommands {
         return token
     }
 
-    static func list(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let pages: [DeviceList] = try program.ask(invocation) { client throws(Refusal) in
-            var pages: [DeviceList] = []
-            var (left, cursor) = (invocation.integer("limit") ?? 100, invocation.text("cursor"))
+    private static func pages(
+        _ user: String, _ device: String, topic: String = "", after start: String? = nil, limit: Int,
+        _ program: Program, _ invocation: Invocation
+    ) throws(Fault) -> [DeviceList] {
+        let app: String = try program.app(invocation)
+        return try program.ask(invocation) { client throws(Refusal) in
+            var (pages, left, cursor): ([DeviceList], Int, String?) = ([], limit, start)
             repeat {
                 let page = try await client.devices(
-                    app: invocation.text("app") ?? "", user: invocation.text("user") ?? "",
-                    device: invocation.text("device") ?? "", topic: invocation.text("topic") ?? "", cursor: cursor,
+                    app: app, user: user, device: device, topic: topic, cursor: cursor,
                     limit: min(left, DeviceRequest.pageMax))
                 pages.append(page)
                 (left, cursor) = (left - page.devices.count, page.next)
             } while left > 0 && cursor != nil
             return pages
         }
+    }
+
+    static func list(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let pages: [DeviceList] = try pages(
+            invocation.text("user") ?? "", invocation.text("device") ?? "", topic: invocation.text("topic") ?? "",
+            after: invocation.text("cursor"), limit: invocation.integer("limit") ?? 100, program, invocation)
         let (total, next) = (pages.last?.total ?? 0, pages.last?.next)
         let entries: [JSONValue] = pages.flatMap { $0.json["devices"]?.array ?? [] }
         program.console.show(
@@ -178,13 +184,28 @@ enum DeviceCommands {
     static func remove(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let (user, device) = (invocation.text("user") ?? "", invocation.text("device"))
         guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify --user, --device or both") }
+        if invocation.flag("dry-run") { return try preview(user: user, device: device, program, invocation) }
+        let app: String = try program.app(invocation)
         let removed = try program.ask(invocation) { client throws(Refusal) in
-            try await client.removeDevices(
-                app: invocation.text("app") ?? "", user: user, device: device, end: invocation.flag("end"))
+            try await client.removeDevices(app: app, user: user, device: device, end: invocation.flag("end"))
         }
         show(removed, program.console)
         if removed.devices == 0, user.isEmpty { program.console.say("If the device has a user, add --user.") }
         program.console.say(channelNote)
+        return .success
+    }
+
+    /// Lists the devices that a removal or an erasure would take.
+    static func preview(
+        user: String, device: String?, _ program: Program, _ invocation: Invocation
+    ) throws(Fault) -> ExitStatus {
+        guard !(device ?? user).isEmpty else { throw Fault(.badOptionValue, "the ID of the user or device is empty") }
+        let found: [DeviceList.Entry] = try pages(user, device ?? "", limit: .max, program, invocation)
+            .flatMap(\.devices).filter { $0.user == user }
+        let tokens: Int = found.reduce(0) { $0 + $1.tokens.count }
+        program.console.show(
+            table(found), json: ["dry_run": true, "devices": .count(found.count), "tokens_removed": .count(tokens)])
+        program.console.say("Dry run: nothing was changed. Devices that would be removed: \(found.count).")
         return .success
     }
 
@@ -194,9 +215,9 @@ enum DeviceCommands {
     }
 
     static func topic(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let topic = invocation.argument("TOPIC") ?? ""
+        let (topic, app): (String, String) = (invocation.argument("TOPIC") ?? "", try program.app(invocation))
         let size = try program.ask(invocation) { client throws(Refusal) in
-            try await client.topicSize(topic, app: invocation.text("app") ?? "")
+            try await client.topicSize(topic, app: app)
         }
         program.console.show(
             Table([.text("TOPIC"), .number("DEVICES")]).with([

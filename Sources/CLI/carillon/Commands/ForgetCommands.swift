@@ -6,11 +6,7 @@ internal import Wire
 
 /// `carillon activity forget` and `carillon channel forget`: delete the stored state of an unused name.
 enum ForgetCommands {
-    private static let options =
-        [
-            CommandOption.text("app", "APP", "App name, as in [app.NAME].").variable("CARILLON_APP")
-                .required(), .flag("yes", "Confirm the deletion. Without this flag, only show what would be deleted."),
-        ] + Program.askingOptions
+    private static let options: [CommandOption] = [Program.appOption] + Confirmation.options + Program.askingOptions
 
     static let activity = Command(
         "activity forget", "Delete an activity's stored event, tokens and starts.",
@@ -32,30 +28,16 @@ enum ForgetCommands {
         arguments: [CommandArgument("NAME", "Name of the channel, for example match/7.")], options: options,
         examples: [CommandExample("carillon channel forget match/7 --app cricket --yes", "Resets it after a test.")])
 
-    static func activity(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        try forget(.activity, program, invocation)
-    }
-
-    static func channel(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        try forget(.channel, program, invocation)
-    }
-
-    private static func forget(
-        _ kind: Key.Kind, _ program: Program, _ invocation: Invocation
-    ) throws(Fault) -> ExitStatus {
+    static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let kind: Key.Kind = invocation.command == channel.name ? .channel : .activity
         let name = invocation.argument("NAME") ?? ""
-        guard let target = Target(app: invocation.text("app") ?? "", kind: kind, name: name) else {
-            throw Fault(
-                .badOptionValue, "the app name must be 1 to 128 bytes, and the \(kind.name) name 1 to 200 bytes")
-        }
-        guard invocation.flag("yes") else {
-            program.console.say(
-                "Would delete the stored data of \(kind.name) \(Printable.text(name)). Add --yes to confirm.")
-            return .usage
-        }
+        let target: Target = try program.target(kind, invocation)
+        let change: String = "delete the stored data of \(kind.name) \(name)"
+        if let status = Confirmation.withhold(change, program, invocation) { return status }
         let wasKnown = try program.ask(invocation) { client throws(Refusal) in try await client.forget(target) }
-        program.console.say(
-            (wasKnown ? "Deleted the stored data of " : "No data is stored for ") + Printable.text(name) + ".")
+        program.console.report(
+            (wasKnown ? "Deleted the stored data of " : "No data is stored for ") + name + ".",
+            json: ["name": .string(name), "deleted": .bool(wasKnown)])
         return .success
     }
 }

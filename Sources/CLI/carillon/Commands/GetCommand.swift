@@ -13,7 +13,7 @@ enum GetCommand {
         examples: [CommandExample("carillon get --app cricket --channel match/7", "Prints the latest payload.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let target = try Naming.target(invocation)
+        let target = try Naming.target(program, invocation)
         let state = try program.ask(invocation) { client throws(Refusal) in try await client.get(target) }
         let payload = String(decoding: state.payload, as: UTF8.self)
         if program.console.format != .table { show(state, payload, program.console) }
@@ -59,7 +59,7 @@ enum EventCommand {
         guard let id = EventID(invocation.argument("ID") ?? "") else {
             throw Fault(.badOptionValue, "expected 1 to 64 printable bytes", at: "ID")
         }
-        let target = try Naming.target(invocation)
+        let target = try Naming.target(program, invocation)
         let report = try program.ask(invocation) { client throws(Refusal) in try await client.status(target, id: id) }
         let counts = report.counts
         program.console.show(

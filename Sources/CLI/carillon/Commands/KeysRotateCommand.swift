@@ -51,7 +51,9 @@ enum KeysRotateCommand {
         guard let former = keys.first, keys.count == 2 else {
             // The command was repeated, or crashed earlier between two files. Both operations are idempotent.
             if ends { try files.finishChange() } else { try files.takeBackChange() }
-            program.console.say("\(files.publicPath): this is the only key; no rotation is in progress")
+            program.console.report(
+                "\(files.publicPath): this is the only key; no rotation is in progress",
+                json: ["name": .string(invocation.argument("NAME") ?? ""), "state": "unchanged"])
             return .success
         }
         var change = KeyChange(

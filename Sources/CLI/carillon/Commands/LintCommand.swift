@@ -102,20 +102,12 @@ struct LintRun {
         linter = PayloadLinter(
             inspector: PayloadInspector(requireTimestamp: !invocation.flag("publish") && !invocation.flag("timeline")),
             schemas: try Self.schemas(invocation, kind), warnsOfUnknownKeys: true)
-        nowMilliseconds = try Self.seconds(invocation, "now").map { $0 * 1000 } ?? Clock.wallMilliseconds()
+        nowMilliseconds = try invocation.seconds("now").map { $0 * 1000 } ?? Clock.wallMilliseconds()
         history = SentHistory(
-            lastTimestampSeconds: try Self.seconds(invocation, "last-timestamp"),
+            lastTimestampSeconds: try invocation.seconds("last-timestamp"),
             attributesBytes: invocation.integer("attributes-bytes") ?? 0)
         isSequence = invocation.flag("sequence")
         headers = try Self.headers(invocation)
-    }
-
-    private static func seconds(_ invocation: Invocation, _ option: String) throws(Fault) -> Int64? {
-        guard let text = invocation.text(option) else { return nil }
-        guard let seconds = TimeText.seconds(text) else {
-            throw Fault(.badOptionValue, "expected Unix seconds or a time like 2026-09-21T14:13:20Z", at: "--\(option)")
-        }
-        return seconds
     }
 
     private static func schemas(_ invocation: Invocation, _ kind: RequestKind) throws(Fault) -> SchemaSet? {

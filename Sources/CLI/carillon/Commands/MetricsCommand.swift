@@ -29,12 +29,28 @@ enum MetricsCommand {
         guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
             throw Fault(.malformed, "the node's status is not valid JSON")
         }
-        program.console.write(NodeMetrics.text(document, withNames: true))
+        let text: String = NodeMetrics.text(document, withNames: true)
+        program.console.write(invocation.asksForJSON ? samples(text).pretty + "\n" : text)
         return .success
+    }
+
+    /// Each line `name{label="text",…} value` as an object. Its escapes and numbers are those of JSON.
+    static func samples(_ text: String) -> JSONValue {
+        .array(
+            text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map { line in
+                let name: Substring = line.prefix { $0 != "{" && $0 != " " }
+                let end: Substring.Index = line.lastIndex(of: " ") ?? line.endIndex
+                let pairs: [Substring] = line[name.endIndex..<end].dropFirst().dropLast(2).split(separator: "\",")
+                let labels: String = pairs.map { "\"" + $0.replacing("=", with: "\":", maxReplacements: 1) + "\"" }
+                    .joined(separator: ",")
+                let json: [UInt8] = Array(#"{"name":"\#(name)","labels":{\#(labels)},"value":\#(line[end...])}"#.utf8)
+                return (try? JSONValue(parsing: json.span)) ?? ["name": .string(String(name))]
+            })
     }
 
     private static func status(_ program: Program, _ invocation: Invocation) throws(Fault) -> [UInt8] {
         if try RemoteCluster(program, invocation) != nil {
+            if let node = invocation.text("node") { try RemoteCluster.requireMember(node, program.client(invocation)) }
             return try program.ask(invocation) { client throws(Refusal) in
                 if let node = invocation.text("node") { return try await client.document(.status, of: node) }
                 let status = NodeResponse.read(try await client.nodeStatus())

@@ -5,6 +5,7 @@ internal import CarillonNode
 internal import CarillonTelemetry
 internal import CarillonTerminal
 internal import Codes
+internal import LiveActivity
 internal import Loops
 
 /// `carillon node`: runs one node until SIGTERM or SIGINT.
@@ -21,6 +22,7 @@ enum NodeCommand {
             .text("name", "NAME", "The node to run. Optional if there is only one [node.NAME] section.")
                 .variable("CARILLON_NAME"),
             .flag("check", "Check files, keys, ports and disk without starting the node."),
+            .flag("dry-run", "The same as --check."),
             .flag("restored", "Start after restoring all nodes from backups, without resending old events."),
             .flag(
                 "container",
@@ -51,6 +53,8 @@ enum NodeCommand {
             let verdict = runs.map { "\($0); it can restart" } ?? "can start"
             program.console.say("\(settings.file): node \(name) \(verdict)\(isUnhealthy ? ", but is unhealthy" : "")")
         }
+        let json: JSONValue = ["node": .string(name), "can_start": .bool(statuses.isEmpty)]
+        if program.console.format == .json { program.console.write(json.pretty + "\n") }
         return statuses.first ?? (isUnhealthy ? .unhealthy : .success)
     }
 
@@ -108,18 +112,17 @@ enum NodeCommand {
     }
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let isTrial: Bool = invocation.flag("check") || invocation.flag("dry-run")
         if invocation.flag("container") {
-            let wasSetUp: Bool = try ContainerVolume(program).prepare(isTrial: invocation.flag("check"))
-            if invocation.flag("check"), !wasSetUp {
-                program.console.say("\(program.configPath): a node can be set up")
+            let wasSetUp: Bool = try ContainerVolume(program).prepare(isTrial: isTrial)
+            if isTrial, !wasSetUp {
+                program.console.report("\(program.configPath): a node can be set up", json: ["can_start": true])
                 return .success
             }
         }
         var settings = try program.settings()
         let name = try name(invocation, settings)
-        if invocation.flag("check") {
-            return check(program, settings, name, isRestored: invocation.flag("restored"))
-        }
+        if isTrial { return check(program, settings, name, isRestored: invocation.flag("restored")) }
         if invocation.flag("restored"), let node = settings.node(name) { try NodeCheck.requireBackup(of: node) }
         let simulator = settings.simulator.startsWithNode ? try startSimulator(settings) : nil
         defer { simulator?.end() }

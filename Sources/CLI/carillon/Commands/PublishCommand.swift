@@ -19,7 +19,8 @@ enum PublishCommand {
             without --user, they are those registered without one. A later start adds devices, and each device gets \
             at most one start per instance. `aps.localized-alerts` maps language tags to a start's alerts. The file \
             of --timeline is a JSON array of up to 16 future events, such as `{"in_s":600,"payload":{…}}`. Each has \
-            `in_s`, in seconds from now, or `at_ms`; a retry needs `at_ms`. An empty array clears the timeline.
+            `in_s`, in seconds from now, or `at_ms`; a retry needs `at_ms`. An empty array clears the timeline. \
+            With --not-before, `in_s` and --expires-in count from that time.
             """,
         arguments: [CommandArgument("FILE", "The payload, or - for standard input.", path: true)],
         options: Naming.options + [
@@ -41,6 +42,7 @@ enum PublishCommand {
             .flag("conflate", "Treat an update with an alert as a plain one: priority 5, and replaceable."),
             .word("priority", ["5", "10"], "The apns-priority."),
             .text("revision", "NUMBER", "Refuse the event if a higher revision was already accepted."),
+            .text("not-before", "TIME", "Schedule the event, like 2027-03-01T18:30:00Z or in seconds since 1970."),
             .duration("expires-in", "Drop the event if it is not delivered within this time."),
             .flag("no-store", "Send apns-expiration 0: APNs does not store the push for an offline phone."),
             .duration("stale-after", "Set stale-date this far ahead, unless the payload has it; 0s for none."),
@@ -66,6 +68,9 @@ enum PublishCommand {
                 "carillon publish --app cricket --activity match/7 --topic team.red --topic team.blue start.json",
                 "Starts an activity on the devices that follow either team."),
             CommandExample(
+                "carillon publish --activity match/8 --topic team.red --not-before 2027-03-01T18:30:00Z start.json",
+                "Schedules a start."),
+            CommandExample(
                 "carillon publish --app cricket --activity parking/7 --timeline expiry.json paid.json",
                 "Publishes a state now, and the entries of expiry.json when they are due."),
         ])
@@ -78,26 +83,28 @@ enum PublishCommand {
         guard let id = EventID(identifier) else {
             throw Fault(.badOptionValue, "expected 1 to 64 printable bytes", at: "--id")
         }
-        var revision: Int64?
-        if let text = invocation.text("revision") {
-            guard let number = Int64(text) else {
-                throw Fault(.badOptionValue, "expected an integer", at: "--revision")
-            }
-            revision = number
+        let revision: Int64? = invocation.text("revision").flatMap(Int64.wholeNumber)
+        guard revision != nil || invocation.text("revision") == nil else {
+            throw Fault(.badOptionValue, "expected an integer", at: "--revision")
         }
-        let expiry = invocation.milliseconds("expires-in").map { Clock.wallMilliseconds() + $0 }
-        let (target, activity) = try Naming.targets(invocation)
+        let notBefore: Int64? = try invocation.seconds("not-before").map { $0 * 1000 }
+        guard notBefore ?? .max >= 1_000_000_000_000 else {
+            throw Fault(.badOptionValue, "expected a point in time, not a delay", at: "--not-before")
+        }
+        let due: Int64 = max(Clock.wallMilliseconds(), notBefore ?? 0)
+        let expiry = invocation.milliseconds("expires-in").map { due + $0 }
+        let (target, activity) = try Naming.targets(program, invocation)
         var event = Publish(
             sequence: 0, target: target, id: id, payload: SavedJSON.utf8(payload),
             event: invocation.text("event").flatMap { name in EventKind.allCases.first { $0.name == name } },
             important: invocation.flag("important"), priority: invocation.text("priority").flatMap(UInt8.init),
-            revision: revision, expiresAtMilliseconds: expiry, activity: activity,
+            revision: revision, notBeforeMilliseconds: notBefore, expiresAtMilliseconds: expiry, activity: activity,
             fallback: invocation.flag("fallback"), begin: invocation.flag("begin"),
             conflate: invocation.flag("conflate"), noStore: invocation.flag("no-store"))
         try address(&event, invocation)
         event.lifecycle = try lifecycle(invocation)
         event.replace = invocation.flag("replace")
-        event.timeline = try timeline(invocation)
+        event.timeline = try timeline(invocation, from: due)
         do throws(Fault) {
             let ack = try program.ask(invocation) { [event] client throws(Refusal) in try await client.publish(event) }
             show(ack, identifier, program)
@@ -111,12 +118,12 @@ enum PublishCommand {
         }
     }
 
-    private static func timeline(_ invocation: Invocation) throws(Fault) -> [TimelineEntry]? {
+    private static func timeline(_ invocation: Invocation, from due: Int64) throws(Fault) -> [TimelineEntry]? {
         guard let path = invocation.text("timeline") else { return nil }
         guard path != "-" || invocation.argument("FILE") != "-" else {
             throw Fault(.badOptionValue, "standard input already holds the payload; name a file", at: "--timeline")
         }
-        return try TimelineFile(path: path, nowMilliseconds: Clock.wallMilliseconds()).entries
+        return try TimelineFile(path: path, nowMilliseconds: due).entries
     }
 
     private static func lifecycle(_ invocation: Invocation) throws(Fault) -> LifecycleOptions {

@@ -16,10 +16,9 @@ enum ReconcileCommand {
             channel may be newer than the backup and have subscribers: keep it, and see channel restore.
             """,
         options: [
-            ChannelCommands.app,
+            Program.appOption,
             .text("delete", "ID", "Permanently delete this unknown channel at APNs.").repeatable(),
-            .flag("yes", "Confirm. Without it, nothing is deleted."),
-        ] + Program.askingOptions,
+        ] + Confirmation.options + Program.askingOptions,
         examples: [
             CommandExample("carillon channel reconcile --app cricket", "Lists the differences."),
             CommandExample(
@@ -28,7 +27,7 @@ enum ReconcileCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let app = invocation.text("app") ?? ""
+        let app: String = try program.app(invocation)
         let unwanted = invocation.all("delete")
         guard unwanted.isEmpty else { return try delete(unwanted, app, program, invocation) }
         let found = try program.ask(invocation) { client throws(Refusal) in try await client.reconcile(app: app) }
@@ -53,17 +52,17 @@ enum ReconcileCommand {
     private static func delete(
         _ unwanted: [String], _ app: String, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
-        guard invocation.flag("yes") else {
-            for id in unwanted { program.console.say("Would delete channel \(Printable.text(id)) permanently.") }
-            program.console.say("Add --yes to confirm.")
-            return .usage
-        }
+        let change: String = "delete channel \(unwanted.joined(separator: ", ")) permanently"
+        if let status = Confirmation.withhold(change, program, invocation) { return status }
+        var results: [JSONValue] = []
+        defer { if program.console.format == .json { program.console.write(JSONValue.array(results).pretty + "\n") } }
         for id in unwanted {
             let response = try program.ask(invocation) { client throws(Refusal) in
                 try await client.channel(ChannelRequest(action: .discard, app: app, channelID: id))
             }
             program.console.say(
                 (response.channels.isEmpty ? "APNs has no channel " : "Deleted ") + Printable.text(id) + ".")
+            results.append(["channel_id": .string(id), "deleted": .bool(!response.channels.isEmpty)])
         }
         return .success
     }

@@ -30,7 +30,7 @@ enum ErrorsCommand {
             list(program, Code.all)
             return .success
         }
-        guard let code = Code.named(name) ?? Code.named(name.uppercasedASCII) else {
+        guard let code = Code.named(name) ?? Code.named(name.uppercased()) else {
             throw Fault(.unknownCode, "unknown error code '\(Printable.text(name))'")
         }
         if program.console.format == .table {
@@ -60,7 +60,7 @@ enum ErrorsCommand {
 enum CompletionCommand {
     static let command = Command(
         "completion", "Print a completion script for a shell.",
-        arguments: [CommandArgument("SHELL", "bash, zsh or fish.")],
+        arguments: [CommandArgument("SHELL", "bash, zsh or fish.", words: ["bash", "zsh", "fish"])],
         examples: [
             CommandExample("carillon completion bash > /etc/bash_completion.d/carillon", "Installs it for all users."),
             CommandExample("carillon completion zsh > ~/.zfunc/_carillon", "For zsh, where ~/.zfunc is in fpath."),
@@ -75,14 +75,8 @@ enum CompletionCommand {
         case "fish": script = Grammar.carillon.fishCompletion()
         default: throw Fault(.badOptionValue, "expected bash, zsh or fish", at: "SHELL")
         }
-        program.console.write(script)
+        let json: JSONValue = ["script": .string(script)]
+        program.console.write(invocation.asksForJSON ? json.pretty + "\n" : script)
         return .success
-    }
-}
-
-extension String {
-    /// Letters a to z as capitals.
-    var uppercasedASCII: String {
-        String(decoding: utf8.map { (0x61...0x7A).contains($0) ? $0 - 32 : $0 }, as: UTF8.self)
     }
 }

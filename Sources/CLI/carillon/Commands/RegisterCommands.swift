@@ -10,7 +10,7 @@ enum RegisterCommands {
         "TOKEN", "The push token, hexadecimal; - reads it from standard input.", optional: true)
     private static let options: [CommandOption] =
         [
-            .text("app", "APP", "Section [app.NAME] of the configuration.").variable("CARILLON_APP").required(),
+            Program.appOption,
             .word("kind", Registration.TokenKind.allCases.map(\.rawValue), "The kind of token.")
                 .fallback("update"),
             .text("activity", "NAME", "For an update token: the activity."),
@@ -67,11 +67,11 @@ enum RegisterCommands {
                 throw Fault(.badOptionValue, "only for update tokens, and not with TOKEN", at: "--file")
             }
             try invocation.refuse(["user", "device", "environment"], because: "cannot be used with --file")
-            let target = try activity(invocation)
+            let target = try activity(program, invocation)
             return try FileUpload(path: path, app: target.name.app) { .tokens(target, $0) }.run(program, invocation)
         }
         guard invocation.argument("TOKEN") != nil else { throw Fault(.argumentMissing, "specify TOKEN or --file") }
-        var asked: Registration = try registration(invocation)
+        var asked: Registration = try registration(program, invocation)
         asked.environment = invocation.text("environment").flatMap(TokenEnvironment.init(word:))
         let registration: Registration = asked
         show(try program.ask(invocation) { client throws(Refusal) in try await client.register(registration) }, program)
@@ -80,7 +80,7 @@ enum RegisterCommands {
 
     static func unregister(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard invocation.argument("TOKEN") != nil else { return try unregisterByOwner(program, invocation) }
-        var asked = try registration(invocation)
+        var asked = try registration(program, invocation)
         asked.reason = invocation.text("reason").flatMap(Registration.Reason.init(rawValue:))
         let registration = asked
         show(
@@ -94,14 +94,14 @@ enum RegisterCommands {
         let device = invocation.origin("device") == .fallback ? nil : invocation.text("device")
         guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify TOKEN, --user or --device") }
         if kind == .update {
-            let target = try activity(invocation)
+            let target = try activity(program, invocation)
             let reason = invocation.text("reason").flatMap(Registration.Reason.init(rawValue:))
             let result = try program.ask(invocation) { client throws(Refusal) in
                 try await client.removeTokens(activity: target, user: user, device: device, reason: reason)
             }
             show(result, program)
         } else {
-            let (app, type) = (invocation.text("app") ?? "", invocation.text("attributes-type") ?? "")
+            let (app, type) = (try program.app(invocation), invocation.text("attributes-type") ?? "")
             let result = try program.ask(invocation) { client throws(Refusal) in
                 try await client.removeTokens(kind, app: app, user: user, device: device, attributesType: type)
             }
@@ -121,14 +121,13 @@ enum RegisterCommands {
         return kind
     }
 
-    private static func registration(_ invocation: Invocation) throws(Fault) -> Registration {
+    private static func registration(_ program: Program, _ invocation: Invocation) throws(Fault) -> Registration {
         let kind = try kind(invocation)
         var text = invocation.argument("TOKEN") ?? ""
         if text == "-" { text = try digits(ofInput: try CommandFiles.read("-", bytesMax: 4096).get()) }
         guard let token = PushToken(text) else {
             throw Fault(.badOptionValue, "expected an even number of hexadecimal digits, at most 512", at: "TOKEN")
         }
-        let app = invocation.text("app") ?? ""
         let user = invocation.text("user") ?? ""
         let device = invocation.text("device") ?? ""
         guard kind == .update || !device.isEmpty else {
@@ -140,23 +139,19 @@ enum RegisterCommands {
             guard let type = invocation.text("attributes-type"), !type.isEmpty else {
                 throw Fault(.argumentMissing, "required for a push-to-start token", at: "--attributes-type")
             }
+            let app: String = try program.app(invocation)
             return Registration(app: app, startToken: token, attributesType: type, user: user, device: device)
-        case .ordinary: return Registration(app: app, ordinaryToken: token, user: user, device: device)
+        case .ordinary:
+            return Registration(app: try program.app(invocation), ordinaryToken: token, user: user, device: device)
         }
-        return Registration(target: try activity(invocation), token: token, user: user, device: device)
+        return Registration(target: try activity(program, invocation), token: token, user: user, device: device)
     }
 
-    private static func activity(_ invocation: Invocation) throws(Fault) -> Target {
-        let app = invocation.text("app") ?? ""
+    private static func activity(_ program: Program, _ invocation: Invocation) throws(Fault) -> Target {
         guard let activity = invocation.text("activity") else {
             throw Fault(.argumentMissing, "required for an update token", at: "--activity")
         }
-        let instance = invocation.integer("instance").map { UInt32(clamping: $0) }
-        guard
-            let target = Target(
-                app: app, kind: .activity, name: activity, instance: instance)
-        else { throw Fault(.badOptionValue, "app names have 1 to 128 bytes, activity names 1 to 200") }
-        return target
+        return try program.target(.activity, named: activity, instance: invocation.integer("instance"), invocation)
     }
 
     /// The one token of standard input. Apple prints tokens in groups of eight digits; longer words, or several lines,

@@ -30,9 +30,7 @@ enum ScheduleCommands {
         ])
 
     static func move(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        guard let seconds = TimeText.seconds(invocation.text("to") ?? "") else {
-            throw Fault(.badOptionValue, "expected a time like 2027-03-01T18:30:00Z, or seconds since 1970", at: "--to")
-        }
+        let seconds: Int64 = try invocation.seconds("to") ?? 0
         let (id, target): (EventID?, Target) = (try id(invocation), try program.activity(invocation))
         let count: Int = try program.ask(invocation) { client throws(Refusal) in
             try await client.moveSchedule(activity: target, notBeforeMilliseconds: seconds * 1000, id: id)

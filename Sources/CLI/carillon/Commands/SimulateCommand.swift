@@ -50,7 +50,7 @@ enum SimulateCommand {
         options.mutant = try choice("mutant", invocation.text("mutant"))
         if invocation.flag("trace") {
             let console = program.console
-            options.trace = { console.write($0 + "\n") }
+            options.trace = { if invocation.asksForJSON { console.say($0) } else { console.write($0 + "\n") } }
         }
         var batch = SimulationBatch(
             seeds: seeds, options: options, threads: options.trace == nil ? threads : 1)

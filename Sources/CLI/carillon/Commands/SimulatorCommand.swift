@@ -23,7 +23,7 @@ enum SimulatorCommand {
         arguments: [
             CommandArgument(
                 "ACTION", "state, add, tokens, control, token or certificate. Omit it to run the simulator.",
-                optional: true),
+                optional: true, words: ["state", "add", "tokens", "control", "token", "certificate"]),
             CommandArgument("JSON", "With control: the command.", optional: true),
         ],
         options: [

@@ -124,7 +124,7 @@ enum StatusCommand {
         let cluster = document["cluster"]?["name"]?.string ?? text("cluster")
         let since = Clock.wallMilliseconds() - (document["configuration"]?["since_ms"]?.integer ?? 0)
         let isRefused = document["configuration"]?["refused_at_ms"] != nil
-        let refusal = isRefused ? "; a newer file was rejected (run carillon reload --check)" : ""
+        let refusal = isRefused ? "; a newer file was rejected (run carillon reload --dry-run)" : ""
         return """
             \(text("node")) of \(cluster): \(text("phase")), up \(time("uptime_ms")), version \(text("version"))
             \(text("note"))
@@ -201,7 +201,7 @@ private final class StatusWatch {
     /// On a terminal the picture is drawn anew, elsewhere only changes are printed.
     private func show(_ text: ClusterText) {
         if console.format == .json {
-            console.write(text.json.compact + "\n")
+            console.write(text.json.line + "\n")
         } else if screen.isLive && watches {
             let picture = text.text(wide: console.format == .wide, painter: console.painter)
             screen.draw(picture.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
@@ -218,9 +218,7 @@ private final class StatusWatch {
 enum StatusText {
     static func table(_ document: JSONValue) -> Table {
         var table = Table([.text("STAGE"), .text("METRIC"), .number("VALUE")])
-        for (group, metrics) in document["stages"]?.members ?? [] {
-            append(&table, group, metrics)
-        }
+        for stage in document["stages"]?.object ?? [] { append(&table, stage.name, stage.value) }
         append(&table, "store", document["store"])
         for app in document["apps"]?.array ?? [] {
             append(&table, "apns \(app["app"]?.string ?? "")", app)
@@ -233,9 +231,9 @@ enum StatusText {
     }
 
     private static func append(_ table: inout Table, _ group: String, _ metrics: JSONValue?) {
-        for (name, value) in metrics?.members ?? [] {
-            guard let number = value.integer else { continue }
-            table.append([.init(group), .init(name.replacingUnderscores), .init("\(number)")])
+        for metric in metrics?.object ?? [] {
+            guard let number = metric.value.integer else { continue }
+            table.append([.init(group), .init(metric.name.replacing("_", with: " ")), .init("\(number)")])
         }
     }
 }
@@ -245,23 +243,4 @@ extension Printable {
     fileprivate static func lines(_ text: String) -> String {
         text.split(separator: "\n").map { Self.text(String($0)) }.joined(separator: "\n")
     }
-}
-
-extension JSONValue {
-    /// Names and values of an object, in order.
-    fileprivate var members: [(String, JSONValue)] {
-        guard case .object(let members) = self else { return [] }
-        return members.map { ($0.name, $0.value) }
-    }
-
-    /// On one line.
-    fileprivate var compact: String {
-        var json = JSONWriter()
-        json.value(self)
-        return String(decoding: json.bytes, as: UTF8.self)
-    }
-}
-
-extension String {
-    fileprivate var replacingUnderscores: String { String(map { $0 == "_" ? " " : $0 }) }
 }

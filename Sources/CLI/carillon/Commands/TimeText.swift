@@ -1,11 +1,14 @@
 internal import CarillonTelemetry
+internal import CarillonTerminal
+internal import Codes
 
 /// Points in time on the command line.
 enum TimeText {
-    /// Seconds since 1970 as such, or an RFC 3339 time, whose fraction is dropped. Nil for anything else, also for
+    /// Seconds since 1970 as such, or an RFC 3339 time; a fraction is dropped. Nil for anything else, also for
     /// milliseconds and for a time without a zone.
     static func seconds(_ text: String) -> Int64? {
         if let number = Int64(text) { return (0..<100_000_000_000).contains(number) ? number : nil }
+        if let number = Double(text) { return (1e9..<1e11).contains(number) ? Int64(number) : nil }
         let marks: [(Int, Character)] = [(4, "-"), (7, "-"), (10, "T"), (13, ":"), (16, ":")]
         let letters = Array(text)
         guard letters.count >= 20, marks.allSatisfy({ letters[$0.0] == $0.1 }) else { return nil }
@@ -35,5 +38,16 @@ enum TimeText {
     /// Milliseconds since 1970 as `2026-09-21T14:13:20.123Z`.
     static func utc(milliseconds: Int64) -> String {
         Timestamp.text(max(0, milliseconds))
+    }
+}
+
+extension Invocation {
+    /// The point in time that an option gives, in seconds since 1970.
+    func seconds(_ option: String) throws(Fault) -> Int64? {
+        guard let text = text(option) else { return nil }
+        guard let seconds = TimeText.seconds(text) else {
+            throw Fault(.badOptionValue, "expected Unix seconds or a time like 2026-09-21T14:13:20Z", at: "--\(option)")
+        }
+        return seconds
     }
 }

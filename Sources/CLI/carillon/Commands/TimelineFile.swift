@@ -57,8 +57,8 @@ struct TimelineFile {
         else { return entry }
         let place: String = TimelineEntry.path(index, "in_s")
         guard fields["at_ms"] == nil else { throw Fault(.badField, "cannot be combined with at_ms", at: place) }
-        guard let seconds = UInt32(String(decoding: delay, as: UTF8.self)) else {
-            throw Fault(.badField, "must be a whole number of seconds from now", at: place)
+        guard let seconds = UInt32.wholeNumber(String(decoding: delay, as: UTF8.self)) else {
+            throw Fault(.badField, "must be a whole number of seconds, without quotes or a fraction", at: place)
         }
         fields["in_s"] = nil
         fields["at_ms"] = Array(String(now + Int64(seconds) * 1000).utf8)

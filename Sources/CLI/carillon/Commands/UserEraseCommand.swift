@@ -14,16 +14,22 @@ enum UserEraseCommand {
             minutes, or 35 while a node is down. Docs/Security.md lists what is not covered.
             """,
         arguments: [CommandArgument("USER", "Your ID for the user.")],
-        options: [Program.appOption] + Program.askingOptions,
+        options: [Program.appOption] + Confirmation.optional + Program.askingOptions,
         examples: [
             CommandExample("carillon user erase u1", "Erases a user of the cluster's only app."),
+            CommandExample("carillon user erase u1 --dry-run", "Lists the devices that would be erased."),
             CommandExample("carillon user erase u1 --app cricket -o json", "Prints the counts as JSON."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let user: String = invocation.argument("USER") ?? ""
+        if invocation.flag("dry-run") {
+            program.console.say("Besides these devices, the user's update tokens, starts and activities would go.")
+            return try DeviceCommands.preview(user: user, device: nil, program, invocation)
+        }
         let app: String = try program.app(invocation)
         let removed = try program.ask(invocation) { client throws(Refusal) in
-            try await client.erase(user: invocation.argument("USER") ?? "", app: app)
+            try await client.erase(user: user, app: app)
         }
         DeviceCommands.show(removed, program.console)
         program.console.say("The erasure is recorded. Update tokens, starts and activities follow in the background.")

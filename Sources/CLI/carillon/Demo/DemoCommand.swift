@@ -48,7 +48,9 @@ enum DemoCommand {
             sabotage: invocation.text("sabotage"), kills: !invocation.flag("no-kill"))
         // Blocked before there is any other thread.
         let signals = Signals(SIGINT, SIGTERM)
-        let screen = Screen(plain: invocation.flag("plain"), environment: program.environment)
+        let screen = Screen(
+            descriptor: invocation.asksForJSON ? 2 : 1, plain: invocation.flag("plain"),
+            environment: program.environment)
         let cluster =
             invocation.flag("existing")
             ? try DemoCluster(program, orders: invocation.text("orders"))
@@ -56,7 +58,9 @@ enum DemoCommand {
         InterruptedDemo.watch(signals, removing: invocation.flag("keep") ? nil : cluster.directory)
         let demo = Demo(plan, cluster, screen: screen)
         defer { demo.close(keep: invocation.flag("keep")) }
-        return try demo.run() ? .success : .failed
+        let hasPassed: Bool = try demo.run()
+        if invocation.asksForJSON { program.console.write("{\"passed\":\(hasPassed)}\n") }
+        return hasPassed ? .success : .failed
     }
 
     /// The running program, which the demo starts again as node and simulator.

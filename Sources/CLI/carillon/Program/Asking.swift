@@ -100,7 +100,10 @@ extension Program {
         let code = nack.known ?? refusal.fault.code
         var detail = nack.text
         // The node's text already ends with the advice, which the fault would print again.
-        if detail.hasSuffix(code.action) { detail = String(detail.dropLast(code.action.count)).trimmed }
+        if detail.hasSuffix(code.action) {
+            detail.removeLast(code.action.count)
+            while detail.last == " " || detail.last == "." { detail.removeLast() }
+        }
         if let retry = nack.retryMilliseconds {
             if detail.isEmpty { detail = code.meaning }
             if detail.hasSuffix(".") { detail.removeLast() }
@@ -221,14 +224,5 @@ extension Result where Failure: Error {
     /// Catches what an async body throws.
     fileprivate init(catching body: () async throws(Failure) -> Success) async {
         do throws(Failure) { self = .success(try await body()) } catch { self = .failure(error) }
-    }
-}
-
-extension String {
-    /// Without spaces and a full stop at the end.
-    fileprivate var trimmed: String {
-        var text = self
-        while let last = text.last, last == " " || last == "." { text.removeLast() }
-        return text
     }
 }

@@ -13,7 +13,10 @@ struct Carillon {
 
     static func run(_ arguments: [String], _ environment: [String: String]) -> ExitStatus {
         crl_survive_failed_writes()
-        if let fault = misplacedSecret(arguments, environment) { return Console(environment: environment).fail(fault) }
+        let (environment, warnings): ([String: String], [Fault]) = ProcessEnvironment.unquoted(environment)
+        let console: Console = Console(format: format(arguments, environment), environment: environment)
+        if let fault = misplacedSecret(arguments, environment) { return console.fail(fault) }
+        for warning in warnings { console.warn(warning) }
         switch Grammar.carillon.parse(arguments, environment: environment) {
         case .success(.help(let text)):
             let program = Program(environment: environment, invocation: nil)
@@ -25,19 +28,28 @@ struct Carillon {
         case .success(.run(let invocation)):
             return perform(invocation, Program(environment: environment, invocation: invocation))
         case .failure(let fault):
-            let console = Console(environment: environment)
             let status = console.fail(fault)
-            console.say("Try 'carillon --help'.")
+            if console.format != .json { console.say("Try 'carillon --help'.") }
             return status
         }
     }
 
-    /// No argument or option takes a secret, and commands print what they are given.
+    /// The output format of a command line that may not parse.
+    private static func format(_ arguments: [String], _ environment: [String: String]) -> OutputFormat {
+        let words: [String] = arguments.flatMap { $0.split(separator: "=", maxSplits: 1).map(String.init) }
+        let given: String? = zip(words, words.dropFirst()).first { $0.0 == "-o" || $0.0 == "--output" }?.1
+        return OutputFormat(rawValue: given ?? environment["CARILLON_OUTPUT"] ?? "") ?? .table
+    }
+
+    /// Commands print what they are given, so nothing takes a secret but the headers for an access proxy.
     static func misplacedSecret(_ arguments: [String], _ environment: [String: String]) -> Fault? {
         let variables: [(place: String, value: String)] = Grammar.carillon.variables.sorted().map {
-            ("environment variable \($0)", environment[$0] ?? "")
+            ("environment variable \($0)", $0 == RequestHeaderList.variable ? "" : environment[$0] ?? "")
         }
-        let given: [(place: String, value: String)] = arguments.enumerated().map { ("argument \($0 + 1)", $1) }
+        let given: [(place: String, value: String)] = arguments.enumerated().map { index, word in
+            let isHeader: Bool = word.hasPrefix("--header=") || index > 0 && arguments[index - 1] == "--header"
+            return ("argument \(index + 1)", isHeader && !arguments.contains("lint") ? "" : word)
+        }
         return (given + variables).compactMap { SecretKind(in: $0.value)?.misplaced(at: $0.place) }.first
     }
 

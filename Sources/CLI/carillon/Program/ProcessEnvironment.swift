@@ -1,4 +1,7 @@
 internal import CLinux
+internal import CarillonTerminal
+internal import Codes
+internal import Loops
 
 /// The variables of this process.
 enum ProcessEnvironment {
@@ -11,5 +14,22 @@ enum ProcessEnvironment {
             entry += 1
         }
         return variables
+    }
+
+    /// Removes the quotes around the variables of options, except around secrets and paths that hold data.
+    static func unquoted(_ environment: [String: String]) -> ([String: String], warnings: [Fault]) {
+        var (variables, warnings): ([String: String], [Fault]) = (environment, [])
+        var seen: Set<String> = [RequestHeaderList.variable]
+        for option in Grammar.carillon.globals + Grammar.carillon.commands.flatMap(\.options) {
+            guard let name = option.variable, seen.insert(name).inserted, let text = environment[name] else { continue }
+            let meant: String = Quotes.removed(from: text)
+            if option.kind == .path, meant != text, KeyDirectory.holdsData(text) {
+                let detail: String = "the quotes are kept, because \(text) exists; move it, and remove the quotes"
+                warnings.append(Fault(.badOptionValue, detail, at: "environment variable \(name)"))
+            } else {
+                variables[name] = meant
+            }
+        }
+        return (variables, warnings)
     }
 }

@@ -5,9 +5,9 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// Finds the app of a command for which `--app` is optional.
+/// Finds the app of a command.
 extension Program {
-    static let appOption: CommandOption = .text("app", "APP", "Required if the cluster has several apps.")
+    static let appOption: CommandOption = .text("app", "APP", "The app. Optional if you may use only one.")
         .variable("CARILLON_APP")
 
     /// The same name or user may exist in different apps, so there is no default among several.
@@ -20,27 +20,42 @@ extension Program {
         return apps[0]
     }
 
-    /// The activity in the argument NAME.
-    func activity(_ invocation: Invocation, instance: Int? = nil) throws(Fault) -> Target {
-        let (name, number) = (invocation.argument("NAME") ?? "", instance.map { UInt32(clamping: $0) })
-        guard let target = Target(app: try app(invocation), kind: .activity, name: name, instance: number) else {
-            throw Fault(.badOptionValue, "the app name must be 1 to 128 bytes, and the activity name 1 to 200 bytes")
+    /// A channel or activity of the command's app. `name` defaults to the argument NAME.
+    func target(
+        _ kind: Key.Kind, named name: String? = nil, instance: Int? = nil, _ invocation: Invocation
+    ) throws(Fault) -> Target {
+        let (name, number) = (name ?? invocation.argument("NAME") ?? "", instance.map { UInt32(clamping: $0) })
+        guard let target = Target(app: try app(invocation), kind: kind, name: name, instance: number) else {
+            throw Fault(
+                .badOptionValue, "the app name must be 1 to 128 bytes, and the \(kind.name) name 1 to 200 bytes")
         }
         return target
     }
 
+    /// The activity in the argument NAME.
+    func activity(_ invocation: Invocation) throws(Fault) -> Target { try target(.activity, invocation) }
+
+    /// The apps that the caller may use. For a reader, or from a node older than 0.6, those of the cluster.
     func appNames(_ invocation: Invocation) throws(Fault) -> [String] {
-        let status: [UInt8]
         do throws(Fault) {
-            status = try ask(invocation) { client throws(Refusal) in try await client.nodeStatus() }
+            return try ask(invocation) { client throws(Refusal) in
+                do throws(Refusal) {
+                    let own: [String] = Self.apps(in: try await client.apps())
+                    if !own.isEmpty { return own }
+                } catch { guard error.nack?.known == .badField else { throw error } }
+                return Self.apps(in: try await client.nodeStatus())
+            }
         } catch {
             guard error.code == .notAllowed else { throw error }
             guard try RemoteCluster(self, invocation) == nil else {
-                throw Fault(.argumentMissing, "specify --app; a producer's token cannot list the cluster's apps")
+                throw Fault(.argumentMissing, "specify --app; the node names no app for this token")
             }
             return try settingsToAsk().apps.map(\.name)
         }
-        let entries: [JSONValue] = (try? JSONValue(parsing: status.span))?["apps"]?.array ?? []
+    }
+
+    private static func apps(in document: [UInt8]) -> [String] {
+        let entries: [JSONValue] = (try? JSONValue(parsing: document.span))?["apps"]?.array ?? []
         return Set(entries.compactMap { $0["app"]?.string }).sorted()
     }
 }

@@ -1,5 +1,6 @@
 import CarillonClient
 import CarillonHTTPClient
+import CarillonOverview
 import CarillonTerminal
 import Codes
 import LiveActivity
@@ -10,23 +11,28 @@ import Wire
 struct RemoteCluster: Sendable {
     static let tokenVariable: String = "CARILLON_TOKEN"
     static let options: [CommandOption] = [
-        .text("url", "URL", "HTTP API of any node or of a load balancer. Replaces cluster.toml and keys.")
-            .variable("CARILLON_URL"),
+        .text("url", "URL", "HTTP API of one or more nodes, separated by commas. Replaces cluster.toml and keys.")
+            .variable("CARILLON_URL").repeatable(),
         .path("token-file", "FILE", "With --url: a file with the HTTP token. Or set CARILLON_TOKEN to the token.")
             .variable("CARILLON_TOKEN_FILE"),
         .path("ca-file", "FILE", "With --url: PEM certificates to trust for HTTPS.").variable("CARILLON_CA_FILE"),
+        RequestHeaderList.option,
     ]
 
     private static let retryMilliseconds: Int64 = 200
+    /// The URL that has responded last, so that a command waits for a silent node only once.
+    private static let preferred: Lock<String> = Lock("")
 
-    let url: String
-    private let endpoint: HTTPEndpoint
-    private let hasToken: Bool
+    private let nodes: [(url: String, endpoint: HTTPEndpoint)]
+    /// The evident reason if the token is refused.
+    private let tokenFault: Fault?
+
+    var url: String { nodes.map(\.url).joined(separator: ", ") }
 
     /// Returns nil if the command connects over ZeroMQ. Options on the command line take precedence over CARILLON_URL.
     init?(_ program: Program, _ invocation: Invocation) throws(Fault) {
-        guard var url = invocation.text("url"), !url.isEmpty || invocation.origin("url") == .commandLine else {
-            try invocation.refuse(["token-file", "ca-file"], because: "this option needs --url")
+        guard let url = invocation.text("url"), !url.isEmpty || invocation.origin("url") == .commandLine else {
+            try invocation.refuse(["token-file", "ca-file", "header"], because: "this option needs --url")
             return nil
         }
         if invocation.origin("url") == .commandLine {
@@ -34,23 +40,43 @@ struct RemoteCluster: Sendable {
         } else if ["endpoint", "as", "config"].contains(where: { invocation.origin($0) == .commandLine }) {
             return nil
         }
-        while url.hasSuffix("/") { url.removeLast() }
-        let parts = url.lowercased().split(separator: "/")
-        guard parts.count > 1, ["http:", "https:"].contains(parts[0]), !url.contains(where: { "@?#".contains($0) })
-        else {
-            throw Fault(
-                .badOptionValue, "expected http://HOST:PORT or https://HOST, without credentials or a query",
-                at: "--url")
+        let token: String = try Self.token(program, invocation)
+        if token.isEmpty {
+            tokenFault = Fault(.tokenMissing, "set \(Self.tokenVariable) or pass --token-file")
+        } else {
+            tokenFault = Quotes.inside(token).map { _ in Fault(.tokenUnknown, "the token is in quotes; remove them") }
         }
-        let token = try Self.token(program, invocation)
-        let isLoopback = ["localhost:", "127.0.0.1:", "[::1]:"].contains { (parts[1] + ":").hasPrefix($0) }
-        self.url = url
-        hasToken = !token.isEmpty
-        endpoint = HTTPEndpoint(
-            url: url + FrameEnvelope.path,
-            headers: ["Content-Type: \(FrameEnvelope.contentType)"]
-                + (token.isEmpty ? [] : ["Authorization: Bearer \(token)"]),
-            caFile: invocation.text("ca-file"), usesProxy: !isLoopback)
+        var headers: [String] = ["Content-Type: \(FrameEnvelope.contentType)"]
+        if !token.isEmpty { headers.append("Authorization: Bearer \(token)") }
+        headers += try RequestHeaderList.read(invocation, besides: headers)
+        nodes = try Self.urls(invocation.all("url")).map { url in
+            let host: String = url.lowercased().split(separator: "/")[1] + ":"
+            let isLoopback: Bool = ["localhost:", "127.0.0.1:", "[::1]:"].contains { host.hasPrefix($0) }
+            let (address, caFile): (String, String?) = (url + FrameEnvelope.path, invocation.text("ca-file"))
+            return (url, HTTPEndpoint(url: address, headers: headers, caFile: caFile, usesProxy: !isLoopback))
+        }
+    }
+
+    /// Splits lists of URLs. A comma in a path belongs to that path, unless a URL follows it.
+    static func urls(_ lists: [String]) throws(Fault) -> [String] {
+        let fault: Fault = Fault(
+            .badOptionValue, "expected http://HOST:PORT or https://HOST, without credentials or a query", at: "--url")
+        var urls: [String] = []
+        for list in lists {
+            for (index, item) in list.split(whereSeparator: { $0 == "," || $0.isWhitespace }).enumerated() {
+                let followsPath: Bool = index > 0 && (urls.last ?? "").split(separator: "/").count > 2
+                let isPath: Bool = followsPath && !item.contains(":")
+                urls.append(isPath ? urls.removeLast() + "," + item : String(item))
+            }
+        }
+        for index in urls.indices {
+            while urls[index].hasSuffix("/") { urls[index].removeLast() }
+            let parts: [Substring] = urls[index].lowercased().split(separator: "/")
+            guard parts.count > 1, ["http:", "https:"].contains(parts[0]), !urls[index].contains(where: "@?#".contains)
+            else { throw fault }
+        }
+        guard !urls.isEmpty else { throw fault }
+        return urls
     }
 
     /// The token; empty if there is none, which only an insecure cluster accepts.
@@ -72,26 +98,45 @@ struct RemoteCluster: Sendable {
         CarillonProducer(transport: { message throws(Refusal) in try await send(message, within: timeoutMilliseconds) })
     }
 
-    /// Retries after connection failures and temporary refusals until the timeout, like the ZeroMQ client.
+    /// Throws if the cluster has no node of this name. A relayed request would only get no response.
+    static func requireMember(_ name: String, _ client: CarillonProducer) throws(Fault) {
+        let status: [UInt8] = try Waiting.value { () throws(Refusal) in try await client.nodeStatus() }
+        guard let roster = Roster(try NodeResponse.read(status).get()) else { return }
+        guard !roster.names.contains(name), !roster.retired.contains(name) else { return }
+        throw Fault(.unknownMember, "\(Printable.text(name)) is not a member of the cluster", at: "--node")
+    }
+
+    /// Retries after connection failures and temporary refusals until the timeout, like the ZeroMQ client. Each URL
+    /// gets the whole timeout once, because a slow request cannot be told from a silent node.
     private func send(_ message: ProducerMessage, within timeout: Int64) async throws(Refusal) -> GatewayMessage {
         let body = FrameEnvelope.encode(message.frames())
-        let deadline = Clock.bootMilliseconds() + timeout
+        var deadline: Int64 = Clock.bootMilliseconds() + timeout
         var earlier: Refusal?
+        let preferred: String = Self.preferred.withLock { $0 }
+        let first: Int = nodes.firstIndex { $0.url == preferred } ?? 0
+        var attempts: Int = 0
         while true {
+            let node: (url: String, endpoint: HTTPEndpoint) = nodes[(first + attempts) % nodes.count]
+            attempts += 1
             let refusal: Refusal
             do throws(Fault) {
-                let response = try await endpoint.post(body, timeoutMilliseconds: deadline - Clock.bootMilliseconds())
-                let reply = try decode(response)
+                let left: Int64 = deadline - Clock.bootMilliseconds()
+                let reply = try decode(try await node.endpoint.post(body, timeoutMilliseconds: left))
+                Self.preferred.withLock { $0 = node.url }
                 guard case .nack(let nack) = reply else { return reply }
                 refusal = Self.explain(nack, of: message)
             } catch {
+                if attempts < nodes.count {
+                    deadline = Clock.bootMilliseconds() + timeout
+                    continue
+                }
                 guard error.code != .noAnswer || Clock.bootMilliseconds() < deadline - Self.retryMilliseconds else {
                     // The last attempt had only the time that was left, so an earlier refusal says more. An event is
                     // different, because that attempt may have been accepted.
                     if case .publish = message { earlier = nil }
                     throw earlier ?? Refusal(Fault(.noAnswer, "no response within \(timeout) ms", at: url))
                 }
-                refusal = Refusal(Fault(error.code, error.detail, at: url))
+                refusal = Refusal(Fault(error.code, error.detail, at: node.url))
             }
             earlier = refusal
             let isLost = refusal.nack == nil && refusal.fault.code.retryable
@@ -118,17 +163,18 @@ struct RemoteCluster: Sendable {
         {
             return message
         }
-        if response.status == 401, !hasToken {
-            throw Fault(.tokenMissing, "set \(Self.tokenVariable) or pass --token-file")
-        }
         let body = response.body
         guard let problem = try? JSONValue(parsing: body.span), let code = problem["code"]?.string.flatMap(Code.named),
             code != .unknownPath, code != .unknownMethod
         else {
             let isTemporary = [429, 502, 503, 504].contains(response.status)
+            let isDenied: Bool = [302, 401, 403].contains(response.status)
+            let advice: String = isDenied ? "; if an access proxy needs credentials, pass them with --header" : ""
             throw Fault(
-                isTemporary ? .noAnswer : .urlUnusable, "unexpected response with HTTP status \(response.status)")
+                isTemporary ? .noAnswer : .urlUnusable,
+                "unexpected response with HTTP status \(response.status)" + advice)
         }
+        if response.status == 401, let tokenFault { throw tokenFault }
         var nack = Nack(
             code, sequence: nil, field: problem["field"]?.string ?? "", retryMilliseconds: problem["retry_ms"]?.integer)
         nack.text = problem["detail"]?.string ?? nack.text

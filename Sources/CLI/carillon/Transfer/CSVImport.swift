@@ -12,7 +12,8 @@ internal import Wire
 final class CSVImport {
     static let options: [CommandOption] = [
         .word("format", ["ndjson", "csv"], "The file's format. Detected by default; a pipe is CSV if --app is given."),
-        .text("app", "APP", "For CSV: the app of the devices.").variable("CARILLON_APP"),
+        .text("app", "APP", "For CSV: the app of the devices. Optional if you may use only one.")
+            .variable("CARILLON_APP"),
         .text("column", "FIELD=HEADER", "For CSV: the header or number of the column that has a field.").repeatable(),
         .word("kind", ["start", "ordinary"], "For CSV: whether a plain token column is for push-to-start or alerts."),
     ]
@@ -59,9 +60,7 @@ final class CSVImport {
             result = try trial.check()
             skippedAndroid = trial.reader.skippedAndroid
         } else {
-            guard let app = invocation.text("app") else {
-                throw Fault(.argumentMissing, "name the app that the devices in the CSV file belong to", at: "--app")
-            }
+            let app: String = try program.app(invocation)
             (result, skippedAndroid) = try program.ask(invocation) { client throws(Refusal) in
                 let upload: CSVImport
                 do throws(Fault) { upload = try CSVImport(invocation, console, isConfiguredForAndroid: android) } catch

@@ -1,4 +1,5 @@
 import Codes
+import LiveActivity
 import Wire
 
 /// Checks what a session may ask for. Requests that other nodes forward are checked in Gateway+Forwarding.swift.
@@ -7,6 +8,15 @@ extension Gateway {
     func mayUse(_ name: ArraySlice<UInt8>, of app: UInt16, _ session: Session) -> Bool {
         settings.access.allows(
             user: session.user, role: session.role, app: settings.apps[Int(app)], name: name)
+    }
+
+    /// The apps that a session may use, in the form of the status document.
+    func apps(of session: Session) -> [UInt8] {
+        let names: [String] = settings.apps.filter {
+            settings.access.covers(user: session.user, role: session.role, app: $0)
+        }
+        let document: JSONValue = ["apps": .array(names.map { ["app": .string($0)] })]
+        return Array(document.line.utf8)
     }
 
     /// Refuses a request for an unknown app, or for a key or device that the caller may not use; nil if it is allowed.

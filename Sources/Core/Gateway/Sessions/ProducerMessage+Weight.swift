@@ -5,7 +5,7 @@ extension ProducerMessage {
     /// are not weighted, since admins need them when something is wrong.
     var weight: Int {
         switch self {
-        case .nodeStatus(let query): query.weight
+        case .nodeStatus(let query): query.wantsApps ? 1 : query.weight
         // A channel request is expensive, because the coordinator looks through all channels of the app.
         case .channel: 500
         case .placement: 2_500

@@ -38,7 +38,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     }
 
     private enum What: String, CaseIterable {
-        case status, shards, trace, keys, waiting, names, name, phone
+        case status, shards, trace, keys, waiting, names, name, phone, apps
     }
 
     /// The request's sequence number, which the response echoes.
@@ -50,6 +50,8 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     /// Whether to include payloads. Nodes ignore this for callers that may not see them.
     public var wantsPayloads = false
     package var list: List?
+    /// Asks for the apps that the caller may use instead of `subject`. Every role may do so.
+    package var wantsApps: Bool = false
 
     /// Makes the message.
     public init(sequence: Int64, _ subject: Subject = .status, of node: String? = nil) {
@@ -68,6 +70,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         }
         switch try header.requireWord("what", What.self) {
         case .status: subject = .status
+        case .apps: (subject, wantsApps) = (.status, true)
         case .shards:
             let isOfKey = try header.name("app", limit: Key.appBytesMax) != nil
             subject = .shards(of: isOfKey ? try Target(&header) : nil)
@@ -96,7 +99,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         if let node { header.string("node", node) }
         if wantsPayloads { header.flag("payloads", true) }
         switch subject {
-        case .status: break
+        case .status: if wantsApps { header.string("what", What.apps.rawValue) }
         case .shards(let target):
             header.string("what", What.shards.rawValue)
             target?.write(&header)

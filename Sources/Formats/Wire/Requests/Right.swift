@@ -19,7 +19,7 @@ extension ProducerMessage {
         switch self {
         case .hello, .batch, .ping, .bye: .speak
         case .placement(let request): request.action == .status ? .look : .administer
-        case .nodeStatus: .look
+        case .nodeStatus(let query): query.wantsApps ? .speak : .look
         case .recover, .remove, .reload: .administer
         case .channel(let request):
             [.reconcile, .discard, .restore].contains(request.action) || request.isAdoption ? .administer : .publish
