@@ -297,7 +297,10 @@ extension GatewayMessage {
     fileprivate var word: String {
         switch self {
         case .ready(let ready): "ready, credit \(ready.credit)"
-        case .ack(let ack): ([ack.repeated ? "ack again" : "ack"] + ack.warnings.map(\.rule)).joined(separator: " ")
+        case .ack(let ack):
+            // Most tests start users without registering a device. `StartAudienceTests` counts that warning.
+            ([ack.repeated ? "ack again" : "ack"] + ack.warnings.map(\.rule).filter { $0 != "no-devices" })
+                .joined(separator: " ")
         case .nack(let nack): nack.slug
         case .credit(let credit): "credit \(credit)"
         case .bye: "bye"
