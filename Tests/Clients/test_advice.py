@@ -187,7 +187,9 @@ class Advice(Case):
         start = START | {"users": [name]}
         ack = client.start(f"{name}/1", state, **start, channel_id="dW5rbm93biBjaGFubmVsIQ==")
         self.warned("input-push-channel-unknown", "Use a channel ID", ack)
-        self.assertEqual(client.start(f"{name}/2", state, **start, channel_id=client.create_channel(name)).warnings, ())
+        ack = client.start(f"{name}/2", state, **start, channel_id=client.create_channel(name))
+        self.warned("no-devices", "Check the spelling", ack)
+        self.assertEqual(len(ack.warnings), 1)
         [token] = nodes.control("android-add")["tokens"]
         client.register_devices([{"user": name, "device": "d", "fcm_token": token}])
         client.start(f"{name}/3", state, **start)

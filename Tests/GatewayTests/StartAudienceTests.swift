@@ -48,6 +48,7 @@ import Wire
         let allowed: Publish = try event(Self.fields, Audience(topics: ["team.red"], users: ["fan-1", "fan-2"]))
         #expect(node.take(.publish(allowed)) == ["1/2 ack"])
         #expect(node.gateway.allowsStart(allowed, "scores"))
+        #expect(node.gateway.counters.warnings == ["no-devices": 1])
     }
 
     @Test func onlyAStartOfAnActivityHasAnAudience() throws {

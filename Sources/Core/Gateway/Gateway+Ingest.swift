@@ -268,9 +268,12 @@ extension Gateway {
         case .accepted(let inspection):
             if let nack = refusal(beforeUpgrade: publish, inspection, core, now: now) { return nack }
             trace(publish, .taken(from: session.user))
-            let warnings = review.warnings(
+            var warnings = review.warnings(
                 reachesAndroid: settings.androidApps.contains(app), linkAttribute: settings.linkAttributes[app]
             ) { core.servesChannel(id: $0, app: app) }
+            if review.isStart, let warning = warning(ofStart: publish, app, core) {
+                warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
+            }
             let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings)
             let event = review.routed
             if !waitsForNewChannel(event, inspection, call, session, app: app, core, now: now) {

@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCluster
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonOwner
 import CarillonPrimitives
 import Codes
 import LiveActivity
@@ -28,6 +29,20 @@ extension Gateway {
             return Nack(.notAllowed, sequence: publish.sequence, detail: detail, field: "topics")
         }
         return nil
+    }
+
+    /// The warning for a start that names users or devices which this node's copy of the registry lacks; else nil.
+    func warning(ofStart publish: Publish, _ app: UInt16, _ core: NodeCore) -> WireFinding? {
+        let unknown: [StartTargets.Recipient] = publish.recipients.filter {
+            !core.owner.hasDevices(matching: DeviceName(app: app, user: $0.user, device: $0.device))
+        }
+        guard core.owner.knowsDevices, let first = unknown.first else { return nil }
+        let names: [String] = [first.user, first.device].map { String(decoding: $0, as: UTF8.self) }
+        let device: String = first.device.isEmpty ? "device" : "device '\(names[1])'"
+        let others: String = unknown.count > 1 ? " Other recipients without one: \(unknown.count - 1)." : ""
+        var warning: WireFinding = WireFinding(warning: .noDevices, at: "user")
+        warning.text = "No \(device) is registered for the user '\(names[0])'.\(others)"
+        return warning
     }
 
     /// Whether the caller named `user` may start activities for every user and topic of a start that another node has

@@ -177,6 +177,11 @@ extension Code {
         "CRL-P141", "schedule-dropped", "The update has replaced a scheduled update, which will not be sent.",
         "Publish future states in a `timeline`, which later updates leave in place.")
 
+    /// A warning: a start names a user or device that is not registered.
+    public static let noDevices: Code = Code(
+        "CRL-P145", "no-devices", "The start names a user or device that is not registered.",
+        "Check the spelling, and that the app registers under that ID. The console lists devices.")
+
     /// A warning: a timeline entry is due already.
     public static let timelineInPast: Code = Code(
         "CRL-P150", "timeline-in-past",
@@ -196,6 +201,6 @@ extension Code {
         helloRequired, noAnswer, refusedConnection, clientClosed, badEndpoint,
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
-        tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped,
+        tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
     ]
 }

@@ -47,9 +47,9 @@ extension EndToEnd {
                     target: Event.target(activity: name), id: Event.id(name), payload: Array(payload.utf8), user: "u")
                 return try await admin.publish(start).warnings.map(\.rule)
             }
-            #expect(try await warnings("a") == [])
+            #expect(try await warnings("a") == ["no-devices"])
             _ = try await admin.channel(ChannelRequest(action: .delete, app: Trial.app, channel: "match/1"))
-            #expect(try await warnings("b") == ["input-push-channel-unknown"])
+            #expect(try await warnings("b") == ["no-devices", "input-push-channel-unknown"])
             await admin.close()
         }
 
