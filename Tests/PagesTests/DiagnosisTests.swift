@@ -109,6 +109,18 @@ import Wire
         #expect(other.contains("no active update token") && !other.contains("supersede"))
     }
 
+    /// The phone was refused by one node, and its card belongs to another.
+    @Test(arguments: [("no-update-token", true), ("awaiting-phone", true), ("shown", false), ("dismissed", false)])
+    func aRefusalExplainsOnlyAMissingToken(reason: String, isExplained: Bool) {
+        let card: JSONValue = ["app": "a", "name": Self.ride, "card": ["user": "u", "reason": .string(reason)]]
+        let refusal: JSONValue = ["app": "a", "user": "u", "activity": "ride", "at_ms": 1, "code": "CRL-W121"]
+        let documents: [JSONValue] = [["is_whole": true, "found": [card]], ["is_whole": true, "refusals": [refusal]]]
+        let found = PlainAnswer.why(
+            "u", documents.enumerated().map { NodeResponse(name: "n\($0)", result: .success($1)) })
+        #expect(found.text.contains("refused the update token for ride") == isExplained)
+        #expect(found.text.contains("claims") == isExplained && !found.text.contains("Allow"))
+    }
+
     @Test func singleMatchIsLabeledAndNotRepeated() {
         let text = searches(["name": "r", "event_id": "s1"], start: "overdue")[1].text
         #expect(text.hasSuffix("\n\nuser u, device a (app shop)\n"))

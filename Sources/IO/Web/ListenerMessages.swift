@@ -79,6 +79,8 @@ public struct ListenerNode: Sendable {
     public let warn: @Sendable (Fault) -> Void
     /// How the console reaches the APNs simulator. Nil unless an app is configured to send to it.
     package var simulator: SimulatorAccess?
+    /// Reports a refused request of an authenticated phone.
+    package var phoneRefused: @Sendable (PhoneRefusal) -> Void = { _ in }
 
     /// Creates the value from its mailbox and callbacks.
     public init(

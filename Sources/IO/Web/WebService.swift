@@ -1,3 +1,4 @@
+package import CarillonAPI
 public import Codes
 public import Loops
 
@@ -45,6 +46,9 @@ public final class WebService: Sendable {
     /// The counters of the HTTP API's listener, or nil if the node has none.
     package var apiCounts: ListenerCounts? { loop.counts?.withLock { $0 } }
     package var phoneCounts: ListenerCounts? { phoneLoops.first?.counts?.withLock { $0 } }
+
+    /// What the phone listener has refused lately; nil if the node has none.
+    package var phoneRefusals: Lock<PhoneRefusals>? { phoneIntake?.refusals }
 
     /// Replaces the keys that verify the JWTs of phones.
     package func use(_ keys: PhoneKeys) { phoneIntake?.keys.withLock { $0 = keys } }

@@ -130,7 +130,7 @@ actor CoreLoop {
             dispatcher: dispatcher, history: history, health: health, webhooks: webhooks, log: log,
             startedAtMilliseconds: startedAt)
         let keys = KeysDocument(port: parts.port, book: parts.book, ownKey: parts.identity?.own, allowLists: allowLists)
-        documents = Documents(core: core, reloader: reloader, history: history, status: status, keys: keys)
+        documents = Documents(core: core, reloader: reloader, history: history, status: status, keys: keys, web: web)
     }
 
     /// A summary of the data that the node restored from disk at startup; nil until it serves some of that data.

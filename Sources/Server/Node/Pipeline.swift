@@ -110,6 +110,7 @@ extension CoreLoop {
         guard health.isDue(now: now) else { return }
         audit.tellLeftOut(now: now.bootMilliseconds)
         store.followErasures(revision: core.owner.erasureRevision, now: now)
+        web?.followErasures(revision: core.owner.erasureRevision)
         health.check(gateway, now: now)
     }
 

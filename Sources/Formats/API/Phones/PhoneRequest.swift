@@ -42,6 +42,10 @@ package struct PhoneRequest {
     }
 
     package var registersUpdateToken: Bool { action == .register }
+    /// The activity for which this request registers an update token; empty for other requests.
+    var activityOfToken: String {
+        registersUpdateToken ? String(decoding: call.members[1].value.utf8.prefix(Key.nameBytesMax), as: UTF8.self) : ""
+    }
     package var isAboutCard: Bool { action == .restart || action == .check }
     package var signsOut: Bool { action == .signOut }
     /// Whether the request may be refused first under load. True for card checks and device updates, because the

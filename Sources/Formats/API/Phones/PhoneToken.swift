@@ -26,10 +26,25 @@ package struct PhoneToken {
         return try PhoneClaims(json, app: app, now: Double(nowMilliseconds) / 1000)
     }
 
+    /// The device that the JWT names, even if its other claims are invalid. Verify the signature first.
+    package func sender(in app: String) -> PhoneSender? {
+        guard let json = Self.json(payload) else { return nil }
+        let names: [String] = ["sub", "device"].map { json[$0]?.identifier ?? "" }
+        let isValid: Bool = names != ["", ""] && names.allSatisfy { $0.utf8.count <= ProducerProtocol.subjectBytesMax }
+        return isValid ? PhoneSender(app: app, user: names[0], device: names[1]) : nil
+    }
+
     private static func json(_ part: ArraySlice<UInt8>) -> JSONValue? {
         guard let bytes = Base64.decodeUnpadded(part, .urlSafe) else { return nil }
         return try? JSONValue(parsing: bytes.span)
     }
+}
+
+/// The device that a JWT with a valid signature names.
+package struct PhoneSender: Hashable, Sendable {
+    package let app: String
+    package let user: String
+    package let device: String
 }
 
 /// The claims of a valid phone JWT: the app, user and device, and the topics and activities that it may use.
@@ -46,6 +61,8 @@ package struct PhoneClaims {
     let topics: [String]
     /// The phone may use only activities and channels whose names begin with one of these prefixes.
     let activities: [String]
+
+    package var sender: PhoneSender { PhoneSender(app: app, user: user, device: device) }
 
     fileprivate init(_ json: JSONValue, app: String, now: Double) throws(Fault) {
         guard let expiry = json["exp"]?.double else { throw Self.fault("exp", "is required, in seconds since 1970") }

@@ -3,7 +3,7 @@ import CarillonPrimitives
 import Loops
 import Wire
 
-/// What the threads of the phone listener share: keys, limits, and one queue to the core.
+/// What the threads of the phone listener share: keys, limits, refusals, and one queue to the core.
 ///
 /// Threads: any.
 final class PhoneIntake: Sendable {
@@ -21,6 +21,7 @@ final class PhoneIntake: Sendable {
     let keys: Lock<PhoneKeys> = Lock(PhoneKeys(byApp: [:]))
     let quotas: Lock<PhoneQuotas>
     let load: Lock<PhoneLoad>
+    let refusals: Lock<PhoneRefusals> = Lock(PhoneRefusals())
     private let queue: Lock<Queue>
     private let core: Mailbox<ListenerRequest>
 

@@ -145,9 +145,9 @@ package struct PhoneKeys: Sendable {
 
     package init(byApp: [String: [PhoneKey]]) { self.byApp = byApp }
 
-    /// Verifies the request's bearer JWT with the keys of `app`, and returns its claims. An unknown app gets the same
+    /// Verifies the request's bearer JWT with the keys of `app`, but not its claims. An unknown app gets the same
     /// error as a wrong key.
-    func authenticate(_ request: HTTPRequest, app: String, nowMilliseconds: Int64) throws(Fault) -> PhoneClaims {
+    func verify(_ request: HTTPRequest, app: String) throws(Fault) -> PhoneToken {
         guard let text = AccessTokens.token(in: request) else {
             throw Fault(.phoneTokenInvalid, "The request has no `Authorization: Bearer JWT` header")
         }
@@ -155,6 +155,6 @@ package struct PhoneKeys: Sendable {
         guard byApp[app, default: []].contains(where: { $0.verifies(token) }) else {
             throw Fault(.phoneTokenInvalid, "None of the app's `phone_keys` matches the algorithm and signature")
         }
-        return try token.claims(for: app, nowMilliseconds: nowMilliseconds)
+        return token
     }
 }

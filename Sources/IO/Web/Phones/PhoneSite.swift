@@ -73,15 +73,34 @@ final class PhoneSite: HTTPHandler {
 
     private func authenticateAndSubmit(_ call: PhoneRequest, _ exchange: HTTPExchange) -> HTTPResponse? {
         let phone: PhoneClaims
+        var signed: PhoneToken?
         do throws(Fault) {
-            let keys: PhoneKeys = intake.keys.withLock { $0 }
-            phone = try keys.authenticate(exchange.request, app: call.app, nowMilliseconds: Clock.wallMilliseconds())
+            let token: PhoneToken = try intake.keys.withLock { $0 }.verify(exchange.request, app: call.app)
+            signed = token
+            phone = try token.claims(for: call.app, nowMilliseconds: Clock.wallMilliseconds())
         } catch {
             exchange.isKnown = false
             node.refused(error, exchange.address)
-            return HTTPResponse(unauthorised: error)
+            return record(HTTPResponse(unauthorised: error), to: call, from: signed?.sender(in: call.app))
         }
         exchange.isKnown = true
+        return submit(call, of: phone, exchange).map { record($0, to: call, from: phone.sender) }
+    }
+
+    /// Returns `response`. If it is a refusal, keeps it for `carillon why` and logs it.
+    private func record(
+        _ response: HTTPResponse, to call: PhoneRequest, from sender: PhoneSender?, isLimit: Bool = false
+    ) -> HTTPResponse {
+        guard response.status != 200,
+            let refusal = PhoneRefusal(call, from: sender, response, isLimit: isLimit, now: Clock.wallMilliseconds())
+        else { return response }
+        intake.refusals.withLock { $0.add(refusal) }
+        // A refused JWT is logged as a refused connection.
+        if response.status != 401 { node.phoneRefused(refusal) }
+        return response
+    }
+
+    private func submit(_ call: PhoneRequest, of phone: PhoneClaims, _ exchange: HTTPExchange) -> HTTPResponse? {
         let now: Int64 = Clock.bootMilliseconds()
         if let refusal = intake.quotas.withLock({ $0.chargeRequest(phone, now: now) }) { return refusal }
         do { try exchange.decodeBody() } catch { return HTTPResponse(refusing: error.code, error.detail) }
@@ -101,7 +120,7 @@ final class PhoneSite: HTTPHandler {
         let limit: HTTPResponse? = intake.quotas.withLock { $0.chargeRequest(phone, now: now) }
         guard let refusal = limit ?? submit(request, now: now) else { return }
         intake.load.withLock { $0.end() }
-        finish(request, with: refusal)
+        finish(request, with: record(refusal, to: request.chain.call, from: phone.sender))
     }
 
     private func submit(_ request: Pending, now: Int64) -> HTTPResponse? {
@@ -145,10 +164,9 @@ final class PhoneSite: HTTPHandler {
         intake.quotas.withLock { $0.settle(request.chain.call, request.phone, by: response) }
         guard !PhoneRequest.isOverload(response) else { return finish(request, with: spreadRefusal()) }
         let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.chain.call.isAboutCard)
-        if reply.status >= 500, let limit = PhoneRequest.sharedLimit(in: response) {
-            request.exchange.noteTurnedAway(limit.detail)
-        }
-        finish(request, with: reply)
+        let limit: Fault? = PhoneRequest.sharedLimit(in: response)
+        if reply.status >= 500, let limit { request.exchange.noteTurnedAway(limit.detail) }
+        finish(request, with: record(reply, to: request.chain.call, from: request.phone.sender, isLimit: limit != nil))
     }
 
     /// Times out requests that the core has not answered, and forgets the quotas of idle devices. Call it about once a

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonGateway
 internal import CarillonTelemetry
 internal import Codes
@@ -54,6 +55,15 @@ final class AuditLog: Sendable {
         }
         guard let leftOut else { return }
         log.warning("connection refused", fields(of: fault, from: address, leftOut))
+    }
+
+    /// Logs a refused request of a phone, once a minute for each app and code, and without naming its user.
+    func refused(_ refusal: PhoneRefusal) {
+        let (app, fault): (String, Fault) = (refusal.sender?.app ?? "", Fault(refusal.code, refusal.detail))
+        let (source, now): (String, Int64) = ("phones of \(app): \(fault.code.slug)", Clock.bootMilliseconds())
+        guard let leftOut = pace.withLock({ $0.take(source, perMinute: 1, now: now) }) else { return }
+        let line: LogFields = fields(["app": .string(app), "about": .string(refusal.activity)], 0)
+        log.warning("phone request refused", line + fields(of: fault, from: "", leftOut))
     }
 
     /// Logs a caller's request to open a session (`hello`); `refusal` is nil if it was opened.

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonConfiguration
@@ -124,7 +125,7 @@ struct ActivityDocuments {
     }
 
     /// The JSON with all that this node knows about the token, user, device or key that `text` names.
-    func phoneDocument(of text: String, now: Moment) -> [UInt8] {
+    func phoneDocument(of text: String, _ refusals: PhoneRefusals, now: Moment) -> [UInt8] {
         let found = core.owner.lookup.phones(text, now: now)
         // Caches each key's JSON, because `startCounts` scans all its starts and many rows may share a key.
         var written: [Key: [UInt8]] = [:]
@@ -146,6 +147,7 @@ struct ActivityDocuments {
                 writeJudged($0, starts: core.owner.inspector.startCounts(of: $0.key), now: now, &$1)
             }
             devices.write(found.devices, &json)
+            devices.write(refusals, about: text, found.devices, now: now.wallMilliseconds, &json)
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)
                 if let name = row.name {

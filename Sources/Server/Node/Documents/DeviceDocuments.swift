@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonActivityTypes
 internal import CarillonConfiguration
 internal import CarillonDevices
@@ -13,6 +14,7 @@ struct DeviceDocuments {
     private static let topicsShown: Int = 50
     private static let usesShown: Int = 500
     private static let recipientsShown: Int = 3
+    private static let refusalsShown: Int = 100
 
     let topics: TopicInspector
     let settings: Settings
@@ -26,6 +28,18 @@ struct DeviceDocuments {
             json.count("likeness", topic.name.count)
             json.member("is_misspelled", true)
         }
+    }
+
+    /// Writes the node's refusals of `devices`, of the user, device or activity `text`, and of unknown phones.
+    func write(_ all: PhoneRefusals, about text: String, _ devices: [DeviceRow], now: Int64, _ json: inout JSONWriter) {
+        let names: Set<[[UInt8]]> = Set(devices.map { [$0.name.user, $0.name.device] })
+        let found: [PhoneRefusal] = all.recent(now: now) { refusal in
+            guard let sender = refusal.sender else { return true }
+            return [sender.user, sender.device, refusal.activity].contains(text)
+                || names.contains([Array(sender.user.utf8), Array(sender.device.utf8)])
+        }
+        json.name("refusals")
+        json.value(.array(found.prefix(Self.refusalsShown).map(\.json)))
     }
 
     func writeTopics(holding text: [UInt8], after: Int, _ json: inout JSONWriter) {

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonCoordination
@@ -17,14 +18,15 @@ final class Documents {
     private let history: EventHistory
     private let status: StatusDocument
     private let keys: KeysDocument
+    private let web: WebEnd?
     private var shelf: DocumentShelf = DocumentShelf()
 
-    init(core: NodeCore, reloader: Reloader, history: EventHistory, status: StatusDocument, keys: KeysDocument) {
-        self.core = core
-        self.reloader = reloader
-        self.history = history
-        self.status = status
-        self.keys = keys
+    init(
+        core: NodeCore, reloader: Reloader, history: EventHistory, status: StatusDocument, keys: KeysDocument,
+        web: WebEnd?
+    ) {
+        (self.core, self.reloader, self.history) = (core, reloader, history)
+        (self.status, self.keys, self.web) = (status, keys, web)
     }
 
     private var nodeName: String { reloader.nodeName }
@@ -63,7 +65,7 @@ final class Documents {
         case .name(let target, let time, let text, let after):
             activities.keyDocument(
                 of: target.name, at: time, holding: text, after: after, showsPayloads: showsPayloads, now: now)
-        case .phone(let text): activities.phoneDocument(of: text, now: now)
+        case .phone(let text): activities.phoneDocument(of: text, web?.phoneRefusals ?? PhoneRefusals(), now: now)
         }
     }
 

@@ -37,6 +37,7 @@ final class WebEnd {
     /// One gateway connection per access token, however many HTTP connections use it; keyed by credential.
     private var callers: [String: (connection: Connection, role: Role?)] = [:]
     private var lastConnection: UInt64 = 0
+    private var erasureRevision: Int = 0
 
     init(_ service: WebService) {
         self.service = service
@@ -96,6 +97,14 @@ final class WebEnd {
         let thread: UInt8 = identity[mark.count]
         let name = String(decoding: identity[(mark.count + 1)...], as: UTF8.self)
         return service.responses(phoneThread: thread == .max ? nil : Int(thread)).post(.frames(frames, to: name))
+    }
+
+    var phoneRefusals: PhoneRefusals? { service.phoneRefusals?.withLock { $0 } }
+
+    /// Forgets the phones' refusals, which name their users, whenever a user has been erased.
+    func followErasures(revision: Int) {
+        if revision != erasureRevision { service.phoneRefusals?.withLock { $0 = PhoneRefusals() } }
+        erasureRevision = revision
     }
 
     func use(_ keys: PhoneKeys) { service.use(keys) }

@@ -49,6 +49,7 @@ extension ProducerTransport {
         guard let places = WebSettings(settings, node) else { return nil }
         var listener = ListenerNode(settings, rules, thread: thread, book: book, audit: audit, log: log)
         listener.simulator = SimulatorAccess(settings, rules, control: simulator)
+        listener.phoneRefused = { [audit] in audit.refused($0) }
         return try closingOnFault { () throws(Fault) in try WebService(places, listener) }
     }
 }

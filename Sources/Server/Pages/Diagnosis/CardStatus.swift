@@ -29,12 +29,19 @@ struct CardStatus {
     private var typeMismatch: Finding? { Finding.typeMismatch(card["type_mismatch"], of: key) }
     private var hasWorkingToken: Bool { token?.text("quarantine") == "" }
 
-    /// The finding about this card. `isWhole` says that the search has missed no token.
-    func finding(isWhole: Bool) -> Finding {
+    /// Whether the card is waiting for an update token, or has lost it, so that `refusal` of one explains its state.
+    private func isExplained(by refusal: Refusal) -> Bool {
+        let reasons: [String] = ["no-update-token", "awaiting-phone"] + (refusal.isTemporary ? [] : ["token-lost"])
+        return refusal.activity == key.name && reasons.contains(reason) && !hasWorkingToken && !isOnChannel
+    }
+
+    /// The finding about this card. `isWhole` says that the search has missed no token. `refusals` are the device's.
+    func finding(isWhole: Bool, refusals: [Refusal]) -> Finding {
         // With a working update token, these reasons mean that the app started the card itself, so they are no problem.
         let isOwn: Bool = hasWorkingToken && ["not-in-audience", "too-late", "no-start-token"].contains(reason)
         let own: Finding = reason.isEmpty || isOwn ? undecided(isWhole: isWhole) : decided
         var found: Finding = cancelledAt == nil ? own.explainingIdleEnd(of: key, now: now) : own
+        if let refusal = refusals.first(where: isExplained) { found = refusal.finding(now: now) }
         found.reason = reason
         return found
     }

@@ -4,35 +4,39 @@ internal import LiveActivity
 struct DeviceReport {
     let device: Device
     private(set) var rows: [JSONValue] = []
+    private(set) var refusals: [Refusal] = []
     /// Whether this is probably an earlier installation of the app: the device has lost its tokens, changed its ID or
     /// signed out, and its user has a more recently seen device.
     private(set) var isFormer: Bool = false
 
     /// Groups the results by device, with the most recently seen device first.
-    static func all(in documents: [JSONValue]) -> [DeviceReport] {
+    static func all(in documents: [JSONValue], refusals: [Refusal]) -> [DeviceReport] {
         let rows: [JSONValue] = documents.flatMap { $0["found"]?.array ?? [] }
         let described: [Device] = documents.flatMap { $0["devices"]?.array ?? [] }.map {
             Device($0, app: $0.text("app"))
         }
         var ids: Set<[String]> = []
-        let devices: [Device] = (described + rows.map(owner)).filter { ids.insert($0.id).inserted }
+        let named: [Device] = described + rows.map(owner) + refusals.map(\.device)
+        let devices: [Device] = named.filter { ids.insert($0.id).inserted }
         var byDevice: [[String]: [JSONValue]] = [:]
         for row in rows { byDevice[holder(of: row, among: devices).id, default: []].append(row) }
         // A sign-out of all of a user's devices appears as a device without a name. Keep that only if there is no
         // other.
         let reports: [DeviceReport] = devices.map { device in
             let own: [JSONValue] = byDevice[device.id] ?? []
-            return DeviceReport(device: device.identified(by: own), rows: own)
+            let refused: [Refusal] = refusals.filter { $0.device.id == device.id && $0.time > device.signedOutAt ?? 0 }
+            return DeviceReport(device: device.identified(by: own), rows: own, refusals: refused)
         }.filter {
-            !$0.rows.isEmpty || $0.seenAt > 0
+            !$0.rows.isEmpty || $0.seenAt > 0 || !$0.refusals.isEmpty
                 || $0.device.signedOutAt != nil && (!$0.device.name.isEmpty || devices.count == 1)
         }
         var activeUsers: Set<[String]> = []
         return reports.sorted { ($0.seenAt, $1.device.name) > ($1.seenAt, $0.device.name) }.map { report in
             let user: [String] = [report.device.app, report.device.user]
             if !report.isGone, !report.device.user.isEmpty { activeUsers.insert(user) }
-            return DeviceReport(
-                device: report.device, rows: report.rows, isFormer: report.isGone && activeUsers.contains(user))
+            var judged: DeviceReport = report
+            judged.isFormer = report.isGone && activeUsers.contains(user)
+            return judged
         }
     }
 
@@ -95,7 +99,7 @@ struct DeviceReport {
         var found: [Finding] = keys.sorted { rank($0) > rank($1) }.flatMap { key -> [Finding] in
             let card: CardStatus = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now)
             var facts: Set<HTML> = []
-            let all: [Finding] = [card.finding(isWhole: isWhole)] + Finding.plans(of: key, now: now)
+            let all: [Finding] = [card.finding(isWhole: isWhole, refusals: refusals)] + Finding.plans(of: key, now: now)
             var findings: [Finding] = all.filter { facts.insert($0.fact).inserted }
             for index in findings.indices { findings[index].about = about("activity \(key.name)", key) }
             return findings
@@ -103,7 +107,12 @@ struct DeviceReport {
         if !found.contains(where: { $0.reason == "refused" }) {
             found += rows.filter { $0["name"] == nil }.compactMap { token($0, now: now) }.filter(\.isCause)
         }
-        if keys.isEmpty, isWhole || device.isOff || device.signedOutAt != nil {
+        // A registered device has got past any temporary refusal, and one with activities past the worst of the others.
+        for refusal in refusals where byKey[refusal.activity] == nil && (seenAt == 0 || !refusal.isTemporary) {
+            found.append(refusal.finding(isCause: keys.isEmpty, now: now))
+            found[found.count - 1].about = about("refused request", nil)
+        }
+        if keys.isEmpty, isWhole && (seenAt > 0 || refusals.isEmpty) || device.isOff || device.signedOutAt != nil {
             found.append(idleness(topicsInUse, now: now))
             found[found.count - 1].about = about("no activity", nil)
         }

@@ -29,6 +29,8 @@ struct Diagnosis {
     private let silence: String
     /// How many shards were not searched, because none of the responding nodes serves them.
     private let unserved: Int64
+    /// If the search found no device: a sentence about a JWT with a wrong signature in the last hour. Otherwise empty.
+    private let stranger: String
 
     /// Analyzes the nodes' responses to the search for `text`. `events` is called to fetch the recent events of an
     /// activity that has no update token.
@@ -57,13 +59,20 @@ struct Diagnosis {
         let topics: [JSONValue] = documents.flatMap { $0["topics_in_use"]?.array ?? [] }
             .filter { $0["is_misspelled"]?.bool == true }
         let missesNothing: Bool = isScanned && silence.isEmpty && unserved == 0
-        let devices: [Group] = DeviceReport.all(in: documents).map {
+        let refusals: [Refusal] = Refusal.all(in: documents)
+        let own: [Refusal] = refusals.filter { refusal in
+            !refusal.isAnonymous && !keyRows.contains { $0.name == refusal.activity }
+        }
+        let devices: [Group] = DeviceReport.all(in: documents, refusals: own).map {
             Group(
                 title: $0.title, findings: $0.findings(isWhole: missesNothing, topicsInUse: topics, now: now),
                 details: $0.tokens(now: now), report: $0)
         }
+        let unknown: Refusal? = refusals.first { $0.isAnonymous && now - $0.time < 3_600_000 }
+        let hint: String? = unknown.map { " " + $0.finding(of: "an unknown phone", now: now).fact.plain }
+        stranger = devices.isEmpty && keyRows.isEmpty ? hint ?? "" : ""
         groups =
-            keyRows.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], now: now) } + devices
+            keyRows.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], refusals, now: now) } + devices
             + Self.unregistered(in: documents, besides: devices, now: now)
     }
 
@@ -89,13 +98,19 @@ struct Diagnosis {
         }
     }
 
-    private static func group(of key: KeyRow, events: [JSONValue], now: Int64) -> Group {
+    private static func group(of key: KeyRow, events: [JSONValue], _ refusals: [Refusal], now: Int64) -> Group {
         var facts: HTML = "\(key.kind), app \(key.app)"
         if key.phoneCount ?? 0 > 0 { facts += ", \(key.audience)" }
         if !key.eventID.isEmpty { facts += ", last event ID \(key.eventID)" }
         if !key.topics.isEmpty { facts += "; for followers of \(Format.list(key.topics))" }
         let title: HTML = "\(key.link)<small>\(facts)</small>"
         var findings: [Finding] = Finding.all(of: key, events: events, now: now)
+        let waiting: Int64 = ["pending", "overdue"].reduce(0) { $0 + key.details.metric("start_counts", $1) }
+        let last: Refusal? = refusals.first { ($0.device.app, $0.activity) == (key.app, key.name) && !$0.isTemporary }
+        if let refused = last, key.event != "end", key.isTokenless || waiting > 0 {
+            let found: Finding = refused.finding(of: refused.device.link, isCause: !key.isFew(waiting), now: now)
+            findings.insert(found, at: found.isCause ? 0 : findings.count)
+        }
         for index in findings.indices { findings[index].about = title }
         return Group(title: title, findings: findings)
     }
@@ -128,12 +143,12 @@ struct Diagnosis {
             return ("late", "The search is incomplete.", unsearched)
         }
         guard let group = cause ?? current.first(where: \.hasActivity) ?? current.first else {
-            return ("bad", "No match was found.", isFCMToken ? AndroidWords.unknownToken : Self.unknown)
+            return ("bad", "No match was found.", (isFCMToken ? AndroidWords.unknownToken : Self.unknown) + stranger)
         }
         let name: String = groups.count > 1 ? group.report?.device.name ?? "" : ""
         let first: Finding = group.findings[0]
         let fact: HTML = name.isEmpty ? first.fact : "Device <bdi>\(name)</bdi>: \(first.fact)"
-        return (first.isCause ? "bad" : group.hasActivity ? "good" : "late", fact, first.advice)
+        return (first.isCause ? "bad" : group.hasActivity ? "good" : "late", fact, first.advice + stranger)
     }
 
     /// The advice for an incomplete search: which nodes or shards were not searched, and what to do.
