@@ -260,7 +260,7 @@ def look_at_all(browser, cluster, pictures):
         "event": "/console/event?id=match/7-1", "apns": "/console/apns", "cluster": "/console/cluster",
         "publish": "/console/publish", "starts": name_page("match/bob", "activity"),
         "match": name_page("match/final", "activity"), "devices": "/console/devices?phone=fan0",
-        "topics": "/console/topics", "scheduled": "/console/scheduled",
+        "topics": "/console/topics", "scheduled": "/console/scheduled", "device-list": "/console/devices",
     }
     problems = []
     page = open_page(browser, cluster, problems)
@@ -274,6 +274,8 @@ def look_at_all(browser, cluster, pictures):
     page.wait_for_selector(".busiest tbody tr:first-child:has-text('match/7')")
     page.wait_for_selector(".chart:has-text('Pushes') small:text-matches('peak .*[1-9]')")
     answer_a_customer(page, views)
+    page.goto(ADDRESS + views["device-list"])
+    page.wait_for_selector("section:has(h2:text-is('15 devices')) a:has-text('user bob')")
     page.goto(ADDRESS + "/console/why")
     page.fill("#phone", "ab" * 32)
     page.keyboard.press("Enter")
@@ -333,7 +335,7 @@ def use(browser, cluster, _):
     problems = []
     page = open_page(browser, cluster, problems)
     page.goto(ADDRESS + "/")
-    for _ in range(4):  # the way past, the sign, Now, Names
+    for _ in range(5):  # the skip link, the logo, Overview, Phones, Activities
         page.keyboard.press("Tab")
     page.keyboard.press("Enter")
     page.wait_for_url("**/console/names")
@@ -361,6 +363,7 @@ def use(browser, cluster, _):
 
     page.goto(ADDRESS + "/console/publish")
     page.fill("#token", cluster.tokens["scores"])
+    page.select_option("#kind", "channels")
     page.fill("#name", "match/8")
     page.fill("#payload", '{"aps":{"event":"update"}}')
     page.wait_for_selector("#findings li.error")

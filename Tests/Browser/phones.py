@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import subprocess
 import sys
 import time
 import unittest
@@ -18,6 +19,14 @@ from playwright.sync_api import expect, sync_playwright
 PROGRAM, PICTURES = Path(sys.argv[1]), Path(sys.argv[2])
 PAGE = "/console/phones"
 SCRIPT = "<script>alert(1)</script>"
+ORDER = """struct Order: ActivityAttributes {
+    enum Step: String, Codable { case baking, driving }
+    enum Way: Codable, Hashable { case bike(rider: String), car }
+    struct ContentState: Codable, Hashable {
+        var step: Step; var way: Way; var due: ClosedRange<Date>; var tip: Double?; var items: [String]; var paid: Bool
+    }
+    var id: UUID; var link: URL; var logo: Data; var wait: Duration; var stock: [String: Int]
+}"""
 expect.set_options(timeout=60_000)
 
 
@@ -36,7 +45,6 @@ class PhonesPageTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.bench = cls.enterClassContext(PhoneBench(PROGRAM))
-        cls.bench.add_android()
         cls.bench.start()
         cls.browser = cls.enterClassContext(sync_playwright()).chromium.launch(executable_path=os.environ["CHROMIUM"])
 
@@ -54,15 +62,15 @@ class PhonesPageTests(unittest.TestCase):
         page.click("text=Add phone")
         phone = page.get_by_role("region", name=f"{user}, ")
         expect(phone).to_contain_text("Follows red, blue.")
-        self.bench.settle(self.bench.control("phones")["count"] - 1)
+        self.bench.settle(self.bench.control("phones")["phones"][-1]["phone"])
         return phone
 
-    def look(self, page):
+    def look(self, page, view="phones"):
         page.evaluate(Axe().axe_script)
         for name, width, scheme in [("wide", 1600, "light"), ("narrow", 380, "dark")]:
             page.set_viewport_size({"width": width, "height": 1000})
             page.emulate_media(color_scheme=scheme)
-            page.screenshot(path=PICTURES / f"phones-{name}-{scheme}.png", full_page=True)
+            page.screenshot(path=PICTURES / f"{view}-{name}-{scheme}.png", full_page=True)
             self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), width)
             found = page.evaluate("axe.run().then(result => result.violations)")
             self.assertEqual([(rule["id"], rule["nodes"][0]["html"]) for rule in found], [])
@@ -90,10 +98,48 @@ class PhonesPageTests(unittest.TestCase):
         expect(iphone).to_contain_text("No Live Activities")
         self.assertEqual(problems, [])
 
+    def test_a_sample_card_by_button_and_by_command(self):
+        page = self.open()
+        phones = [self.add(page, "d'Arcy & co", platform) for platform in ("ios", "android")]
+        iphone, android = phones[0].first, phones[1].last
+        iphone.get_by_role("button", name="Start a sample card").click()
+        for score in "12":
+            android.get_by_role("button", name="Update").click()
+            expect(android.locator(".live.active", has_text="sample/").locator("dd").first).to_have_text(score)
+        expect(iphone.locator(".live.active", has_text="sample/").locator("dd").first).to_have_text("2")
+        iphone.get_by_text("Command for the sample card").click()
+        self.look(page, "sample")
+        iphone.get_by_role("button", name="End").click()
+        expect(iphone.locator("pre").last).to_contain_text("replace=true")
+        script = "\n".join(iphone.locator("pre").all_text_contents())
+        subprocess.run(["sh", "-ec", script], cwd=self.bench.directory, check=True, capture_output=True)
+        expect(iphone.locator(".live.active", has_text="sample/").locator("dd").first).to_have_text("0")
+        page.goto(self.bench.url + "/console/devices")
+        expect(page.locator("tbody tr").first).to_contain_text("d'Arcy & co, device android-2")
+        page.go_back()
+        iphone.get_by_text("Go offline").click()
+        for count in (1, 0):
+            phones[0].first.get_by_role("button", name="Remove").click()
+            expect(phones[0]).to_have_count(count)
+        wait_for("the sign-outs", lambda: "Arcy" not in fetch(self.bench, self.bench.password, "/console/devices")[1])
+
+    def test_long_text_is_shortened(self):
+        page = self.open()
+        phone = self.add(page, "long")
+        state = {"text": "word " * 150} | {f"f{number}": number for number in range(13)}
+        alert = {"title": "long " * 100}
+        self.bench.send("long", "start", state, "user=long", attributes={"title": "W" * 900}, alert=alert)
+        card = phone.locator(".live", has_text="and 2 more fields")
+        self.assertLess(card.bounding_box()["height"], 400)
+        self.look(page, "long")
+
     def test_forms_work_without_scripts(self):
         page = self.open(java_script_enabled=False)
         self.add(page, "ben").get_by_text("Go offline").click()
-        expect(page.locator(".handset", has_text="ben")).to_contain_text("Go online")
+        phone = page.locator(".handset", has_text="user ben")
+        expect(phone).to_contain_text("Go online")
+        phone.get_by_role("button", name="Start a sample card").click()
+        self.assertEqual(self.bench.call("GET /v1/apps/cricket/activities/sample%2Fben")["funnel"]["targeted"], 1)
 
     def test_actions_need_the_password_and_the_pages_key(self):
         bench = self.bench
@@ -108,7 +154,9 @@ class PhonesPageTests(unittest.TestCase):
             (blind, f"key={key}", 403),
             (producer, f"key={key}", 403),
         ]:
-            self.assertEqual(fetch(bench, password, form=f"do=add&app=cricket&user=eve&{form}")[0], status)
+            for action in ("add", "start", "remove"):
+                self.assertEqual(fetch(bench, password, form=f"do={action}&phone=0&user=eve&{form}")[0], status)
+        self.assertEqual(fetch(bench, producer, "/console/devices")[0], 403)
         self.assertEqual(bench.control("phones")["count"], before)
         self.assertNotIn(PAGE, fetch(bench, blind, "/")[1])
         status, text = fetch(bench, bench.password, form=f"key={key}&do=open&phone=999")
@@ -125,6 +173,41 @@ class PhonesPageTests(unittest.TestCase):
         self.assertIn("FCM responses", fetch(bench, bench.password, "/console/apns")[1])
 
 
+class FirstVisitTests(unittest.TestCase):
+    def test_each_suggested_step_shows_a_card_or_says_why_not(self):
+        bench = self.enterContext(PhoneBench(PROGRAM))
+        bench.override("LIMITS_STARTS_PER_DEVICE_HOUR", "2")
+        (bench.directory / "Order.swift").write_text(ORDER)
+        (bench.directory / "schema.json").write_text(bench.run("schema Order.swift"))
+        bench.override("APP_CRICKET_SCHEMA_FILE", "schema.json")
+        bench.start()
+        self.assertIn("data/console-password", fetch(bench, "", "/")[1])
+        browser = self.enterContext(sync_playwright()).chromium.launch(executable_path=os.environ["CHROMIUM"])
+        context = browser.new_context(http_credentials={"username": "eyes", "password": bench.password})
+        page, publish = context.new_page(), context.new_page()
+        page.goto(bench.url)
+        expect(page.locator("main:has(h1:text-is('No events yet'))")).not_to_contain_text("Pipeline")
+        page.click("main a:has-text('sample card')")
+        publish.goto(bench.url + "/console/publish")
+        publish.fill("#token", (bench.directory / "data/token").read_text().strip())
+        publish.click("#send")
+        expect(publish.locator("#result")).to_contain_text("No device is registered for the user 'anna'")
+        page.click("text=Add phone")
+        page.get_by_role("button", name="Start a sample card").click()
+        expect(page.locator(".live.active", has_text="sample/anna")).to_contain_text("baking")
+        publish.fill("#name", "demo/2")
+        publish.click("#send")
+        expect(page.locator(".live.active")).to_have_count(2)
+        publish.select_option("#template", label="update")
+        publish.click("#send")
+        expect(page.locator(".live.active", has_text="demo/2")).to_contain_text("driving")
+        publish.select_option("#template", label="start")
+        publish.fill("#name", "demo/3")
+        publish.click("#send")
+        expect(page.locator(".problem").first).to_contain_text("demo/3 was not started: the device has reached")
+        page.screenshot(path=PICTURES / "phones-limited.png", full_page=True)
+
+
 class WithoutSimulatorTests(unittest.TestCase):
     def test_a_node_without_the_control_socket_has_no_tab(self):
         bench = self.enterContext(PhoneBench(PROGRAM))
@@ -137,6 +220,7 @@ class WithoutSimulatorTests(unittest.TestCase):
         bench, port = self.enterContext(PhoneBench(PROGRAM)), str(next(free_ports()))
         # Apple's sandbox is played by the simulator, on loopback.
         bench.override("APP_CRICKET_ENVIRONMENT", "sandbox")
+        bench.override("APP_CRICKET_FCM_KEY_FILE", "")
         bench.override("SIMULATOR_SEND_PORT", port)
         for setting, value in [
             ("SEND_HOST", "127.0.0.1"), ("MANAGE_HOST", "127.0.0.1"), ("SEND_PORT", port), ("MANAGE_PORT", port),

@@ -10,26 +10,26 @@ from playwright.sync_api import sync_playwright
 
 
 def play(bench):
-    ann = bench.add_phone("ann", topics=["team.red"])
+    anna = bench.add_phone("anna", topics=["team.red"])
     ben = bench.add_phone("ben", topics=["team.red"], platform="android")
     cleo = bench.add_phone("cleo")
     order = {"step": "On the way", "minutes": 12}
     shop = {"shop": "Luigi's Pizzeria"}
-    bench.send("order/1042", "start", order, "user=ann", attributes=shop, alert={"title": "Order placed"})
+    bench.send("order/1042", "start", order, "user=anna", attributes=shop, alert={"title": "Order placed"})
     flight = {"gate": "B12", "seat": "14A", "boards": "09:55"}
     bench.send(
         "flight/BA117", "start", flight, "user=cleo", attributes={"route": "London to New York"},
         alert={"title": "Checked in"}, stale_date=int(time.time()) + 3,
     )
-    bench.expect(ann, "state", [order])
+    bench.expect(anna, "state", [order])
     bench.send("order/1042", "end", {"step": "Delivered"})
     teams = {"title": "Reds v Blues"}
     bench.send("match/7", "start", {"home": 0, "away": 0, "minute": 1}, "topic=team.red", attributes=teams)
-    bench.expect(ann, "status", ["ended", "active"])
+    bench.expect(anna, "status", ["ended", "active"])
     bench.expect(ben, "status", ["active"])
     score = {"home": 2, "away": 1, "minute": 78}
     bench.send("match/7", "update", score, alert={"title": "Goal", "body": "The Reds take the lead"})
-    bench.expect(ann, "state", [{"step": "Delivered"}, score])
+    bench.expect(anna, "state", [{"step": "Delivered"}, score])
     bench.expect(ben, "state", [score])
     bench.expect(cleo, "status", ["stale"])
     bench.control("set-phone", phone=cleo, online=False)
@@ -60,7 +60,6 @@ def keep_busy(bench, seconds):
 
 IMAGES = Path(sys.argv[2])
 with PhoneBench(Path(sys.argv[1])) as bench, sync_playwright() as playwright:
-    bench.add_android()
     bench.start()
     play(bench)
     page = playwright.chromium.launch(executable_path=os.environ["CHROMIUM"]).new_page(
@@ -74,9 +73,11 @@ with PhoneBench(Path(sys.argv[1])) as bench, sync_playwright() as playwright:
     lose_a_card(bench)
     page.set_viewport_size({"width": 1120, "height": 600})
     page.goto(bench.url + "/console/why?phone=dara")
+    page.wait_for_selector(".verdict:has-text('dismissed')")
     page.screenshot(path=IMAGES / "why.png", full_page=True)
     page.goto("about:blank")
     keep_busy(bench, 90)
     page.set_viewport_size({"width": 1440, "height": 800})
     page.goto(bench.url)
+    page.wait_for_selector(".answer.good")
     page.screenshot(path=IMAGES / "console.png", scale="css")

@@ -286,6 +286,21 @@ import Wire
                 "there is no active update token"))
     }
 
+    @Test func aLostStartIsNotUnderAGreenHeadline() throws {
+        let row: JSONValue = ["name": "a", "event": "start", "is_tokenless": true]
+        let text = try page("/", [Question(.waiting, of: "n1"): ["tokenless": [row]]])
+        #expect(text.contains("<h1>Some events reached no phone</h1>") && !text.contains("answer good"))
+    }
+
+    @Test func devicesAreListedWithoutASearch() throws {
+        let entries: [JSONValue] = (1...30).map {
+            ["user": .string("<u\($0)>"), "tokens": [["registered_at_ms": .count($0)]]]
+        }
+        let text = try page(
+            "/console/devices", [Question(.devices(app: "shop")): ["devices": .array(entries), "total": 900]])
+        #expect(text.contains("20 of 900 devices") && text.contains("&lt;u30&gt;") && !text.contains("&lt;u10&gt;"))
+    }
+
     @Test func theMatrixShowsRoundTrips() {
         let document: JSONValue = ["members": [["name": "n2", "state": "alive", "round_trip_ms": 0]]]
         let nodes = ["n1", "n2"].map { NodeResponse(name: $0, result: .success(document)) }

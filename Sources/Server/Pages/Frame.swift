@@ -5,7 +5,7 @@ internal import LiveActivity
 /// The layout that all pages share: head, navigation and footer.
 struct Frame {
     enum Place: String, CaseIterable {
-        case now, names, devices, topics, scheduled, why, apns, cluster, publish, phones
+        case now, phones, names, devices, topics, scheduled, why, apns, cluster, publish
 
         var title: HTML {
             switch self {
@@ -112,16 +112,22 @@ extension HTTPResponse {
         let status = fault.code.httpStatus
         let text = fault.detail.isEmpty ? "" : fault.detail
         let detail: HTML = text.isEmpty ? "" : "<p class=\"lead\">\(.prose(text))</p>"
+        let signIn: String = """
+            Reload this page, and enter any user name. The password is in `data/console-password`. For a container, \
+            run `docker exec carillon cat data/console-password`, or set `CARILLON_CONSOLE_PASSWORD`. Without that \
+            file, create a password with `carillon keys new --role reader --http NAME`.
+            """
         let body: HTML = """
             <section class="answer">
             <p class="question">\(fault.code.id)</p>
-            <h1>\(.prose(fault.code.meaning))</h1>
-            \(detail)<p>\(.prose(fault.code.action))</p>
+            <h1>\(.prose(fault.code == .tokenMissing ? "Sign in to the console" : fault.code.meaning))</h1>
+            \(detail)<p class="advice">\(.prose(status == 401 ? signIn : fault.code.action))</p>
             </section>
             """
         // For status 429 and 5xx the error page refreshes itself, so that it recovers after an overload or a failover.
         let isLive: Bool = status == 429 || status >= 500
-        self = Frame(nil, nil, title: "Error", command: "carillon errors \(fault.code.slug)", isLive: isLive)
+        let command: String = status == 401 ? "" : "carillon errors \(fault.code.slug)"
+        self = Frame(nil, nil, title: status == 401 ? "Sign in" : "Error", command: command, isLive: isLive)
             .response(body, status: status)
         // This makes the browser ask for a name and a password; the token is the password.
         if status == 401 { header.append(.init("WWW-Authenticate", "Basic realm=\"Carillon\", charset=\"UTF-8\"")) }

@@ -87,8 +87,9 @@ public struct Page: Sendable {
         return places
     }
 
-    /// The queries for the documents that this page needs besides the nodes' status. `nodes` names the live nodes.
-    public func questions(_ nodes: [String]) -> [Question] {
+    /// The queries for the documents that this page needs besides the nodes' status. `nodes` names the live nodes,
+    /// `apps` the configured apps, and `phones` are the simulator's.
+    package func questions(_ nodes: [String], apps: [String] = [], phones: SimulatedPhones? = nil) -> [Question] {
         switch view {
         case .now: nodes.map { Question(.waiting, of: $0) }
         case .names(let text, let status, let after):
@@ -100,10 +101,13 @@ public struct Page: Sendable {
             [Question(.name(target, at: time, holding: text, after: after))]
         case .topics(let text, let after): nodes.map { Question(.topics, holding: text, after: after, of: $0) }
         case .scheduled(let text): nodes.map { Question(.starts, holding: text, of: $0) }
+        case .devices(""): apps.map { Question(.devices(app: $0)) }
+        case .phones:
+            Set((phones?.shown ?? []).map(\.holder)).flatMap { text in nodes.map { Question(.phone(text), of: $0) } }
         case .why(let text), .devices(let text):
             text.isEmpty ? [] : nodes.map { Question(.phone(text), of: $0) }
         case .event(let id, _): nodes.map { Question(.trace(id), of: $0) }
-        case .apns, .cluster, .publish, .phones: []
+        case .apns, .cluster, .publish: []
         }
     }
 
@@ -119,8 +123,9 @@ public struct Page: Sendable {
             return Frame(known, .names, title: "Activities and channels", command: command)
                 .response(KeyListPage(known, text: text, status: status).body)
         case .devices(let text):
-            let page = DevicesPage(found: Diagnosis(known, text: text))
-            return Frame(known, .devices, title: "Devices", command: page.found.command).response(page.body)
+            let page = DevicesPage(known: known, found: Diagnosis(known, text: text))
+            let command: String = text.isEmpty ? "carillon device list" : page.found.command
+            return Frame(known, .devices, title: "Devices", command: command).response(page.body)
         case .topics(let text, _):
             let command: String = "carillon device list --topic " + (text.isEmpty ? "TOPIC" : ShellWord.quoted(text))
             return Frame(known, .topics, title: "Topics", command: command).response(TopicsPage(known, text: text).body)
@@ -144,13 +149,13 @@ public struct Page: Sendable {
         case .phones:
             guard let phones = known.phones else { return HTTPResponse(page: Fault(.unknownPath)) }
             return Frame(known, .phones, title: "Simulated phones", command: "carillon apns-simulator add --user USER")
-                .response(PhonesPage(simulator: phones, now: known.now).body, status: phones.refusal == nil ? 200 : 400)
+                .response(PhonesPage(simulator: phones, known: known).body, status: phones.refusal == nil ? 200 : 400)
         case .cluster:
             return Frame(known, .cluster, title: "Cluster", command: "carillon members").response(
                 ClusterPage(known).body)
         case .publish:
             return Frame(
-                known, .publish, title: "Publish", command: "carillon publish --app APP --channel NAME FILE",
+                known, .publish, title: "Publish", command: "carillon publish --app APP --activity NAME FILE",
                 isLive: false
             )
             .response(PublishPage(known).body)

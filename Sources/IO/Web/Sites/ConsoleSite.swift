@@ -6,7 +6,7 @@ internal import LiveActivity
 internal import Loops
 internal import Wire
 
-/// The web console: queries the nodes with the visitor's rights and renders the page.
+/// The web console: queries the nodes with the visitor's rights, except for a `Question.caller`, and renders the page.
 ///
 /// Threads: the web loop's.
 final class ConsoleSite {
@@ -43,6 +43,8 @@ final class ConsoleSite {
     private static let freshMilliseconds: Int64 = 900
     /// The console's sequence numbers start here; those of API requests never get this high.
     private static let firstNumber: Int64 = 1 << 52
+    private static let redirection: HTTPResponse =
+        HTTPResponse(303, [], contentType: "text/plain", header: [.init("Location", PhoneForm.address)])
 
     /// The key of the `shared` cache of nodes' responses. It includes the role, because roles may see different things.
     private struct Asked: Hashable {
@@ -117,20 +119,25 @@ final class ConsoleSite {
             return askStatus(exchange, visit)
         }
         do throws(Fault) {
-            try simulator.ask(exchange.request, of: visit.owner) { [weak self] in self?.take($0, exchange, visit) }
+            try simulator.ask(exchange.request, of: visit.owner) { [weak self] in self?.take($0, $1, exchange, visit) }
         } catch { return visit.refusal(error) }
         return nil
     }
 
     /// Handles the simulator's response. After a successful form submission, the browser is redirected to the page.
-    private func take(_ phones: SimulatedPhones, _ exchange: HTTPExchange, _ visit: Visit) {
+    private func take(_ phones: SimulatedPhones, _ form: PhoneForm?, _ exchange: HTTPExchange, _ visit: Visit) {
         guard visits[ObjectIdentifier(exchange)] != nil else { return }
         visit.phones = phones
         if PhoneScript.isSent(exchange.request), let result = phones.listing {
             exchange.respond(PhoneScript.response(result))
-        } else if exchange.request.method == "POST", phones.refusal == nil {
-            let location = HTTPResponse.Field("Location", PhoneForm.address)
-            exchange.respond(HTTPResponse(303, [], contentType: "text/plain", header: [location]))
+        } else if let form, form.command == nil {
+            guard let sample = form.sample(among: phones, now: Clock.wallMilliseconds()) else {
+                return exchange.respond(visit.refusal(Fault(.simulatorUnknown, "The simulator has no such phone")))
+            }
+            ask([sample], exchange, visit)
+            if case .failure(let fault) = visit.responses[sample] { exchange.respond(visit.refusal(fault)) }
+        } else if form != nil, phones.refusal == nil {
+            exchange.respond(Self.redirection)
         } else if let response = askStatus(exchange, visit) {
             exchange.respond(response)
         }
@@ -162,7 +169,6 @@ final class ConsoleSite {
     }
 
     private func ask(_ questions: [Question], _ exchange: HTTPExchange, _ visit: Visit) {
-        let caller = HTTPCaller(owner: visit.owner, address: exchange.address)
         var requests: [ListenerRequest] = []
         for question in questions {
             lastNumber += 1
@@ -175,7 +181,8 @@ final class ConsoleSite {
             }
             visit.waiting[lastNumber] = question
             numbers[lastNumber] = exchange
-            requests.append(.message(message, caller))
+            let deputy: AccessTokens.Owner? = question.caller.map { .init(name: $0, role: "producer", mark: "") }
+            requests.append(.message(message, HTTPCaller(owner: deputy ?? visit.owner, address: exchange.address)))
         }
         guard !requests.isEmpty, !node.asked.post(requests) else { return }
         for (number, question) in visit.waiting where questions.contains(question) {
@@ -191,6 +198,7 @@ final class ConsoleSite {
         guard let exchange = numbers.removeValue(forKey: number), let visit = exchange.note as? Visit,
             let question = visit.waiting.removeValue(forKey: number)
         else { return }
+        if case .ack = message { return exchange.respond(Self.redirection) }
         let response = Self.read(message)
         if case .failure(let fault) = response, visit.own == nil { return exchange.respond(visit.refusal(fault)) }
         visit.responses[question] = response
@@ -205,7 +213,7 @@ final class ConsoleSite {
 
     private static func read(_ message: GatewayMessage) -> Knowledge.Response {
         switch message {
-        case .nodeStatus(_, let bytes): NodeResponse.read(bytes)
+        case .nodeStatus(_, let bytes), .devices(_, let bytes): NodeResponse.read(bytes)
         case .nack(let nack): .failure(Fault(nack))
         default: .failure(Fault(.internalTrouble))
         }
@@ -220,7 +228,9 @@ final class ConsoleSite {
         let others = members.compactMap { $0["name"]?.string }.filter { $0 != ownName }
         visit.names = [ownName] + Set(others).sorted()
         let living = members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string }
-        let questions = visit.page?.questions([ownName] + Set(living).subtracting([ownName]).sorted()) ?? []
+        let apps: [String] = ["apps", "android"].flatMap { document[$0]?.array ?? [] }.compactMap { $0["app"]?.string }
+        let nodes: [String] = [ownName] + Set(living).subtracting([ownName]).sorted()
+        let questions: [Question] = visit.page?.questions(nodes, apps: Array(Set(apps)), phones: visit.phones) ?? []
         let statuses = visit.names.dropFirst().filter(living.contains).map { Question(.status, of: $0) }
         ask(
             (questions + statuses).filter { question in

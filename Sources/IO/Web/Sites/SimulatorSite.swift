@@ -19,13 +19,14 @@ package struct SimulatorAccess: Sendable {
         }
     }
 
-    let apps: [SimulatedPhones.App]
+    /// With their current schemas.
+    let apps: @Sendable () -> [SimulatedPhones.App]
     let control: Control
     /// Whether a visitor may use the simulated phones, which requires the right to see every payload of `apps`.
     let admits: @Sendable (AccessTokens.Owner) -> Bool
 
     package init(
-        apps: [SimulatedPhones.App], control: Control,
+        apps: @escaping @Sendable () -> [SimulatedPhones.App], control: Control,
         admits: @escaping @Sendable (AccessTokens.Owner) -> Bool
     ) {
         (self.apps, self.control, self.admits) = (apps, control, admits)
@@ -60,14 +61,14 @@ final class SimulatorSite {
     /// phones, or no simulator runs beside the node.
     func overview(for owner: AccessTokens.Owner) -> SimulatedPhones? {
         guard access.admits(owner), CLinux.access(access.control.path, F_OK) == 0 else { return nil }
-        return SimulatedPhones(apps: access.apps, formKey: formKey)
+        return SimulatedPhones(apps: access.apps(), formKey: formKey)
     }
 
     /// Sends the command of a posted `PhoneForm`, if any, to the simulator, and then fetches its list of phones. This
     /// runs on a new thread, and a later call of `finish` passes the result to `then`.
-    func ask(_ request: HTTPRequest, of owner: AccessTokens.Owner, then: @escaping (SimulatedPhones) -> Void)
-        throws(Fault)
-    {
+    func ask(
+        _ request: HTTPRequest, of owner: AccessTokens.Owner, then: @escaping (SimulatedPhones, PhoneForm?) -> Void
+    ) throws(Fault) {
         guard access.admits(owner) else {
             throw Fault(.notAllowed, "Phones need an admin or a reader with `payloads = true`, for all simulated apps")
         }
@@ -76,17 +77,17 @@ final class SimulatorSite {
             request.method == "POST" && script == nil ? try PhoneForm(request.body, key: formKey) : nil
         guard work.count < Self.threadsMax else { throw Fault(.overloaded) }
         lastNumber += 1
-        let overview = SimulatedPhones(apps: access.apps, formKey: formKey)
+        let overview = SimulatedPhones(apps: access.apps(), formKey: formKey)
         let thread = LoopThread(name: "simulator", wakeup: results.wakeup)
         let hasStarted: Bool = thread.startIfPossible { [results, control = access.control.send, number = lastNumber] in
             var phones: SimulatedPhones = overview
-            if let form, case .failure(let fault) = control(form.command) { phones.refusal = fault }
+            if let command = form?.command, case .failure(let fault) = control(command) { phones.refusal = fault }
             phones.listing =
                 script?.flatMap(control) ?? control(["command": "phones", "limit": .count(SimulatedPhones.shownMax)])
             _ = results.post((number: number, phones: phones))
         }
         guard hasStarted else { throw Fault(.overloaded) }
-        work[lastNumber] = Work(thread: thread, then: then)
+        work[lastNumber] = Work(thread: thread, then: { then($0, form) })
     }
 
     func finish() {

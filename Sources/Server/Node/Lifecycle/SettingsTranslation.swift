@@ -147,7 +147,8 @@ extension GatewaySettings {
             node: node, software: "carillon " + CarillonNode.version, cluster: settings.cluster.name,
             apps: settings.apps.map(\.name),
             access: AccessControl(
-                producers: Dictionary(uniqueKeysWithValues: producers + [phones]),
+                producers: Dictionary(
+                    uniqueKeysWithValues: producers + [phones] + AccessControl.Grant.ofConsole(settings)),
                 admins: Dictionary(uniqueKeysWithValues: admins),
                 readers: Dictionary(uniqueKeysWithValues: readers),
                 exporters: Set(settings.readers.filter(\.export).map(\.name)), insecure: settings.cluster.insecure),

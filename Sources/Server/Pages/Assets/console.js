@@ -18,6 +18,7 @@ const forms = {
 const clock = date => date.toLocaleTimeString([], clockForm);
 
 function localise(root) {
+  for (const origin of root.querySelectorAll('.origin')) origin.textContent = location.origin;
   for (const time of root.querySelectorAll('time[data-ms]')) {
     const date = new Date(Number(time.dataset.ms));
     time.dateTime = date.toISOString();
@@ -169,7 +170,8 @@ function draw(card, text) {
   } catch {
     return; // somebody is typing
   }
-  const rows = members(state).filter(([, value]) => value !== '').slice(0, 12).map(([name, value]) => {
+  const all = members(state).filter(([, value]) => value !== '');
+  const rows = all.slice(0, 12).map(([name, value]) => {
     const row = element('div', undefined, value.length > 12 ? 'long' : 'short');
     const words = name.replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[_-]/g, ' ').toLowerCase();
     row.append(element('dt', words), element('dd', value));
@@ -178,6 +180,7 @@ function draw(card, text) {
   const list = element('dl');
   list.append(...rows);
   card.replaceChildren(rows.length ? list : element('p', 'No content state.'));
+  if (all.length > 12) card.append(element('p', `and ${all.length - 12} more field${all.length > 13 ? 's' : ''}`, 'rest'));
 }
 
 function publishing(form) {
@@ -221,8 +224,8 @@ function publishing(form) {
 
   function options() {
     const topics = field('topics').value.split(',').map(topic => ['topic', topic.trim()]);
-    const others = ['user', 'priority'].map(id => [id, field(id).value]);
-    return new URLSearchParams([...topics, ...others].filter(([, value]) => value));
+    const audience = /"event"\s*:\s*"start"/.test(field('payload').value) ? [...topics, ['user', field('user').value]] : [];
+    return new URLSearchParams([...audience, ['priority', field('priority').value]].filter(([, value]) => value));
   }
 
   async function lint() {
@@ -242,7 +245,8 @@ function publishing(form) {
 
   const preview = () => draw(field('preview'), field('payload').value);
   preview();
-  form.addEventListener('input', () => {
+  form.addEventListener('input', ({ target }) => {
+    if (target.id === 'template') field('payload').value = target.value;
     preview();
     clearTimeout(timer);
     timer = setTimeout(lint, 300);
@@ -259,7 +263,7 @@ function publishing(form) {
       if (answer.ok) {
         const link = element('a', 'View trace');
         link.href = `/console/event?id=${encodeURIComponent(eventID)}`;
-        result.replaceChildren('Published. ', link);
+        result.replaceChildren('Published. ', link, ...(body.warnings ?? []).map(({ text }) => prose('p', text, 'problem')));
         eventID = undefined;
       } else {
         result.className = 'bad';

@@ -2,11 +2,21 @@ public import Wire
 
 /// A query for a document that a page needs.
 public struct Question: Hashable, Sendable {
-    /// The document that is asked for.
-    public let subject: DocumentQuery.Subject
+    /// A request that readers may not make, so the console makes it for them as a caller of its own.
+    enum Errand: Hashable {
+        case devices(app: String)
+        case sample(Publish)
+    }
+
+    /// The console's callers: one lists devices, and one publishes sample cards to apps that send to the simulator.
+    package static let callers: (devices: String, samples: String) = ("@console", "@samples")
+
+    /// The document that is asked for; nil for an errand.
+    public let subject: DocumentQuery.Subject?
     /// The node to ask; nil means the node that serves the page, or the owner of the key.
     public let node: String?
     private var list: DocumentQuery.List?
+    private(set) var errand: Errand?
 
     /// Asks for a document.
     public init(_ subject: DocumentQuery.Subject, of node: String? = nil) {
@@ -18,12 +28,26 @@ public struct Question: Hashable, Sendable {
         self.list = list
     }
 
+    init(_ errand: Errand) { (subject, node, self.errand) = (nil, nil, errand) }
+
+    /// The producer that makes the request in the visitor's place, if any.
+    package var caller: String? {
+        if case .sample = errand { Self.callers.samples } else { errand == nil ? nil : Self.callers.devices }
+    }
+
     /// Whether the response may be cached and reused for other callers with the same role.
     public var isShared: Bool { subject == .status || subject == .waiting }
 
-    /// The `nodeStatus` message that asks this question, including payloads if the caller may see them.
+    /// The message that asks this question, including payloads if the caller may see them.
     public func message(sequence: Int64) -> ProducerMessage {
-        var query = DocumentQuery(sequence: sequence, subject, of: node)
+        if case .devices(let app) = errand {
+            return .devices(DeviceRequest(sequence: sequence, app: app, .list(topic: "", cursor: 0, limit: 200)))
+        }
+        if case .sample(var publish) = errand {
+            publish.sequence = sequence
+            return .publish(publish)
+        }
+        var query = DocumentQuery(sequence: sequence, subject ?? .status, of: node)
         (query.wantsPayloads, query.list) = (true, list)
         return .nodeStatus(query)
     }

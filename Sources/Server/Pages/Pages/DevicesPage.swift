@@ -2,6 +2,7 @@ internal import LiveActivity
 
 /// The page of a user or device: each device's cards with their reasons, its topics, settings and tokens.
 struct DevicesPage {
+    let known: Knowledge
     let found: Diagnosis
 
     var body: HTML {
@@ -9,11 +10,31 @@ struct DevicesPage {
             <section class="head"><h1>Devices</h1>
             \(WhyPage.form(.devices, label: "User, device or push token", value: found.shown))</section>
             """
-        guard !found.text.isEmpty else {
-            return "\(head)<p class=\"none\">Shows the cards, topics and tokens of each of a user's devices.</p>"
-        }
+        guard !found.text.isEmpty else { return "\(head)\(list)" }
         let devices: [HTML] = found.groups.compactMap { group in group.report.map { section($0, group.findings) } }
         return "\(head)\(WhyPage.verdict(of: found))\(devices)"
+    }
+
+    /// The 20 latest registrations among the first page of each app's devices.
+    private var list: HTML {
+        var (devices, total): ([(device: Device, time: Int64)], Int64) = ([], 0)
+        for (question, response) in known.responses {
+            guard case .devices(let app) = question.errand else { continue }
+            guard let page = try? response.get() else { return "<p><mark>The list is unavailable.</mark></p>" }
+            total += page.metric("total")
+            devices += (page["devices"]?.array ?? []).map {
+                (Device($0, app: app), $0["tokens"]?.array?.map { $0.metric("registered_at_ms") }.max() ?? 0)
+            }
+        }
+        let rows: [HTML] = devices.sorted { ($0.time, $1.device.label) > ($1.time, $0.device.label) }.prefix(20).map {
+            """
+            <tr><th scope="row">\($0.link)<small>\($0.app)</small></th><td>\($0.platform.name) \($0.osVersion)</td>
+            <td class="wide">\($1 > 0 ? Format.date($1) : "no token")</td></tr>
+            """
+        }
+        guard total > 0 else { return "<p class=\"none\">No device has registered yet.</p>" }
+        let title: HTML = "\(total > rows.count ? "\(rows.count) of " : "")\(Format.count(total, "device"))"
+        return .section(title, .table([.text("Device"), .text("Platform"), .wide("Registered")], rows))
     }
 
     private func section(_ report: DeviceReport, _ findings: [Finding]) -> HTML {

@@ -7,7 +7,7 @@ internal import Wire
 /// FCM accepted the latest states, not that phones show them.
 struct Headline {
     enum Mood: String {
-        case good, late, bad
+        case good, plain, late, bad
     }
 
     /// An update that has been pending for longer is shown as stuck. `carillon status` uses the same threshold.
@@ -17,6 +17,7 @@ struct Headline {
     /// because `Undelivered` reports those per key.
     private static let lacking: [Code] = [.channelsReplaced, .tokensDied, .startsSilent, .destinationsLate]
 
+    static let unused: String = "No events yet"
     let mood: Mood
     let word: String
     let sentence: HTML
@@ -54,10 +55,11 @@ struct Headline {
                 <code>bundle_id</code>\(project).
                 """
         } else if let tokenless = Undelivered(known, .tokenless).sentence {
-            (mood, word, sentence) = (.good, "No updates are delayed", tokenless)
+            (mood, word, sentence) = (.plain, "Some events reached no phone", tokenless)
         } else if known.sum("stages", "route", "keys") == 0 {
-            (mood, word) = (.good, "No events yet")
-            sentence = "<a href=\"/console/publish\">Publish an event</a> to see its delivery here."
+            let phones: HTML = "<a href=\"/console/phones\">Add a simulated phone and start a sample card</a>"
+            let step: HTML = known.phones == nil ? "<a href=\"/console/publish\">Publish an event</a>" : phones
+            (mood, word, sentence) = (.good, Self.unused, "\(step) to see its delivery here.")
         } else {
             mood = .good
             (word, sentence) = Self.upToDate(known)

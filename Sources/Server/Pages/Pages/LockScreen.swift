@@ -99,7 +99,9 @@ struct LockScreen {
                 <dd><bdi>\(text)</bdi></dd></div>
                 """
         }
-        return rows.isEmpty ? "<p>No content state.</p>" : "<dl>\(rows)</dl>"
+        let rest: Int64 = Int64(members.count - rows.count)
+        let more: HTML = rest > 0 ? "<p class=\"rest\">and \(Format.count(rest, "more field"))</p>" : ""
+        return rows.isEmpty ? "<p>No content state.</p>" : "<dl>\(rows)</dl>\(more)"
     }
 
     private func inside(changedFrom other: LockScreen?) -> HTML {

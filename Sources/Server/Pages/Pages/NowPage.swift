@@ -28,14 +28,17 @@ struct NowPage {
     }
 
     var body: HTML {
-        let question: HTML = "Delivery status"
         let title: HTML = health.isHealthy ? "Warnings" : "Problems"
-        return """
+        let first: HTML = """
             <div class="first">
-            \(.answer(verdict.mood.rawValue, about: question, "\(verdict.word)", verdict.sentence))
+            \(.answer(verdict.mood.rawValue, about: "Delivery status", "\(verdict.word)", verdict.sentence))
             \(.conditions(title, health.conditions, atMost: 6))
-            \(NodeStrip(known).body)
+            \(known.nodes.count > 1 ? NodeStrip(known).body : "")
             </div>
+            """
+        if verdict.word == Headline.unused { return first }
+        return """
+            \(first)
             \(TrafficSections(known: known).charts)
             \(waits)
             \(Undelivered(known, .missed).table)

@@ -7,41 +7,38 @@ struct PublishPage {
 
     init(_ known: Knowledge) { self.known = known }
 
-    private static let sample = """
-        {
-          "aps": {
-            "event": "update",
-            "content-state": { "home": 1, "away": 0 }
-          }
-        }
-        """
-
     var body: HTML {
         let apps = Set(known.documents.flatMap { $0["apps"]?.array ?? [] }.map { $0.text("app") }).sorted()
-        let options = apps.map { "<option>\($0)</option>" as HTML }
+        // With the simulator, the form is ready to start a card on the phone that the Phones page suggests.
+        let app: String = known.phones?.apps.first { $0.linter != nil }?.name ?? ""
+        let sample = SampleCard(apps: known.phones?.apps ?? [], phone: ["app": .string(app)], now: known.now)
+        let (name, user): (String, String) = app.isEmpty ? ("", "") : ("demo/1", "anna")
+        let options: [HTML] = apps.map { "<option\($0 == app ? " selected" : "")>\($0)</option>" }
+        let events: [HTML] = SampleCard.events.map { "<option value=\"\(sample.payload($0).pretty)\">\($0)</option>" }
         return """
             <section class="head"><h1>Publish</h1>
             <p class="lead">Send a test event. The payload is checked as you type.</p></section>
             <noscript><p class="none">This page needs JavaScript. On the command line, run
-            <code>carillon publish --app APP --channel NAME FILE</code></p></noscript>
+            <code>carillon publish --app APP --activity NAME FILE</code></p></noscript>
             <form id="publish" class="publish" autocomplete="off">
             <div class="fields">
             <p><label for="token">Producer token</label>
             <input id="token" type="password" required autocomplete="off" aria-describedby="token-note">
-            <small id="token-note">Not stored. Create one with
-            <code>carillon keys new --role producer --http NAME</code>.</small></p>
+            <small id="token-note">Not stored. After <code>init</code>, it is in <code>data/token</code>.</small></p>
             <p><label for="app">App</label><select id="app">\(options)</select></p>
-            <p><label for="kind">Kind</label><select id="kind"><option value="channels">channel</option>
-            <option value="activities">activity</option></select></p>
-            <p><label for="name">Name</label><input id="name" required maxlength="200" placeholder="match/7"></p>
-            <p><label for="user">User (for a start)</label><input id="user" maxlength="128"></p>
+            <p><label for="kind">Kind</label><select id="kind"><option value="activities">activity</option>
+            <option value="channels">channel</option></select></p>
+            <p><label for="name">Name</label><input id="name" required maxlength="200" value="\(name)"></p>
+            <p><label for="template">Template</label><select id="template">\(events)</select></p>
+            <p><label for="user">User (for a start)</label><input id="user" maxlength="128" value="\(user)"></p>
             <p><label for="topics">Topics (for a start)</label><input id="topics" placeholder="team.red, team.blue"></p>
             <p><label for="priority">Priority</label><select id="priority"><option value="">default</option>
             <option>5</option><option>10</option></select></p>
             </div>
             <div class="pair">
             <div><p><label for="payload">Payload</label>
-            <textarea id="payload" rows="14" spellcheck="false" required>\(Self.sample)</textarea></p>
+            <textarea id="payload" rows="18" spellcheck="false" required>\
+            \(sample.payload("start").pretty)</textarea></p>
             <div class="row"><button id="send">Publish</button>
             <div id="result" role="status" aria-live="polite"></div></div></div>
             <div><figure class="phone"><figcaption><h2>Preview</h2></figcaption>

@@ -2,12 +2,15 @@ internal import CarillonAPI
 package import Codes
 package import LiveActivity
 
-/// A form of the Phones page, as a command for the simulator's control socket.
+/// A form of the Phones page, as a command for the simulator's control socket or an event of a sample card.
 package struct PhoneForm: Sendable {
     package static let bytesMax: Int = 16_384
     package static let address: String = Frame.Place.phones.address
 
-    package let command: JSONValue
+    /// Nil for an event of a sample card.
+    package let command: JSONValue?
+    private let phone: JSONValue
+    private let action: String
 
     /// Parses a submitted form. Throws unless it contains `key`, the page's secret, which prevents cross-site request
     /// forgery: a browser adds the console's password to requests from other sites too.
@@ -19,7 +22,9 @@ package struct PhoneForm: Sendable {
             throw Fault(.notAllowed, "The form is not from this node's Phones page. Reload the page and try again")
         }
         let phone: JSONValue = Int64(value("phone")).map { .integer($0) } ?? .null
+        (self.phone, action) = (phone, value("do"))
         switch value("do") {
+        case let event where SampleCard.events.contains(event): command = nil
         case "add":
             let topics: [String] = value("topics").split(separator: ",").map(Self.trimmed).filter { !$0.isEmpty }
             command = [
@@ -29,11 +34,17 @@ package struct PhoneForm: Sendable {
             ]
         case "online", "offline":
             command = ["command": "set-phone", "phone": phone, "online": .bool(value("do") == "online")]
-        case "open": command = ["command": "use-phone", "phone": phone, "action": "open"]
+        case "open", "remove": command = ["command": "use-phone", "phone": phone, "action": .string(action)]
         case "swipe":
             command = ["command": "use-phone", "phone": phone, "action": "swipe", "card": .string(value("card"))]
         default: throw Fault(.malformed, "The form has no known action")
         }
+    }
+
+    /// The request that publishes the form's sample event; nil if `phones` lacks its phone.
+    package func sample(among phones: SimulatedPhones, now: Int64) -> Question? {
+        let card = SampleCard(apps: phones.apps, phone: phones.shown.first { $0["phone"] == phone } ?? [:], now: now)
+        return card.request(action).map { Question(.sample($0)) }
     }
 
     private static func trimmed(_ text: Substring) -> String {

@@ -6,7 +6,9 @@ struct PhoneScreen {
     private static let cardsMax: Int = 12
 
     let phone: JSONValue
-    let formKey: String
+    let simulator: SimulatedPhones
+    /// What `why` says about cards that the phone lacks, or that get no updates.
+    let causes: [Finding]
     let now: Int64
 
     private var isOnline: Bool { phone["online"]?.bool == true }
@@ -19,28 +21,39 @@ struct PhoneScreen {
         let empty: HTML = cards.isEmpty ? "<li class=\"nothing\">No Live Activities</li>" : ""
         let name: String = "\(phone.text("user")), \(phone.text("device_id"))"
         let toggle: String = isOnline ? "offline" : "online"
+        let opener: HTML = phone["signed_in"]?.bool == false ? "" : button("open", "Open app")
+        let sample: SampleCard = SampleCard(apps: simulator.apps, phone: phone, now: now)
+        let next: [String] =
+            sample.request("start") == nil ? [] : sample.running == nil ? ["start"] : ["update", "end"]
+        let steps: [HTML] = next.map {
+            button($0, $0 == "start" ? "Start a sample card" : "\($0.capitalisedFirst) sample")
+        }
         return """
             <section class="handset \(phone.text("platform"))" id="phone-\(phone.metric("phone"))" aria-label="\(name)">
-            <div class="screen\(isOnline ? "" : " offline")">
+            <div class="sample">\(form("\(steps)"))</div><div class="screen\(isOnline ? "" : " offline")">
             <p class="status"><span>\(isOnline ? "Carillon" : "Offline")</span><span class="signal"></span></p>
             <p class="today"><time class="day" data-ms="\(now)">UTC</time>
             <time class="minute" data-ms="\(now)">\(String(Format.clock(now).prefix(5)))</time></p>
             <ul>\(cards)\(notification)\(empty)</ul></div>
             <h2>\(Device(identity, app: phone.text("app")).link)</h2>\(notes)
-            \(form("<button name=\"do\" value=\"\(toggle)\">Go \(toggle)</button> \(opener)"))</section>
+            \(form("\([button(toggle, "Go \(toggle)"), opener, button("remove", "Remove")])"))
+            <details\(next.isEmpty ? " hidden" : "")><summary>Command for the sample card</summary>
+            <pre><code>PRODUCER_TOKEN=$(cat data/token)</code></pre>
+            <small>For a container, put <code>docker exec carillon</code> before <code>cat</code>.</small>
+            \(next.map(sample.command))</details></section>
             """
+    }
+
+    private func button(_ action: String, _ label: String) -> HTML {
+        "<button name=\"do\" value=\"\(action)\">\(label)</button> "
     }
 
     private var identity: JSONValue { ["user": phone["user"] ?? "", "device": phone["device_id"] ?? ""] }
 
-    private var opener: HTML {
-        phone["signed_in"]?.bool == false ? "" : "<button name=\"do\" value=\"open\">Open app</button>"
-    }
-
     private func form(_ inside: HTML) -> HTML {
         """
-        <form method="post" action="\(PhoneForm.address)"><input type="hidden" name="key" value="\(formKey)">\
-        <input type="hidden" name="phone" value="\(phone.metric("phone"))">\(inside)</form>
+        <form method="post" action="\(PhoneForm.address)"><input type="hidden" name="phone" \
+        value="\(phone.metric("phone"))"><input type="hidden" name="key" value="\(simulator.formKey)">\(inside)</form>
         """
     }
 
@@ -51,17 +64,20 @@ struct PhoneScreen {
         if !muted.isEmpty { facts += " Has muted \(Format.list(muted))." }
         if phone["muted"]?.bool == true { facts += " The device is muted." }
         if phone["signed_in"]?.bool == false { facts = "Signed out." }
+        if !isOnline { facts += " Starts and updates wait until it is online." }
         if phone.metric("pending") > 0 { facts += " \(Format.count(phone.metric("pending"), "request")) to send." }
         var problems: [String] = phone["error"]?.string.map { [$0] } ?? []
         if phone.metric("starts_dropped") > 0 {
             problems.append(
                 "The phone dropped \(Format.count(phone.metric("starts_dropped"), "start")). "
-                    + "It shows five running cards, and only valid payloads.")
+                    + "Like iOS, it limits the starts per hour, and shows only five cards with valid payloads.")
         }
         if phone["cards"]?.array?.contains(where: { $0["activity"]?.string == nil }) == true {
             problems.append("The app cannot tell which activity a card shows. Set `identify_cards = true`.")
         }
-        return "<p class=\"after\">\(facts)</p>\(problems.map { "<p class=\"problem\">\(.prose($0))</p>" as HTML })"
+        let lines: [HTML] =
+            causes.prefix(2).map { "\($0.fact)<small>\(.prose($0.advice))</small>" } + problems.map { .prose($0) }
+        return "<p class=\"after\">\(facts)</p>\(lines.map { "<p class=\"problem\">\($0)</p>" as HTML })"
     }
 
     private func card(_ card: JSONValue) -> HTML {

@@ -4,7 +4,7 @@ internal import LiveActivity
 /// The Lock Screens of the simulator's phones, and a form that adds one.
 struct PhonesPage {
     let simulator: SimulatedPhones
-    let now: Int64
+    let known: Knowledge
 
     var body: HTML {
         switch simulator.listing {
@@ -20,14 +20,16 @@ struct PhonesPage {
     }
 
     private func phones(_ listing: JSONValue) -> HTML {
-        let phones: [JSONValue] = listing["phones"]?.array ?? []
-        let screens: [HTML] = phones.map { PhoneScreen(phone: $0, formKey: simulator.formKey, now: now).body }
-        var lead: HTML = "Each runs an app with the kit. Start an activity for its user or a topic to see the card."
+        let phones: [JSONValue] = simulator.shown
+        let screens: [HTML] = phones.map { phone in
+            let id: [String] = [phone.text("app"), phone.text("user"), phone.text("device_id")]
+            let own: Diagnosis.Group? = Diagnosis(known, text: phone.holder).groups.first { $0.report?.device.id == id }
+            let causes: [Finding] = own?.findings.filter { $0.isCause && $0.reason != "dismissed" } ?? []
+            return PhoneScreen(phone: phone, simulator: simulator, causes: causes, now: known.now).body
+        }
+        var lead: HTML = "Start a sample card, or publish a start for a phone's user or topic."
         if phones.isEmpty {
-            lead = """
-                Add a phone, then start an activity for its user or for one of its topics. The simulator forgets its \
-                phones when it restarts, so add them again after a restart.
-                """
+            lead = "Add a phone, then start a sample card on it. The simulator forgets its phones when it restarts."
         }
         if listing.metric("count") > phones.count {
             lead = "These are the last \(Int64(phones.count)) of \(Format.count(listing.metric("count"), "phone"))."
@@ -46,19 +48,16 @@ struct PhonesPage {
             apps.count > 1
             ? "<div><label for=\"app\">App</label><select id=\"app\" name=\"app\">\(apps)</select></div>"
             : "<input type=\"hidden\" name=\"app\" value=\"\(simulator.apps.first?.name ?? "")\">"
-        let platform: HTML = """
-            <div><label for="platform">Platform</label><select id="platform" name="platform">
-            <option value="ios">iPhone</option><option value="android">Android</option></select></div>
-            """
-        let choice: HTML = simulator.apps.contains(where: \.servesAndroid) ? platform : ""
         return """
             <form class="add" method="post" action="\(PhoneForm.address)">
             <input type="hidden" name="key" value="\(simulator.formKey)">
-            <div><label for="user">User</label><input id="user" name="user" value="\(isFirst ? "ann" : "")" required \
-            maxlength="128" autocomplete="off" autocapitalize="off"></div>
+            <div><label for="user">User</label><input id="user" name="user" value="\(isFirst ? "anna" : "")" \
+            required maxlength="128" autocomplete="off" autocapitalize="off"></div>
             <div><label for="topics">Topics, comma-separated</label><input id="topics" name="topics" \
             placeholder="team.red, team.blue" maxlength="2000" autocomplete="off" autocapitalize="off"></div>
-            \(app)\(choice)<button name="do" value="add">Add phone</button></form>
+            \(app)<div><label for="platform">Platform</label><select id="platform" name="platform">
+            <option value="ios">iPhone</option><option value="android">Android</option></select></div>
+            <button name="do" value="add">Add phone</button></form>
             """
     }
 }

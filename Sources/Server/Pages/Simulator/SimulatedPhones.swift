@@ -6,13 +6,15 @@ package struct SimulatedPhones: Sendable {
     /// An app that sends to the simulator.
     package struct App: Sendable {
         let name: String
-        let servesAndroid: Bool
+        /// The linter for sample cards; nil if the console may not publish them.
+        let linter: PayloadLinter?
 
-        package init(name: String, servesAndroid: Bool) { (self.name, self.servesAndroid) = (name, servesAndroid) }
+        package init(name: String, linter: PayloadLinter?) { (self.name, self.linter) = (name, linter) }
     }
 
     /// The most phones that the Phones page shows: those that were added last.
     package static let shownMax: Int = 24
+    package static let samplePrefix: String = "sample/"
 
     let apps: [App]
     /// The secret that each form of the Phones page must send back, to prevent cross-site request forgery.
@@ -22,5 +24,12 @@ package struct SimulatedPhones: Sendable {
     /// Why the form that the visitor just submitted had no effect; nil if it worked or there was none.
     package var refusal: Fault?
 
+    var shown: [JSONValue] { (try? listing?.get())?["phones"]?.array ?? [] }
+
     package init(apps: [App], formKey: String) { (self.apps, self.formKey) = (apps, formKey) }
+}
+
+extension JSONValue {
+    /// Of a simulated phone: its user, or the device ID of a guest.
+    var holder: String { text(text("user").isEmpty ? "device_id" : "user") }
 }

@@ -84,7 +84,7 @@ enum AppCommand {
         case request(AppRequest)
         /// Without a topic, for the whole device.
         case mute(String?, Bool)
-        case signOut
+        case signOut(removesPhone: Bool)
     }
 
     case add(Order, Change)
@@ -122,9 +122,9 @@ enum AppCommand {
         case "restart": return .request(.restart(try members.string("activity")))
         case "follow", "unfollow": return .follow(try members.string("topic"), name == "follow")
         case "mute", "unmute": return .mute(try members.stringIfGiven("topic"), name == "mute")
-        case "sign-out": return .signOut
+        case "sign-out", "remove": return .signOut(removesPhone: name == "remove")
         default:
-            let known: String = "open, swipe, end, restart, follow, unfollow, mute, unmute or sign-out"
+            let known: String = "open, swipe, end, restart, follow, unfollow, mute, unmute, sign-out or remove"
             throw Fault(.simulatorCommand, "must be \(known)", at: "action")
         }
     }

@@ -19,6 +19,7 @@ struct AppPhone {
     private(set) var mutedTopics: [String] = []
     private(set) var isMuted: Bool = false
     private(set) var isSignedIn: Bool = true
+    private(set) var isRemoved: Bool = false
     var outbox: AppOutbox = AppOutbox()
 
     init(app: String, user: String, deviceID: String, link: NodeLink, kit: Kit) {
@@ -80,7 +81,10 @@ struct AppPhone {
     mutating func perform(
         _ action: AppCommand.Action, _ world: inout SimulatedAPNs, _ fcm: inout SimulatedFCM, now: Int64
     ) throws(Fault) {
-        guard isSignedIn else { throw Fault(.simulatorCommand, "the user has signed out; add a phone", at: "phone") }
+        if case .signOut(removesPhone: true) = action { isRemoved = true }
+        guard isSignedIn || isRemoved else {
+            throw Fault(.simulatorCommand, "the user has signed out; add a phone", at: "phone")
+        }
         if case .ios(var iPhone) = kit, !action.isSwipe {
             iPhone.wake(now: now)
             kit = .ios(iPhone)

@@ -18,6 +18,7 @@ struct AppPhones {
     private static let requestsMax: Int = 32
 
     private let apps: [PhoneApp]
+    /// A removed phone keeps its place, so that the others keep their numbers, and its app can still sign out.
     private var phones: [AppPhone] = []
     private let finished: Mailbox<Exchange> = Mailbox(capacity: requestsMax)
     private var underWay: Int = 0
@@ -25,6 +26,7 @@ struct AppPhones {
     init(_ apps: [PhoneApp]) { self.apps = apps }
 
     var isEmpty: Bool { phones.isEmpty }
+    private var present: [Int] { phones.indices.filter { !phones[$0].isRemoved } }
 
     /// Runs each app once. Returns whether a response has arrived, which may have changed a card.
     mutating func run(_ world: inout SimulatedAPNs, _ fcm: SimulatedFCM, now: Int64) -> Bool {
@@ -32,9 +34,9 @@ struct AppPhones {
         finished.take(into: &exchanges)
         underWay -= exchanges.count
         for done in exchanges { phones[done.phone].take(done.response, to: done.request, &world, now: now) }
-        for index in phones.indices {
+        for index in phones.indices where !phones[index].isRemoved || phones[index].outbox.count > 0 {
             phones[index].run(&world, fcm, now: now)
-            guard underWay < Self.requestsMax, phones[index].isOnline(world, fcm),
+            guard underWay < Self.requestsMax, phones[index].isRemoved || phones[index].isOnline(world, fcm),
                 let request: AppRequest = phones[index].outbox.begin(now: now)
             else { continue }
             underWay += 1
@@ -54,11 +56,10 @@ struct AppPhones {
         let index: Int
         switch command {
         case .list(let phone, let limit):
-            let chosen: [Int] =
-                try phone.map { number throws(Fault) in [try existing(number)] } ?? Array(phones.indices)
+            let chosen: [Int] = try phone.map { number throws(Fault) in [try existing(number)] } ?? present
             let report = AppReport(world: world, fcm: fcm, now: now)
             return [
-                .init("count", .count(phones.count)),
+                .init("count", .count(present.count)),
                 .init("phones", .array(chosen.suffix(limit).map { report.phone(phones[$0], number: $0) })),
             ]
         case .add(let order, let change):
@@ -80,7 +81,9 @@ struct AppPhones {
     }
 
     private func existing(_ phone: Int) throws(Fault) -> Int {
-        guard phones.indices.contains(phone) else { throw Fault(.simulatorUnknown, "no such phone", at: "phone") }
+        guard phones.indices.contains(phone), !phones[phone].isRemoved else {
+            throw Fault(.simulatorUnknown, "no such phone", at: "phone")
+        }
         return phone
     }
 
@@ -91,12 +94,12 @@ struct AppPhones {
         guard let app = apps.first(where: { order.app == nil || order.app == $0.name }) else {
             throw Fault(.simulatorUnknown, "no such [app.NAME] for the simulator", at: "app")
         }
-        guard phones.count < Self.countMax else {
+        guard present.count < Self.countMax else {
             throw Fault(.simulatorFull, "at most \(Self.countMax) phones can run an app")
         }
         guard app.servesAndroid || !order.isAndroid else {
-            let advice: String = "set `fcm_key_file` in [app.\(app.name)], and restart the node and the simulator"
-            throw Fault(.simulatorCommand, "the app does not send to Android; \(advice)", at: "platform")
+            let advice: String = "set `fcm_key_file`, without `fcm_to_google`, and restart the node and the simulator"
+            throw Fault(.simulatorCommand, "\(app.name) has no simulated Android; \(advice)", at: "platform")
         }
         let link: NodeLink = try NodeLink(app, url: order.url, token: order.token)
         let kit: AppPhone.Kit
