@@ -87,24 +87,20 @@ extension Gateway {
     private func input(_ publish: Publish, _ inspection: Inspection, _ origin: UInt64, _ call: Call, app: UInt16)
         -> PublishInput
     {
-        var input = PublishInput(
-            origin: origin, producer: call.user, app: app, key: publish.target.name,
-            instance: publish.target.instance, begins: publish.begin, eventID: publish.id.bytes,
-            event: inspection.event,
-            important: publish.important, priority: publish.priority,
-            revision: publish.revision, notBeforeMilliseconds: publish.notBeforeMilliseconds,
-            expiresAtMilliseconds: publish.expiresAtMilliseconds,
-            audience: inspection.event == .start ? StartAudience(publish, inspection) : nil, payload: publish.payload,
-            layout: inspection.layout, wantsReceipts: publish.receipts, conflates: publish.conflate,
-            isUnstored: publish.noStore)
         let limits = limits(of: call.user)
-        (input.keysMax, input.startsMax) = (limits.names, limits.updateTokens)
-        input.channelsMax = limits.channels
-        input.lifecycle = publish.lifecycle
-        (input.timeline, input.replaces) = (publish.timeline, publish.replace)
-        input.wantsFallback = publish.fallback && inspection.event != .start && inspection.layout.hasAlert
-        input.setTargets(of: publish, inspection)
-        return input
+        let targets: StartTargets? = StartTargets(of: publish, inspection)
+        let isStart: Bool = inspection.event == .start
+        return PublishInput(
+            origin: origin, producer: call.user, app: app, key: publish.target.name, instance: publish.target.instance,
+            begins: publish.begin, replaces: publish.replace, eventID: publish.id.bytes, event: inspection.event,
+            important: publish.important, priority: publish.priority, revision: publish.revision,
+            notBeforeMilliseconds: publish.notBeforeMilliseconds, expiresAtMilliseconds: publish.expiresAtMilliseconds,
+            acceptedAtMilliseconds: nil, audience: isStart ? StartAudience(publish, inspection, targets) : nil,
+            targets: targets, payload: publish.payload, layout: inspection.layout, wantsReceipts: publish.receipts,
+            conflates: publish.conflate, isUnstored: publish.noStore,
+            wantsFallback: publish.fallback && !isStart && inspection.layout.hasAlert, isEntry: false,
+            lifecycle: publish.lifecycle, storedLifecycle: nil, timeline: publish.timeline,
+            limits: PublishInput.Limits(keys: limits.names, starts: limits.updateTokens, channels: limits.channels))
     }
 
     // MARK: Everything else
@@ -341,15 +337,6 @@ extension Gateway {
             fault.code, sequence: request.sequence, detail: fault.detail,
             retryMilliseconds: fault.code.retryable ? Self.moveRetryMilliseconds : nil)
         finish(request, .nack(nack))
-    }
-}
-
-extension StartAudience {
-    init(_ publish: Publish, _ inspection: Inspection) {
-        self.init(
-            user: Array(publish.user.utf8), device: Array(publish.device.utf8),
-            attributesType: inspection.attributesType, followsChannel: inspection.followsChannel,
-            fallback: publish.fallback)
     }
 }
 

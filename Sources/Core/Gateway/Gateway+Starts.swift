@@ -96,18 +96,24 @@ extension Publish {
     }
 }
 
-extension PublishInput {
-    /// Fills `targets` with a start's topics, recipients and localized alerts. Does nothing for a start that has
-    /// neither `audience` nor localized alerts.
-    mutating func setTargets(of publish: Publish, _ inspection: Inspection) {
-        guard publish.audience != nil || !inspection.alerts.isEmpty else { return }
-        let topics: [[UInt8]] = (publish.audience?.topics ?? []).map { Array($0.utf8) }
-        var targets = StartTargets(topics: topics, recipients: publish.recipients)
-        targets.alerts = inspection.alerts.map { StartTargets.Alert(language: Array($0.language.utf8), json: $0.json) }
-        targets.channelStorage = publish.audience?.channelStorage ?? .mostRecent
-        self.targets = targets
-        let single = topics.isEmpty && targets.recipients.count == 1 ? targets.recipients.first : nil
-        audience?.user = single?.user ?? []
-        audience?.device = single?.device ?? []
+extension StartTargets {
+    /// A start's topics, recipients and localized alerts; nil if it has neither `audience` nor localized alerts.
+    init?(of publish: Publish, _ inspection: Inspection) {
+        guard publish.audience != nil || !inspection.alerts.isEmpty else { return nil }
+        self.init(topics: (publish.audience?.topics ?? []).map { Array($0.utf8) }, recipients: publish.recipients)
+        alerts = inspection.alerts.map { Alert(language: Array($0.language.utf8), json: $0.json) }
+        channelStorage = publish.audience?.channelStorage ?? .mostRecent
+    }
+}
+
+extension StartAudience {
+    /// It names a user or device only if that is the start's whole audience.
+    init(_ publish: Publish, _ inspection: Inspection, _ targets: StartTargets?) {
+        let recipients: [StartTargets.Recipient] = targets?.recipients ?? publish.recipients
+        let single: StartTargets.Recipient? =
+            recipients.count == 1 && targets?.topics.isEmpty != false ? recipients.first : nil
+        self.init(
+            user: single?.user ?? [], device: single?.device ?? [], attributesType: inspection.attributesType,
+            followsChannel: inspection.followsChannel, fallback: publish.fallback)
     }
 }

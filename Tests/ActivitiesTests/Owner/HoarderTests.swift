@@ -48,7 +48,7 @@ import Wire
         for device in 0..<8 { driver.registerStart("d\(device)", "s\(device)") }
         func start(_ number: Int) -> PublishInput {
             var event = CoreDriver.start("s", key: CoreDriver.activity("n\(number)"))
-            event.startsMax = 20
+            event.limits.starts = 20
             return event
         }
         driver.core.maySend = false

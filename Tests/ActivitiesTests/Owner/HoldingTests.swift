@@ -10,7 +10,7 @@ import Wire
 @Suite struct HoldingTests {
     private func event(_ name: String, by producer: String, most: Int = 2) -> PublishInput {
         var event = CoreDriver.event("e", CoreDriver.activity(name))
-        (event.producer, event.keysMax) = (Array(producer.utf8), most)
+        (event.producer, event.limits.keys) = (Array(producer.utf8), most)
         return event
     }
 

@@ -1,3 +1,4 @@
+import CarillonCoreFixtures
 import CarillonDelivery
 import LiveActivity
 import Testing

@@ -46,6 +46,12 @@ package final class OwnerContext {
     /// 1970) count as coming from the backup. They are not sent again, because devices may show newer ones.
     package var retiresBefore = Int64.min
 
+    /// What a loaded shard may lack. `isPartial` means that an operator has accepted data loss in it.
+    package func loss(isPartial: Bool) -> DataLoss {
+        DataLoss(before: isPartial ? .max : retiresBefore, now: now.wallMilliseconds)
+    }
+
+
     package init(settings: OwnerSettings, shardSeed: (UInt64, UInt64)) {
         shards = OwnedShards(seed: shardSeed)
         outbox = OwnerOutbox(settings: settings)

@@ -2,7 +2,26 @@ package import LiveActivity
 package import Wire
 
 /// An event that a producer publishes, in the form that `OwnerCore` receives.
+///
+/// No field has a default, here or in the initializer, so that whoever adds one must decide it for every source.
 package struct PublishInput: Hashable, Sendable {
+    /// What a producer may have on this node.
+    package struct Limits: Hashable, Sendable {
+        package static let none: Limits = Limits(keys: .max, starts: .max, channels: .max)
+
+        /// The most keys that the producer may have created.
+        package var keys: Int
+        /// The most start records (one for each device of an activity) for the keys that the producer has created.
+        /// Those of topic starts do not count.
+        package var starts: Int
+        /// The most channels, including those created for its topic starts.
+        package var channels: Int
+
+        package init(keys: Int, starts: Int, channels: Int) {
+            (self.keys, self.starts, self.channels) = (keys, starts, channels)
+        }
+    }
+
     /// The caller's connection and request.
     package var origin: UInt64
     /// Name of the producer, for receipts.
@@ -33,8 +52,6 @@ package struct PublishInput: Hashable, Sendable {
     /// The topics, recipients and translated alerts of a start that has more than a single recipient or alert. If set,
     /// it overrides the user and device of `audience`.
     package var targets: StartTargets?
-    /// Most channels that the producer may have, including those created for its topic starts.
-    package var channelsMax: Int = .max
     /// The payload as the producer wrote it.
     package var payload: [UInt8]
     /// The positions of the timestamp and the alert in the payload.
@@ -43,17 +60,17 @@ package struct PublishInput: Hashable, Sendable {
     package var wantsReceipts: Bool
     /// Whether an update with an alert is treated like a plain one: its default priority is 5, and a later update may
     /// replace it.
-    package var conflates: Bool = false
+    package var conflates: Bool
     /// Whether the push is sent with `apns-expiration: 0`, so that APNs does not store it for a phone that is offline.
-    package var isUnstored: Bool = false
+    package var isUnstored: Bool
     /// For an update or end: whether devices without a card get its alert as an ordinary notification.
-    package var wantsFallback: Bool = false
+    package var wantsFallback: Bool
     /// For a start without `instance`: whether it ends the running instance and begins the next.
-    package var replaces: Bool = false
+    package var replaces: Bool
     /// Whether the owner itself created the event from a timeline entry that became due.
-    package var isEntry: Bool = false
+    package var isEntry: Bool
     /// The event's overrides of its app's lifecycle settings.
-    package var lifecycle: LifecycleOptions = LifecycleOptions()
+    package var lifecycle: LifecycleOptions
     /// The lifecycle settings that are stored with the event. `LifecyclePolicy` derives them from `lifecycle` and the
     /// app's settings.
     package var storedLifecycle: StoredLifecycle?
@@ -62,40 +79,54 @@ package struct PublishInput: Hashable, Sendable {
     package var timeline: [TimelineEntry]?
     /// When a split activity accepted the event, in milliseconds since 1970. Set only in the copy for a partition.
     package var acceptedAtMilliseconds: Int64?
-    /// The most keys that the producer may have created on this node.
-    package var keysMax = Int.max
-    /// The most start records (one for each device of an activity) that this node may keep for the keys that the
-    /// producer has created. Those of topic starts do not count.
-    package var startsMax = Int.max
+    package var limits: Limits
 
     /// Makes an event. A nil `priority` is chosen by `DefaultPriority`.
     package init(
-        origin: UInt64, producer: [UInt8], app: UInt16, key: Key, instance: UInt32? = nil, begins: Bool = false,
-        eventID: [UInt8],
-        event: EventKind, important: Bool = false, priority: UInt8? = nil, revision: Int64? = nil,
-        notBeforeMilliseconds: Int64? = nil, expiresAtMilliseconds: Int64? = nil,
-        audience: StartAudience? = nil, payload: [UInt8], layout: PayloadLayout, wantsReceipts: Bool = true,
-        conflates: Bool = false, isUnstored: Bool = false
+        origin: UInt64, producer: [UInt8], app: UInt16, key: Key, instance: UInt32?, begins: Bool, replaces: Bool,
+        eventID: [UInt8], event: EventKind, important: Bool, priority: UInt8?, revision: Int64?,
+        notBeforeMilliseconds: Int64?, expiresAtMilliseconds: Int64?, acceptedAtMilliseconds: Int64?,
+        audience: StartAudience?, targets: StartTargets?, payload: [UInt8], layout: PayloadLayout, wantsReceipts: Bool,
+        conflates: Bool, isUnstored: Bool, wantsFallback: Bool, isEntry: Bool, lifecycle: LifecycleOptions,
+        storedLifecycle: StoredLifecycle?, timeline: [TimelineEntry]?, limits: Limits
     ) {
-        self.origin = origin
-        self.producer = producer
-        self.app = app
-        self.key = key
-        self.instance = instance
-        self.begins = begins
-        self.eventID = eventID
-        self.event = event
-        self.important = important
+        (self.origin, self.producer, self.app, self.key) = (origin, producer, app, key)
+        (self.instance, self.begins, self.replaces) = (instance, begins, replaces)
+        (self.eventID, self.event, self.important, self.revision) = (eventID, event, important, revision)
         self.priority =
             priority ?? DefaultPriority.of(event, isImportant: important, alerts: layout.hasAlert && !conflates)
-        self.revision = revision
         self.notBeforeMilliseconds = notBeforeMilliseconds
         self.expiresAtMilliseconds = expiresAtMilliseconds
-        self.audience = audience
-        self.payload = payload
-        self.layout = layout
-        self.wantsReceipts = wantsReceipts
-        self.conflates = conflates
-        self.isUnstored = isUnstored
+        self.acceptedAtMilliseconds = acceptedAtMilliseconds
+        (self.audience, self.targets, self.payload, self.layout) = (audience, targets, payload, layout)
+        (self.wantsReceipts, self.conflates, self.isUnstored) = (wantsReceipts, conflates, isUnstored)
+        (self.wantsFallback, self.isEntry, self.limits) = (wantsFallback, isEntry, limits)
+        (self.lifecycle, self.storedLifecycle, self.timeline) = (lifecycle, storedLifecycle, timeline)
+    }
+}
+
+/// The events that an owner publishes by itself.
+extension PublishInput {
+    /// An end without an alert, such as the automatic one.
+    package init(
+        ownEnd eventID: [UInt8], payload: [UInt8], layout: PayloadLayout, producer: [UInt8], app: UInt16, key: Key
+    ) {
+        self.init(
+            origin: 0, producer: producer, app: app, key: key, instance: nil, begins: false, replaces: false,
+            eventID: eventID, event: .end, important: false, priority: nil, revision: nil, notBeforeMilliseconds: nil,
+            expiresAtMilliseconds: nil, acceptedAtMilliseconds: nil, audience: nil, targets: nil, payload: payload,
+            layout: layout, wantsReceipts: false, conflates: false, isUnstored: false, wantsFallback: false,
+            isEntry: false, lifecycle: LifecycleOptions(), storedLifecycle: nil, timeline: nil, limits: .none)
+    }
+
+    /// A timeline entry that has become due.
+    package init(_ due: StoredTimeline.Due, producer: [UInt8], app: UInt16, key: Key) {
+        self.init(
+            origin: 0, producer: producer, app: app, key: key, instance: nil, begins: false, replaces: false,
+            eventID: due.eventID, event: due.payload.event, important: false, priority: due.entry.priority,
+            revision: nil, notBeforeMilliseconds: nil, expiresAtMilliseconds: nil, acceptedAtMilliseconds: nil,
+            audience: nil, targets: nil, payload: due.payload.bytes, layout: due.payload.layout, wantsReceipts: false,
+            conflates: false, isUnstored: false, wantsFallback: due.entry.fallback && due.payload.layout.hasAlert,
+            isEntry: true, lifecycle: due.entry.lifecycle, storedLifecycle: nil, timeline: nil, limits: .none)
     }
 }

@@ -66,21 +66,19 @@ package struct ActivityChange: Hashable, Sendable {
     package func event(for key: Key, app: UInt16, now: Int64) -> PublishInput? {
         guard let record else { return nil }
         let acceptedAt: Int64 = min(now, record.acceptedAtMilliseconds)
-        var event: PublishInput = PublishInput(
-            origin: 0, producer: record.producer, app: app, key: key, instance: record.instance,
-            eventID: record.eventID, event: record.event, important: record.important, priority: record.priority,
-            revision: record.revision, notBeforeMilliseconds: record.notBeforeMilliseconds,
-            expiresAtMilliseconds: record.expiresAtMilliseconds.map {
-                $0 <= record.acceptedAtMilliseconds ? min($0, acceptedAt) : $0
-            }, audience: StartAudience(packed: record.audience), payload: Array(record.payload),
+        var lifecycle: StoredLifecycle? = record.lifecycle
+        lifecycle?.idleEndSeconds = 0
+        return PublishInput(
+            origin: 0, producer: record.producer, app: app, key: key, instance: record.instance, begins: false,
+            replaces: record.flags.contains(.replacement), eventID: record.eventID, event: record.event,
+            important: record.important, priority: record.priority, revision: record.revision,
+            notBeforeMilliseconds: record.notBeforeMilliseconds,
+            expiresAtMilliseconds: record.expiry(ofCopyAcceptedAt: acceptedAt), acceptedAtMilliseconds: acceptedAt,
+            audience: StartAudience(packed: record.audience), targets: targets, payload: Array(record.payload),
             layout: record.layout, wantsReceipts: false, conflates: !record.flags.contains(.keepsAlert),
-            isUnstored: record.flags.contains(.unstored))
-        (event.targets, event.wantsFallback) = (targets, record.flags.contains(.fallback))
-        event.replaces = record.flags.contains(.replacement)
-        (event.channelsMax, event.startsMax) = (Int(channelsMax), Int(startsMax))
-        (event.storedLifecycle, event.acceptedAtMilliseconds) = (record.lifecycle, acceptedAt)
-        event.storedLifecycle?.idleEndSeconds = 0
-        return event
+            isUnstored: record.flags.contains(.unstored), wantsFallback: record.flags.contains(.fallback),
+            isEntry: false, lifecycle: LifecycleOptions(), storedLifecycle: lifecycle, timeline: nil,
+            limits: PublishInput.Limits(keys: .max, starts: Int(startsMax), channels: Int(channelsMax)))
     }
 
     package mutating func code(_ coder: inout Coder) {

@@ -41,7 +41,7 @@ extension StoredTimeline {
     }
 
     /// Moves the first entry of `pending` to `past`, and records `result` for it.
-    package mutating func pass(_ result: Result, now: Int64) {
+    mutating func pass(as result: Result, now: Int64) {
         let entry: TimelineEntry = pending.removeFirst()
         let summary: TimelinePayload.Summary = entry.summary
         var handled: Past = Past()
@@ -50,24 +50,20 @@ extension StoredTimeline {
         past.append(handled)
     }
 
-    package mutating func passAll(dueBy time: Int64, _ result: Result, now: Int64) {
-        while let first = pending.first, first.atMilliseconds <= time { pass(result, now: now) }
-    }
-
     /// Moves all due entries from `pending` to `past`. Returns the last of them if it is to be published; the others
     /// are skipped. An entry without a state of its own takes that of `newest`, the key's newest record. Pass nil if
     /// that state must not be sent.
     package mutating func takeDue(now: Int64, newest: EventRecord?, kind: RequestKind) -> Due? {
         let due: ArraySlice<TimelineEntry> = pending.prefix { $0.atMilliseconds <= now }
         guard let entry = due.last else { return nil }
-        for _ in due.dropLast() { pass(.skipped, now: now) }
+        for _ in due.dropLast() { pass(.overtaken, now: now) }
         // An update that was accepted after the entry became due has a newer state than the entry.
         let updatedAt: Int64 = newest.map(\.acceptedAtMilliseconds).flatMap { $0 > acceptedAt ? $0 : nil } ?? .min
         let summary: TimelinePayload.Summary = entry.summary
         let isOvertaken: Bool = summary.event != .end && entry.atMilliseconds < updatedAt
         let isAlertLate: Bool = summary.hasAlert && now - entry.atMilliseconds > Self.alertLateMilliseconds
         guard !isOvertaken || summary.hasAlert && !isAlertLate else {
-            pass(.skipped, now: now)
+            pass(.overtaken, now: now)
             return nil
         }
         let skipped: TimelineEntry? = due.dropLast().last { $0.atMilliseconds >= updatedAt && $0.summary.hasState }
@@ -76,10 +72,10 @@ extension StoredTimeline {
                 entry: isOvertaken ? Self.removingState(from: entry.payload) : entry.payload,
                 newest: skipped?.payload ?? newest.map { Array($0.payload) }, kind: kind, keepsAlert: !isAlertLate)
         else {
-            pass(.noState, now: now)
+            pass(as: .noState, now: now)
             return nil
         }
-        defer { pass(isAlertLate ? .alertLate : payload.droppedAlert ? .alertTooLarge : .published, now: now) }
+        defer { pass(as: isAlertLate ? .alertLate : payload.droppedAlert ? .alertTooLarge : .published, now: now) }
         return Due(eventID: entryID(past.count), entry: entry, payload: payload)
     }
 

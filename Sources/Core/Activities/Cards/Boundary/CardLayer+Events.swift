@@ -18,8 +18,8 @@ extension CardLayer {
     /// Why a start is refused, if it exceeds a limit on records, memory or size, or needs all nodes to be upgraded;
     /// else nil.
     package func limitFault(for event: PublishInput, _ keyState: KeyState?) -> Fault? {
-        if limits.hasReached(event.startsMax, producer: event.producer, keyState) {
-            let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
+        if limits.hasReached(event.limits.starts, producer: event.producer, keyState) {
+            let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.limits.starts))"
             return Fault(.producerLimit, detail, at: "update_tokens")
         }
         if let policy = context.settings.cardPolicies[event.app],
@@ -116,7 +116,7 @@ extension CardLayer {
         guard let options = event.audience else { return }
         let plan = records.plan(of: keyState)
         let request = StartRequest(stored, options: options, targets: event.targets, in: plan)
-        request.channelsMax = event.channelsMax
+        request.channelsMax = event.limits.channels
         if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
         // A start that is the key's newest event must be `StartPlan.anchor`, so it takes over from a cancelled one.
         let former: StartRequest? = keyState.newest === stored ? plan.anchor.take() : nil

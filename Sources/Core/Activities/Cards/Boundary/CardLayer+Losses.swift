@@ -15,7 +15,7 @@ extension CardLayer {
         let isOver: Bool = newest.isEnd && !newest.isRetired && newest.isDue(now: context.now)
         guard !isOver || keyState.wasEndedByTimeline else { return [] }
         if let plan = records[keyState] { found += plan.lostStarts.all(in: plan).map(\.storedEvent.record.plan) }
-        if !isOver, let timeline = keyState.timeline { found += timeline.markingEnd(in: timeline.lostPlans) }
+        if !isOver, let timeline = keyState.timeline { found += timeline.plans(.lost) }
         return found.sorted { ($0.dueAt, $0.id) < ($1.dueAt, $1.id) }
     }
 
@@ -36,8 +36,8 @@ extension CardLayer {
         guard let event = event(mark, in: keyState), event.isSettled, !event.isLost,
             event.record.notBeforeMilliseconds ?? 0 > 0
         else { return }
-        if let request = records[keyState]?.requests[mark] { return loader.retire(request, isLost: true) }
-        event.markLost()
+        if let request = records[keyState]?.requests[mark] { return loader.close(request, by: .foundUnsent) }
+        event.apply(.foundUnsent)
         events.writer.touchRecord(keyState)
     }
 
@@ -46,7 +46,7 @@ extension CardLayer {
     package func clearLosses(replacedBy start: PublishInput, in keyState: KeyState) {
         guard let plan = records[keyState] else { return }
         for request in plan.lostStarts.replaced(by: start, in: plan) {
-            request.storedEvent.clearLoss()
+            request.storedEvent.apply(.publishedAgain)
             if !plan.mayHaveCards {
                 request.storedEvent.cancel(at: context.now.wallMilliseconds)
                 request.outcome = .superseded
@@ -59,7 +59,7 @@ extension CardLayer {
         reconciler.stop(former, as: .superseded)
         reconciler.review(former)
         audiences.unwatch(former)
-        former.storedEvent.expire()
+        former.storedEvent.apply(.closed)
         former.storedEvent.giveUpID()
         plan.requests.updateValue(former, forKey: former.storedEvent.record.eventMark)
         store(former)

@@ -24,7 +24,7 @@ extension CardLayer {
         guard keyState.newest != nil else { return }
         loader.loadFromRecords(of: keyState)
         guard let plan = records[keyState] else { return }
-        loader.retire(plan, before: isPartial ? .max : context.retiresBefore, now: context.now.wallMilliseconds)
+        loader.recover(plan, from: context.loss(isPartial: isPartial))
     }
 
     // MARK: Handoff

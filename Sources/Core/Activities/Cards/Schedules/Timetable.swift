@@ -42,7 +42,7 @@ final class Timetable {
     /// Adds a start if it is scheduled and has no outcome yet. Call it for every `StartRequest` that is opened.
     func add(_ request: StartRequest) {
         let record: EventRecord = request.storedEvent.record
-        guard record.dueAtMilliseconds > record.acceptedAtMilliseconds, !request.storedEvent.isRetired else { return }
+        guard record.state(isSettled: false) == .pending else { return }
         if request.outcome.isFinal {
             request.plan.lastScheduledAt = max(request.plan.lastScheduledAt, request.dueAt)
         } else {

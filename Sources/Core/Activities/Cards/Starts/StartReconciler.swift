@@ -284,7 +284,7 @@ final class StartReconciler {
     private func close(_ request: StartRequest, as outcome: EventOutcome) {
         // Mark the start's event as expired, so that it stays closed under the next owner or if the clocks are set
         // back.
-        if outcome != .superseded, !request.outcome.isFinal { request.storedEvent.expire() }
+        if outcome != .superseded, !request.outcome.isFinal { request.storedEvent.apply(.closed) }
         stop(request, as: outcome)
         review(request)
     }

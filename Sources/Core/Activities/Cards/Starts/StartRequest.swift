@@ -73,8 +73,9 @@ final class StartRequest {
 
     /// When the start is due to be sent, in milliseconds since 1970.
     var dueAt: Int64 { storedEvent.record.dueAtMilliseconds }
+    var state: FutureState { storedEvent.record.state(isSettled: outcome.isFinal) }
     /// Whether it was cancelled or replaced before its time. It is kept only so that a retry does not bring it back.
-    var isCancelled: Bool { outcome == .superseded && storedEvent.isCancelled }
+    var isCancelled: Bool { outcome == .superseded && state == .cancelled }
 
     var reportedOutcome: EventOutcome { !outcome.isFinal && storedEvent.isDeferred ? .deferred : outcome }
 

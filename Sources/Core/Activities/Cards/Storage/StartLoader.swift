@@ -60,18 +60,18 @@ struct StartLoader {
         records.store(request)
     }
 
-    /// After data loss, permanently closes the published starts that were due before both `cutoff` and `now`. Some
-    /// devices' records may be missing, so going through their audience again could start a device twice.
-    func retire(_ plan: StartPlan, before cutoff: Int64, now: Int64) {
-        for (_, request) in plan.requests.all where !request.storedEvent.isRetired {
-            let fate = request.storedEvent.record.fate(before: cutoff, isSettled: request.outcome.isFinal, now: now)
-            if fate != .kept { retire(request, isLost: fate == .lost) }
+    /// After data loss, permanently closes the published starts that were already due. Some devices' records may be
+    /// missing, so going through their audience again could start a device twice.
+    func recover(_ plan: StartPlan, from loss: DataLoss) {
+        for (_, request) in plan.requests.all
+        where request.state.isOpen && loss.affects(request.state, dueAt: request.dueAt) {
+            close(request, by: .recovered)
         }
     }
 
-    func retire(_ request: StartRequest, isLost: Bool) {
+    func close(_ request: StartRequest, by cause: FutureState.Event) {
         let (event, keyState) = (request.storedEvent, request.keyState)
-        if isLost { event.markLost() } else { event.expire() }
+        event.apply(cause, isSettled: request.outcome.isFinal)
         request.plan.lostStarts.add(request)
         reconciler.stop(request, as: .expired)
         if !request.outcome.isFinal {
@@ -79,7 +79,7 @@ struct StartLoader {
             keyState.settle(event, .unknown)
             keys.writer.touchSettlement(keyState)
         }
-        if isLost, keyState.newest === event { keys.writer.touchRecord(keyState) }
+        if event.isLost, keyState.newest === event { keys.writer.touchRecord(keyState) }
         records.leaveProtectedRow(request)
         records.store(request)
     }
@@ -125,7 +125,7 @@ struct StartLoader {
         guard !isWhole else { return }
         summary.rowsUnreadable += 1
         context.outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))
-        retire(plan, before: .max, now: .max)
+        recover(plan, from: DataLoss(before: .max, now: .max))
     }
 
     /// Restores two guarantees for the phones that the former owner started last: later events get a higher timestamp
@@ -161,7 +161,7 @@ struct StartLoader {
         let event =
             plan.keyState.storedEvent(originalSequence: record.originalSequence)
             ?? StoredEvent(loaded: record, ticket: plan.keyState.tickets.current)
-        if record.expiresAtMilliseconds != event.record.expiresAtMilliseconds { event.expire() }
+        if record.expiresAtMilliseconds != event.record.expiresAtMilliseconds { event.apply(.closed) }
         guard let request = open(event, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
         (request.storage, request.channelsMax) = (.ownRow, row.channelsMax)
         return true

@@ -55,7 +55,7 @@ package final class Dispatcher {
         if waiting !== newest { settler.dropProtected(keyState, as: refusal) }
         guard newestIsDue, !newestMayLeave else { return false }
         // The record stays stored but expires, so that tokens that register later do not get it.
-        newest.expire()
+        newest.apply(.closed)
         keys.writer.touchRecord(keyState)
         settler.giveUp(newest, of: keyState, as: refusal)
         return false

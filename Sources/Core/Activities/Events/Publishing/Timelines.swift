@@ -56,11 +56,11 @@ package final class Timelines {
         guard var timeline = keyState.timeline else { return nil }
         defer { set(timeline, of: keyState) }
         guard !keyState.hasEnded else {
-            timeline.passAll(dueBy: .max, .skipped, now: now)
+            timeline.passAll(dueBy: .max, .overtaken, now: now)
             return nil
         }
         guard context.mayPublish(keyState, timeline.producer) else {
-            timeline.passAll(dueBy: now - KeyHolds.withheldMilliseconds, .notAllowed, now: now)
+            timeline.passAll(dueBy: now - KeyHolds.withheldMilliseconds, .cancelled, now: now)
             return nil
         }
         // After a recovery, devices may show a newer state. An end can leave that alone, but an update needs a state.
@@ -68,12 +68,8 @@ package final class Timelines {
         let newest: EventRecord? = state.flatMap { $0.isCancelled || $0.isRetired && isEnding ? nil : $0.record }
         guard let due = timeline.takeDue(now: now, newest: newest, kind: keyState.isChannel ? .broadcast : .device)
         else { return nil }
-        var event: PublishInput = PublishInput(
-            origin: 0, producer: timeline.producer, app: keyState.account.app, key: keyState.key, eventID: due.eventID,
-            event: due.payload.event, priority: due.entry.priority, payload: due.payload.bytes,
-            layout: due.payload.layout, wantsReceipts: false)
-        (event.isEntry, event.lifecycle) = (true, due.entry.lifecycle)
-        event.wantsFallback = due.entry.fallback && due.payload.layout.hasAlert
+        let event: PublishInput = PublishInput(
+            due, producer: timeline.producer, app: keyState.account.app, key: keyState.key)
         return applyingLifecycle(to: event, nextEntry: timeline.pending.first?.atMilliseconds)
     }
 

@@ -63,7 +63,7 @@ package final class KeyRecovery {
     ) {
         guard let newest = keyState.newest else { return }
         summary.records += 1
-        retire(keyState, before: adoption.isPartial ? .max : context.retiresBefore)
+        recover(keyState, from: context.loss(isPartial: adoption.isPartial))
         if context.mutant == .noReassertion { giveUpLoaded(keyState) }
         if context.mutant != .timesForgotten { keyState.resumeSchedule(now: now) }
         let older = keyState.loadedProtectedAlert
@@ -117,31 +117,33 @@ package final class KeyRecovery {
         return current.stands || dueAt >= now.wallMilliseconds - Self.missedMilliseconds
     }
 
-    /// After data loss or a restore, expires the key's newest record if it was accepted before `cutoff`, because
+    /// After data loss or a restore, closes the key's newest record and its due timeline entries, because
     /// devices may show a newer state that the cluster has lost.
     ///
-    /// With a fresh timestamp the record would overwrite that state. The expiry also applies to new tokens and later
+    /// With a fresh timestamp the record would overwrite that state. Closing it also applies to new tokens and later
     /// owners; the next event is sent as usual. A record that is not due yet has reached no device, and is kept.
-    private func retire(_ keyState: KeyState, before cutoff: Int64) {
-        guard let newest = keyState.newest, newest.record.acceptedAtMilliseconds < cutoff else { return }
-        missEntries(of: keyState, before: cutoff)
-        let fate: EventRecord.RecoveryFate = newest.record.fate(
-            before: cutoff, isSettled: !keyState.recent.isPending(newest.sequence),
-            mayHaveLeft: !newest.isPushToStart && keyState.hasIntent(for: newest), now: now.wallMilliseconds)
-        guard fate != .kept else { return retireProtected(keyState) }
-        if fate == .lost { newest.markLost() } else { newest.expire() }
+    private func recover(_ keyState: KeyState, from loss: DataLoss) {
+        guard let newest = keyState.newest, loss.follows(newest.record.acceptedAtMilliseconds) else { return }
+        recoverTimeline(of: keyState, from: loss)
+        let isSettled: Bool = !keyState.recent.isPending(newest.sequence)
+        guard
+            loss.affects(
+                newest.record.state(isSettled: isSettled), dueAt: newest.record.dueAtMilliseconds,
+                mayHaveLeft: !newest.isPushToStart && keyState.hasIntent(for: newest))
+        else { return retireProtected(keyState) }
+        newest.apply(.recovered, isSettled: isSettled)
         keyState.setIdleEnd(atSeconds: nil)
         keys.writer.touchRecord(keyState)
         giveUpLoaded(keyState)
     }
 
-    private func missEntries(of keyState: KeyState, before cutoff: Int64) {
+    private func recoverTimeline(of keyState: KeyState, from loss: DataLoss) {
         guard var timeline = keyState.timeline, let newest = keyState.newest else { return }
-        let pending: [[UInt8]] = [keyState.protected, keyState.newest].compactMap(\.self)
+        let unsettled: [[UInt8]] = [keyState.protected, keyState.newest].compactMap(\.self)
             .filter { keyState.recent.isPending($0.sequence) }.map(\.record.eventID)
-        let unsent: [[UInt8]] = timeline.unsentEntries(
-            pending: pending, newest: newest.record.eventID, recent: keyState.recent)
-        timeline.missEntries(dueBy: min(cutoff, now.wallMilliseconds), unsent: unsent, now: now.wallMilliseconds)
+        timeline.recover(
+            from: loss, unsettled: unsettled, newest: newest.record.eventID, recent: keyState.recent,
+            now: now.wallMilliseconds)
         timelines.set(timeline, of: keyState)
     }
 
@@ -151,7 +153,7 @@ package final class KeyRecovery {
         guard let older = keyState.protected, older.record.event == .update else {
             return clearLoadedProtected(keyState)
         }
-        older.expire()
+        older.apply(.closed)
         keys.writer.writeProtected(keyState)
         guard keyState.recent.isPending(older.sequence) else { return }
         keyState.correctOutcome(of: older.sequence, .unknown)

@@ -66,27 +66,21 @@ extension StoredEvent {
         dueAtMilliseconds = time
     }
 
-    /// Cancels an unsent start at `time`, by expiring it for good (see `isRetired`).
-    ///
-    /// Its not-before time becomes 0, which distinguishes it, in rows and exports, from a start that a restore has
-    /// expired.
+    /// Cancels an unsent start. `time`, in milliseconds since 1970, is stored as the time of its acceptance.
     package func cancel(at time: Int64) {
         record.fields.acceptedAtMilliseconds = max(time, record.acceptedAtMilliseconds)
-        expire()
-        record.fields.notBeforeMilliseconds = 0
+        apply(.cancelled)
         (dueAtMilliseconds, mayHaveArrived) = (.min, false)
     }
 
-    package var isCancelled: Bool { isRetired && isStart && record.notBeforeMilliseconds == 0 }
+    // MARK: States
 
-    // MARK: Recovery
+    /// `isSettled` says whether the event has an outcome, which a loaded event does not know yet.
+    package func apply(_ event: FutureState.Event, isSettled: Bool = true) { record.apply(event, isSettled: isSettled) }
 
-    /// Marks a scheduled event as lost in a recovery. It is then never sent, is reported, and may be published again.
-    package func markLost() { record.fields.expiresAtMilliseconds = EventRecord.lostExpiry }
-
-    /// Undoes `markLost`, so that the event is no longer reported as lost. It is still never sent.
-    package func clearLoss() { if isLost { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds } }
-
+    /// Whether the event is never sent again, because it is retired, lost or cancelled.
+    package var isRetired: Bool { !record.isOpen }
+    package var isCancelled: Bool { record.state(isSettled: true) == .cancelled }
     package var isLost: Bool { record.isLost }
 
     /// Changes the event ID of a start that was lost in a recovery, so that the start which replaces it can use the

@@ -85,7 +85,7 @@ package final class StoredEvent {
         origin = event.origin
         wantsReceipts = event.wantsReceipts
         dueAtMilliseconds = self.record.notBeforeMilliseconds ?? .min
-        if event.event == .start { madeRare().startsMax = event.startsMax }
+        if event.event == .start { madeRare().startsMax = event.limits.starts }
         if isPushToStart { markReleased(as: 0, to: 0) }
     }
 
@@ -145,14 +145,6 @@ package final class StoredEvent {
         (release, mayHaveLeft) = (number, true)
         tally.offered = UInt32(clamping: count)
     }
-
-    /// Expires the record, so that it is sent neither now, nor to new tokens, nor by later owners.
-    package func expire() {
-        if !isRetired { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds }
-    }
-
-    /// Whether the record is *retired*: its expiry was set back to its acceptance, so that it is never sent again.
-    package var isRetired: Bool { record.expiresAtMilliseconds ?? .max <= record.acceptedAtMilliseconds }
 
     // MARK: What few events have
 

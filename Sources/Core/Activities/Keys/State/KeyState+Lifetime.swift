@@ -41,8 +41,8 @@ extension KeyState {
             state: newest.isRetired || newest.isSettledExpired ? nil : Array(newest.record.payload),
             nowSeconds: now.wallSeconds, afterSeconds: lifecycle.dismissAfterSeconds)
         return PublishInput(
-            origin: 0, producer: newest.record.producer, app: account.app, key: key, eventID: Self.idleEndID,
-            event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
+            ownEnd: Self.idleEndID, payload: payload.bytes, layout: payload.layout, producer: newest.record.producer,
+            app: account.app, key: key)
     }
 
     /// Builds the end that dismisses the newest instance's cards at once, before `start` replaces that instance.
@@ -50,8 +50,8 @@ extension KeyState {
         let shown: StoredEvent? = current.flatMap { $0.isDue(now: now) && !$0.isExpired(now: now) ? $0 : nil }
         let payload = DismissalPayload(state: shown.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
         return PublishInput(
-            origin: 0, producer: start.producer, app: account.app, key: key, eventID: Self.replacedEndID,
-            event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
+            ownEnd: Self.replacedEndID, payload: payload.bytes, layout: payload.layout, producer: start.producer,
+            app: account.app, key: key)
     }
 
     /// The detail of the fault for an event that comes after the end. It explains an automatic end, and is empty for

@@ -90,9 +90,10 @@ package final class PartitionLayer {
             var log: ChangeLog = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)
             // After data loss or a restore, drop the changes whose events are retired, since phones may show newer
             // states.
-            let limit: Int64 = partialShards.contains(rows.shard) ? .max : context.retiresBefore
-            let now: Int64 = context.now.wallMilliseconds
-            log.remove { $0.record?.fate(before: limit, isSettled: false, now: now) ?? .kept != .kept }
+            let loss: DataLoss = context.loss(isPartial: partialShards.contains(rows.shard))
+            log.remove { change in
+                change.record.map { loss.affects($0.state(isSettled: false), dueAt: $0.dueAtMilliseconds) } ?? false
+            }
             activities.open(keyState, log: log)
         }
     }

@@ -51,8 +51,8 @@ package final class SplitActivities {
         }
         feed.append(
             ActivityChange(
-                .event, stored.record, targets: event.targets, channelsMax: event.channelsMax,
-                startsMax: event.startsMax))
+                .event, stored.record, targets: event.targets, channelsMax: event.limits.channels,
+                startsMax: event.limits.starts))
         feed.events.watch(stored, at: feed.position)
         deadline = .min
     }

@@ -8,8 +8,6 @@ struct ImportedEvent {
     var fields: EventRecordFields
     private(set) var outcome: EventOutcome
     let mayBeSent: Bool
-    /// Whether a recovery had already dropped this scheduled event in the exporting cluster.
-    private let wasLost: Bool
     /// The event as the import report lists it; nil unless it was scheduled and has no outcome, or was lost.
     let plan: PlanView?
 
@@ -37,9 +35,7 @@ struct ImportedEvent {
             lifecycle: event.lifecycle)
         (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)
         let record: EventRecord = EventRecord(fields)
-        wasLost = record.isLost
-        let isPlan: Bool = record.fate(before: .max, isSettled: outcome.isFinal, now: .max) == .lost
-        plan = wasLost || isPlan ? record.plan : nil
+        plan = [.lost, .pending].contains(record.state(isSettled: outcome.isFinal)) ? record.plan : nil
         guard kind == .start else { return }
         let options = StartAudience(
             user: event.user, device: event.device,
@@ -53,11 +49,19 @@ struct ImportedEvent {
 
     var sequence: UInt64 { fields.version.sequence }
 
-    /// Keeps the event from ever being sent, even to later subscribers or by later owners. With `losesPlan`, a
-    /// scheduled event is marked as lost; a start loses that mark if the import's last step opens it to new devices.
-    mutating func retire(losesPlan: Bool = false) {
-        let isLost: Bool = wasLost || plan != nil && losesPlan
-        fields.expiresAtMilliseconds = isLost ? EventRecord.lostExpiry : fields.acceptedAtMilliseconds
+    /// Whether the event may still be sent after the import.
+    func survives(_ loss: DataLoss) -> Bool {
+        let record: EventRecord = EventRecord(fields)
+        let state: FutureState = record.state(isSettled: outcome.isFinal)
+        return state.isOpen && !loss.affects(state, dueAt: record.dueAtMilliseconds, mayHaveLeft: mayBeSent)
+    }
+
+    /// Keeps the event from ever being sent, even to later subscribers or by later owners. A start is opened again if
+    /// the import's last step lets it take new devices.
+    mutating func close(by cause: FutureState.Event) {
+        var record: EventRecord = EventRecord(fields)
+        record.apply(cause, isSettled: outcome.isFinal)
+        fields = record.fields
         fields.lifecycle?.idleEndSeconds = 0
         if !outcome.isFinal { outcome = .unknown }
     }

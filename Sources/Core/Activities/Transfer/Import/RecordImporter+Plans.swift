@@ -22,9 +22,11 @@ extension RecordImporter {
     /// Unless the import resumes, it lacks the entries that have fallen due.
     func importedTimeline(of state: TransferRecord.State, recent: RecentEvents) -> StoredTimeline? {
         guard var timeline = state.timeline, !options.resumes else { return state.timeline }
-        let pending: [[UInt8]] = [state.previous, state.newest].compactMap { $0?.outcome == "accepted" ? $0?.id : nil }
-        let unsent: [[UInt8]] = timeline.unsentEntries(pending: pending, newest: state.newest.id, recent: recent)
-        timeline.missEntries(dueBy: now.wallMilliseconds, unsent: unsent, now: now.wallMilliseconds)
+        let unsettled: [[UInt8]] = [state.previous, state.newest].compactMap {
+            $0?.outcome == "accepted" ? $0?.id : nil
+        }
+        timeline.recover(
+            from: loss, unsettled: unsettled, newest: state.newest.id, recent: recent, now: now.wallMilliseconds)
         return timeline
     }
 
@@ -35,10 +37,10 @@ extension RecordImporter {
     ) {
         guard state.key.partitionShard == nil else { return }
         let event: PlanView? = newest.fields.audience.isEmpty ? newest.plan : nil
-        let missed: [PlanView] = timeline.map { $0.markingEnd(in: $0.lostPlans) } ?? []
-        let pending: [PlanView] = timeline.map { $0.markingEnd(in: $0.pendingPlans) } ?? []
+        let missed: [PlanView] = timeline?.plans(.lost) ?? []
+        let pending: [PlanView] = timeline?.plans(.pending) ?? []
         guard let known, let stored = known.newest?.record else {
-            report.add(event, isLost: !options.keepsAlive(state.newest, now: now.wallMilliseconds))
+            report.add(event, isLost: !newest.survives(loss))
             for entry in missed { report.add(entry, isLost: true) }
             for entry in pending { report.add(entry, isLost: false) }
             return
@@ -50,7 +52,7 @@ extension RecordImporter {
         if knownAt < timeline?.acceptedAt ?? .min || isUnaware {
             for entry in missed + pending { report.add(entry, isLost: true) }
         }
-        let lostEntries: [PlanView] = known.timeline.map { $0.markingEnd(in: $0.lostPlans) } ?? []
+        let lostEntries: [PlanView] = known.timeline?.plans(.lost) ?? []
         let stillLost: [PlanView] = (stored.isLost ? [stored.plan] : []) + lostEntries
         for plan in stillLost where plan == event || missed.contains(plan) { report.add(plan, isLost: true) }
     }

@@ -26,7 +26,7 @@ extension RecordImporter {
         guard let recipient = StartAudience(packed: event.fields.audience) else {
             throw Fault(.badField, "the `event` of an audience must be a start", at: "event")
         }
-        let isAlive: Bool = options.keepsAlive(audience.event, now: now.wallMilliseconds)
+        let isAlive: Bool = event.survives(loss)
         guard let keyState = try find(key), keyState.newest != nil else {
             guard options.isDryRun else { throw missing("state", of: key) }
             report.add(event.plan, isLost: !isAlive)
@@ -40,7 +40,7 @@ extension RecordImporter {
         }
         report.add(event.plan, isLost: !isAlive)
         guard !options.isDryRun else { return true }
-        if !isAlive || !options.opensAudiences { event.retire(losesPlan: !options.resumes) }
+        if !isAlive || !options.opensAudiences { event.close(by: closure) }
         cards.importer.add(audience, event.fields, options: recipient, outcome: event.outcome, to: keyState)
         return true
     }

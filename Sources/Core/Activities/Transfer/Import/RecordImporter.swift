@@ -31,6 +31,10 @@ struct RecordImporter {
     let report: PlanReport = PlanReport()
 
     var now: Moment { context.now }
+    /// Unless the import resumes, anything may have happened since the export.
+    var loss: DataLoss { DataLoss(before: options.resumes ? .min : .max, now: now.wallMilliseconds) }
+    /// Why an imported event is not sent. An import that resumes loses nothing, so it reports nothing as lost.
+    var closure: FutureState.Event { options.resumes ? .closed : .recovered }
 
     func add(_ record: TransferRecord) throws(Fault) -> Bool {
         try checkPart(of: record)
@@ -128,8 +132,8 @@ struct RecordImporter {
     private func importedEvents(of state: TransferRecord.State) throws(Fault) -> [ImportedEvent] {
         let epoch: UInt64 = context.shards[context.shards.shard(of: state.key)].epoch
         var newest = try ImportedEvent(state.newest, of: state.key, epoch: epoch)
-        let isAlive: Bool = options.keepsAlive(state.newest, now: now.wallMilliseconds)
-        if !isAlive || newest.fields.event == .start { newest.retire(losesPlan: !options.resumes) }
+        let isAlive: Bool = newest.survives(loss)
+        if !isAlive || newest.fields.event == .start { newest.close(by: closure) }
         guard let event = state.previous else { return [newest] }
         guard event.version != newest.sequence, newest.sequence > 1, event.instance <= state.newest.instance else {
             throw Fault(.badField, "`previous` must be an earlier event than `newest`", at: "previous")
@@ -137,7 +141,7 @@ struct RecordImporter {
         var previous = try ImportedEvent(event, of: state.key, epoch: epoch)
         // An end that got a fresh timestamp may have a higher version than the next instance's first event.
         previous.fields.originalSequence = min(previous.sequence, newest.sequence - 1)
-        if !options.resumes { previous.retire() }
+        if !options.resumes { previous.close(by: .closed) }
         return isAlive && previous.fields.event != .start ? [previous, newest] : [newest]
     }
 }
