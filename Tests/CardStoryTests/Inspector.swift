@@ -83,7 +83,11 @@
         guard person.settledSince != nil else { return }
         referee.count(.screens)
         let (all, explanations) = (screen.shownCards, why())
-        for match in matches where match.isCalm(at: timeline.now) && !starts.isStarting(match) {
+        // A run that is long over needs a look only if one of its cards is left.
+        let recent = matches.filter { match in
+            match.number > matches.count - 30 || !match.isOver || all.contains { $0.match == match.number }
+        }
+        for match in recent where match.isCalm(at: timeline.now) && !starts.isStarting(match) {
             let cards = all.filter { $0.match == match.number }
             guard cards.allSatisfy({ timeline.now - ($0.seenAt ?? $0.startedAt) >= Person.settlingTime }) else {
                 continue

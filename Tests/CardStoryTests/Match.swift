@@ -9,6 +9,10 @@ final class Match {
         var isDropped = false
     }
 
+    struct Request {
+        let path, body, id: String
+    }
+
     private static let idleTime = 8 * Time.hour
 
     let number: Int
@@ -24,7 +28,10 @@ final class Match {
     var isReplaced = false
     /// The entries of its timeline that are still to come.
     var entries: [Plan.Entry] = []
+    var pastEntries: [Plan.Entry] = []
     var lastEntryAt: Int64 = 0
+    /// The events that the backend has published for it.
+    var requests: [Request] = []
     /// The numbers of the entries that are not due yet, or were withdrawn in time.
     var withheld: Set<Int> = []
     /// The users whose cards the backend has ended, and whether the server surely had a device of theirs to end.

@@ -48,7 +48,7 @@ struct Tally: CustomStringConvertible {
         case cards = "running cards"
         case endedCards = "ended cards"
         case waitingCards = "cards that wait on full phones"
-        case starts, alerts, fallbacks, reasons, erasures
+        case runs, retries, starts, alerts, fallbacks, reasons, erasures
         case silences = "silent phones"
         case entries = "timeline entries"
     }

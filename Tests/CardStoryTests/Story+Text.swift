@@ -132,6 +132,8 @@ extension BackendAction {
             "starts anew for \(audience.field) \(audience.name)" + (plan.map { " with \($0.text)" } ?? "")
         case .update(let alerting): "updates" + alerting.text
         case .plan(let plan): "plans \(plan?.text ?? "nothing")"
+        case .replan: "publishes its plan again"
+        case .retry: "retries its previous run"
         case .updateHourly(let hours): "updates hourly for \(hours) h"
         case .end(let alerting): "ends" + alerting.text
         case .endCard(let user): "is ended for \(user)"
@@ -143,7 +145,7 @@ extension BackendAction {
         let starts = [Audience.topic(word), .user(word)].map { start($0, inMinutes: number, fallback: flag) }
         let others: [BackendAction] = [
             .move(toMinutes: number), .cancel, .updateHourly(hours: number), .endCard(user: word),
-            .restartCard(user: word),
+            .restartCard(user: word), .replan, .retry,
         ]
         let plans: [Plan?] = [nil] + Plan.Style.allCases.map { Plan(style: $0, minutes: number, ends: flag) }
         let planned: [BackendAction] = plans.flatMap {

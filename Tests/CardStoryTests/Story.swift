@@ -91,6 +91,10 @@ enum BackendAction: Equatable {
     case update(Alerting)
     /// An update with a timeline, which is empty without a plan.
     case plan(Plan?)
+    /// An update with an alert and the whole timeline, past entries included.
+    case replan
+    /// Sends the previous run's start and last event again.
+    case retry
     case updateHourly(hours: Int64)
     case end(Alerting)
     case endCard(user: String)

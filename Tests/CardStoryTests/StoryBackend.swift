@@ -20,6 +20,7 @@ import Foundation
     private(set) var erasureCount = 0
     /// How many timeline entries have been due.
     private(set) var entryCount = 0
+    private(set) var retryCount = 0
 
     init(_ timeline: Timeline, _ node: StoryNode) { (self.timeline, self.node) = (timeline, node) }
 
@@ -51,6 +52,7 @@ import Foundation
             return start(name, for: audience, in: minutes * Time.minute, fallback: fallback)
         }
         if case .replace(let audience, let plan) = action { return replace(name, for: audience, plan) }
+        if action == .retry { return retryPreviousRun(of: name) }
         guard let match = open(name) else { return }
         let isScheduled = match.firstDueAt > timeline.now
         switch action {
@@ -64,6 +66,9 @@ import Foundation
             (match.isOver, match.isCancelled) = (true, true)
         case .update(let alerting): publish("update", to: match, alerting)
         case .plan(let plan) where !isScheduled: publish("update", to: match, .quiet, entries: adopt(plan, for: match))
+        case .replan where !match.pastEntries.isEmpty:
+            publish(
+                "update", to: match, .alert, entries: (match.pastEntries + match.entries).map { $0.json(in: match) })
         case .updateHourly(let hours):
             for hour in 1...hours {
                 timeline.after(hour * Time.hour) { [self] in perform(.update(.quiet), on: name) }
@@ -74,6 +79,21 @@ import Foundation
         case .endCard(let user) where !isScheduled: control("end", of: match, for: user)
         case .restartCard(let user) where !isScheduled: control("restart", of: match, for: user)
         default: break
+        }
+    }
+
+    /// The guarantee covers a name's last 16 events, and for 20 hours its starts, until the name is forgotten.
+    private func retryPreviousRun(of name: String) {
+        let runs = matches.filter { $0.name == name }.suffix(2)
+        guard runs.count == 2, let previous = runs.first, let running = open(name), running.requests.count < 16,
+            timeline.now - previous.changedAt < 11 * Time.hour
+        else { return }
+        let isStartCovered = timeline.now - previous.firstDueAt < 19 * Time.hour
+        for request in previous.requests.prefix(isStartCovered ? 1 : 0) + previous.requests.dropFirst().suffix(1) {
+            retryCount += 1
+            post(request.path, request.body, header: ["idempotency-key": request.id]) { [timeline] in
+                if !$0.text.contains(#""repeated":true"#) { timeline.fail("a retry for \(name) is taken as new") }
+            }
         }
     }
 
@@ -158,7 +178,7 @@ import Foundation
 
     /// Makes the plan the match's timeline, and returns the entries as JSON.
     private func adopt(_ plan: Plan?, for match: Match) -> [String] {
-        match.entries = plan?.entries(from: timeline.now, after: lastEvent) ?? []
+        (match.entries, match.pastEntries) = (plan?.entries(from: timeline.now, after: lastEvent) ?? [], [])
         lastEvent += match.entries.count
         for entry in match.entries {
             match.withheld.insert(entry.number)
@@ -173,7 +193,7 @@ import Foundation
     private func noteDue(_ entry: Plan.Entry, of match: Match) {
         timeline.trace("\(entry.title(in: match)) is due")
         (match.lastEventAt, entryCount) = (timeline.now, entryCount + 1)
-        match.entries.removeFirst()
+        match.pastEntries.append(match.entries.removeFirst())
         match.withheld.remove(entry.number)
         expect(entry.title(in: match), entry.event, of: match, entry.alerting)
         (match.lastEntryAt, match.changedAt, match.isOver) = (timeline.now, timeline.now, entry.isEnd)
@@ -269,8 +289,9 @@ import Foundation
         _ match: Match, _ path: String, _ body: String, mayConflict: Bool = false, then: ((HTTPResponse) -> Void)? = nil
     ) {
         match.changedAt = timeline.now
-        let header = ["idempotency-key": "e\(lastEvent)"]
-        post("activities/\(match.name)/\(path)", body, header: header, mayConflict: mayConflict, then: then)
+        let request = Match.Request(path: "activities/\(match.name)/\(path)", body: body, id: "e\(lastEvent)")
+        if path.hasPrefix("events") { match.requests.append(request) }
+        post(request.path, body, header: ["idempotency-key": request.id], mayConflict: mayConflict, then: then)
     }
 
     func post(

@@ -22,12 +22,21 @@ extension StoryNode {
         return reasons
     }
 
-    /// The kinds of the stored rows that contain a text. Tombstones go with a sweep, which stories leave out.
+    /// The size of the rows of activities and devices.
+    var storedBytes: Int {
+        storedRows.filter { $0.kind.isInShardTable && isLive($0) }.reduce(0) {
+            $0 + $1.key.count + ($1.value?.count ?? 0)
+        }
+    }
+
+    /// The kinds of the stored rows that contain a text.
     func kindsOfRows(containing text: String) -> Set<String> {
         let rows = storedRows.filter { Data($0.key + ($0.value ?? [])).range(of: Data(text.utf8)) != nil }
-        let live = rows.filter {
-            StoredShard.row(kind: $0.kind, key: $0.key, value: $0.value ?? [])?.content.hasValue != false
-        }
-        return Set(live.map { "\($0.kind)" })
+        return Set(rows.filter(isLive).map { "\($0.kind)" })
+    }
+
+    /// Tombstones go with a sweep, which stories leave out.
+    private func isLive(_ row: StoreWrite) -> Bool {
+        StoredShard.row(kind: row.kind, key: row.key, value: row.value ?? [])?.content.hasValue != false
     }
 }

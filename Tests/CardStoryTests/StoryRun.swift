@@ -8,6 +8,8 @@ import CarillonPrimitives
         var tally = Tally()
         /// How many steps were played.
         var stepCount = 0
+        /// The size of the shards' rows whenever nothing happened.
+        var storedBytes: [Int] = []
 
         /// The failure without its numbers and time.
         var failureKind: String? { failure.map { $0.split(separator: ", at ")[0].filter { !$0.isNumber } } }
@@ -28,10 +30,13 @@ import CarillonPrimitives
             run.timeline.trace("STEP \(step.action.text)")
             outcome.stepCount += 1
             await run.perform(step.action)
+            if step.action == .wait { outcome.storedBytes.append(run.node.storedBytes) }
         }
         await run.finish()
         outcome.failure = run.timeline.failure
         outcome.tally.checked[.erasures] = run.backend.erasureCount
+        outcome.tally.checked[.runs] = run.backend.matches.count
+        outcome.tally.checked[.retries] = run.backend.retryCount
         outcome.tally.checked[.entries] = run.backend.entryCount
         for holder in run.holders { outcome.tally.add(holder.inspector.referee.tally) }
         await run.close()

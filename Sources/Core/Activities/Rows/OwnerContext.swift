@@ -51,7 +51,6 @@ package final class OwnerContext {
         DataLoss(before: isPartial ? .max : retiresBefore, now: now.wallMilliseconds)
     }
 
-
     package init(settings: OwnerSettings, shardSeed: (UInt64, UInt64)) {
         shards = OwnedShards(seed: shardSeed)
         outbox = OwnerOutbox(settings: settings)

@@ -19,7 +19,8 @@ extension CardLayer {
     /// else nil.
     package func limitFault(for event: PublishInput, _ keyState: KeyState?) -> Fault? {
         if limits.hasReached(event.limits.starts, producer: event.producer, keyState) {
-            let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.limits.starts))"
+            let detail =
+                "this node holds the producer's maximum of start records (update_tokens = \(event.limits.starts))"
             return Fault(.producerLimit, detail, at: "update_tokens")
         }
         if let policy = context.settings.cardPolicies[event.app],
