@@ -7,6 +7,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     case release03 = 3
     case release04 = 4
     case release05 = 5
+    case release06 = 6
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
@@ -21,6 +22,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
         case .release03: 2
         case .release04: 4
         case .release05: 5
+        case .release06: 6
         }
     }
 
@@ -53,6 +55,10 @@ extension FeatureLevel {
         /// Erasing a user also erases the names under which that user's phones were registered as guests.
         case guestErasure
         case lifecycleFields
+        /// Event IDs of over 64 bytes, and timelines of over 16 entries.
+        case longEvents
+        /// Remembering the starts of earlier instances.
+        case openings
         /// An immediate end after a scheduled one, in a split activity. An older partition would ignore it.
         case overtakingEnds
         /// Splitting a large audience into partitions.
@@ -66,6 +72,8 @@ extension FeatureLevel {
         /// Starts with `replace`.
         case replacingStarts
         case timelines
+        /// `stale_from_event`, and moving a timeline with its start.
+        case timelineOptions
         /// When a sign-out matches no registered device, asking every node whether it holds update tokens for it.
         case signOutSearch
         case tokenEnvironments
@@ -82,6 +90,7 @@ extension FeatureLevel {
                 .release03
             case .android, .cardControl, .partitions: .release04
             case .overtakingEnds, .signOutSearch: .release05
+            case .longEvents, .openings, .timelineOptions: .release06
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }

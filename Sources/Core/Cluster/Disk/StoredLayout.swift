@@ -25,6 +25,7 @@ package enum StoredLayout {
         switch level {
         case .release02, .release03, .release04: number
         case .release05: max(number, 7)
+        case .release06: max(number, 8)
         }
     }
 
