@@ -212,7 +212,7 @@ import Wire
         ended("is subscribed for the end", CardDecision(.subscribe, .activityEnded))
         ended("not on an iPhone", .wait(.activityEnded)) { $0.seen.phone = Seen.Capabilities() }
         ended("not twice", .wait(.activityEnded)) { $0.seen.tokenSince = now }
-        ended("not beyond the limit", .wait(.activityEnded)) { $0.wanted.hasRoom = false }
+        ended("not beyond the limit", .wait(.activityEnded)) { $0.wanted.reachedLimit = .activityTokens }
         ended("not with a dead token", .wait(.activityEnded)) { $0.wanted.startToken?.fault = .dead }
         ended("not without a generation", .wait(.activityEnded)) { $0.card.generation = 0 }
         ended("not after a restart", .wait(.activityEnded)) { $0.apply(.restarted) }

@@ -68,6 +68,7 @@ struct CardStatus {
             return failure ?? Finding(isCause: false, fact: Finding.end(of: key))
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
+        if reason == "refused", let limit = Finding.ownLimit(start?.text("reason") ?? "", of: key) { return limit }
         // An Android card and its start use the same token, so a dead token also shows as a refused start.
         let isLost: Bool = reason == "refused" && device.platform == .android && start?.text("state") == "joined"
         if let found = Finding.androidCard(isLost ? "token-lost" : reason, of: key) { return rejection ?? found }

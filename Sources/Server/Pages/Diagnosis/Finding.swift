@@ -121,6 +121,7 @@ extension Finding {
     /// The finding for a start of `key` that was refused or withdrawn for `reason`.
     static func refusal(_ reason: String, of key: KeyRow) -> Finding {
         if reason == phoneFull { return fullPhone(key) }
+        if let limit = ownLimit(reason, of: key) { return limit }
         if ["expired", "ended", "unregistered"].contains(reason) {
             return Finding(fact: "The start of \(key.link) was withdrawn before it was sent (\(reason)).")
         }
@@ -226,6 +227,10 @@ extension Finding {
         let waiting: Int64 = key.details.metric("start_refusals", phoneFull)
         if key.miss != nil, waiting > 0, waiting == key.details.metric("start_counts", "known") {
             return fullPhone(key)
+        }
+        for refusal in key.miss == nil ? [] : key.details["start_refusals"]?.object ?? []
+        where refusal.value.integer ?? 0 >= key.details.metric("start_counts", "known") {
+            if let limit = ownLimit(refusal.name, of: key) { return limit }
         }
         let isExcused: Bool =
             key.isMissMinor || isReached && (key.missesOnlyBadTokens || key.failedForOthers)

@@ -21,7 +21,7 @@ package enum CardReason: String, CaseIterable, Sendable {
     /// The card's update token is dead or was removed.
     case tokenLost = "token-lost"
     case noStartToken = "no-start-token"
-    /// APNs refused the start or its token.
+    /// APNs or FCM refused the start or its token, or a `StartLimit` did.
     case refused
     /// The device has reached its hourly limit on starts.
     case limited
@@ -57,6 +57,8 @@ package struct CardExplanation: Hashable, Sendable {
     package var isMuted: Bool = false
     /// When the phone last listed its cards.
     package var reportedAt: Int64?
+    /// The limit that has refused the start, if it is one of Carillon's own.
+    package var limit: StartLimit?
 
     package init(_ reason: CardReason, nextAt: Int64? = nil) { (self.reason, self.nextAt) = (reason, nextAt) }
 }

@@ -57,8 +57,6 @@ package enum StartState: UInt8, Hashable, Sendable {
 
     /// The reason that is recorded for a start when the device has Live Activities turned off.
     package static let activitiesOff: String = "activities-off"
-    /// The reason of a start that is not sent, because its card would exceed a limit on update tokens.
-    package static let tokenLimit: String = "token-limit"
     /// The reason of a start that waits until the phone has room for another card.
     package static let phoneFull: String = CardReason.phoneFull.rawValue
 }

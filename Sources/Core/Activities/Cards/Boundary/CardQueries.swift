@@ -62,7 +62,9 @@ package struct CardQueries {
         let facts: CardFacts = collector.facts(of: device, in: plan)
         guard !collector.hasMovedOn(facts, from: plan) else { return nil }
         let decision: CardDecision = collector.decision(on: facts)
-        var result: CardExplanation = CardExplanation(decision.reason)
+        let limit: StartLimit? = collector.limit(on: facts, decision, in: plan)
+        var result: CardExplanation = CardExplanation(limit == nil ? decision.reason : .refused)
+        result.limit = limit
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
         (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)
         result.isOnChannel = facts.sent.card?.isOnChannel ?? facts.sent.marks.contains(.onChannel)

@@ -136,7 +136,9 @@ final class FactCollector {
             if own.isOfOtherProject {
                 wanted.mayTryToken = wanted.hasGainedKey || sent.phase.isVacant && registry.isWorthATrial(own)
             }
-            wanted.hasRoom = token != nil || tokens.hasRoom(for: own.destination, plan.keyState, plan.instance)
+            if token == nil {
+                wanted.reachedLimit = tokens.reachedLimit(for: own.destination, plan.keyState, plan.instance)
+            }
         }
         if let token {
             // An Android subscriber counts only while it has the device's current FCM token.
@@ -165,6 +167,14 @@ final class FactCollector {
         (seen.reportedAt, seen.cards, seen.isComplete, seen.mayLackLaterList) = (
             entry.reportedAt, entry.generation > 0 ? [card] : [], true, false
         )
+    }
+
+    /// Which of Carillon's own limits keeps the device from getting a start, given the rules' decision about it.
+    func limit(on facts: CardFacts, _ decision: CardDecision, in plan: StartPlan) -> StartLimit? {
+        if let limit = facts.wanted.reachedLimit, decision.reason == .refused { return limit }
+        guard let request = facts.request, request.unrecordedCount > 0, plan.ledger.ordinal(of: facts.name) == nil
+        else { return nil }
+        return .records
     }
 
     /// Whether the device belongs to this part of a split activity. Always true if the activity is not split.

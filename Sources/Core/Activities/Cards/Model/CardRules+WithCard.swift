@@ -47,7 +47,7 @@ extension CardRules {
     var lacksSubscriber: Bool {
         guard seen.phone.subscribesAtStart, !seen.hasToken, sent.phase.mayHaveCard, !isStartInLane,
             let card = sent.card, card.generation > 0, !card.isRetired,
-            let token = wanted.startToken, token.fault == nil, wanted.hasRoom
+            let token = wanted.startToken, token.fault == nil, wanted.reachedLimit == nil
         else { return false }
         return wanted.audience.isMember || wanted.audience == .left
     }

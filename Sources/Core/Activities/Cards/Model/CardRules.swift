@@ -66,7 +66,7 @@ struct CardRules {
         if hasActivitiesOff { return .activitiesOff }
         guard let token = wanted.startToken else { return .noStartToken }
         if let fault = token.fault, !wanted.mayTryToken { return .refused(reason: fault.name) }
-        guard wanted.hasRoom else { return .refused(reason: StartState.tokenLimit) }
+        if let limit = wanted.reachedLimit { return .refused(reason: limit.rawValue) }
         if seen.isFull, seen.runningGenerations.isEmpty { return .phoneFull }
         return wanted.isLimited ? .limited : nil
     }

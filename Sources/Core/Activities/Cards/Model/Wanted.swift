@@ -67,8 +67,8 @@ struct Wanted {
     var isLimited: Bool = false
     /// Whether an update or an end has followed the start.
     var hasUpdate: Bool = false
-    /// False if the start would add a subscriber, as on Android, and that would exceed a limit on tokens.
-    var hasRoom: Bool = true
+    /// The limit on tokens that the start would exceed by adding a subscriber, as on Android.
+    var reachedLimit: StartLimit?
     /// Whether the device's last start failed because its node had no Firebase service account, or one of another
     /// project, and this node may have the right one.
     var hasGainedKey: Bool = false

@@ -78,6 +78,8 @@ final class StartPlan {
     var hasMissedBroadcast: Bool = false
     /// When a scheduled start last became due, in milliseconds since 1970.
     var lastScheduledAt: Int64 = 0
+    /// The sum of the starts' `StartRequest.unrecordedCount`.
+    var unrecordedCount: Int = 0
 
     init(keyState: KeyState, instance: UInt32, id: UInt64) {
         self.keyState = keyState
@@ -128,6 +130,8 @@ final class StartPlan {
     var counts: StartFunnel {
         var funnel = StartFunnel()
         funnel.isInProgress = !attempts.isEmpty
+        funnel.targeted = unrecordedCount
+        if unrecordedCount > 0 { funnel.failed[StartLimit.records.rawValue] = unrecordedCount }
         for (status, count) in ledger.totals where !status.marks.contains(.elsewhere) {
             funnel.targeted += count
             let (state, marks) = (status.state, status.marks)

@@ -53,6 +53,8 @@ final class StartRequest {
     /// The outcome that the start gets if it sends no push itself, judging by the records of the devices that it has
     /// skipped; nil if they suggest none. It becomes `apnsAccepted` as soon as any push is accepted.
     private(set) var finding: EventOutcome?
+    /// How many devices `StartLimit.records` has refused since this owner loaded the start.
+    private(set) var unrecordedCount: Int = 0
 
     init(_ event: StoredEvent, options: StartAudience, targets: StartTargets?, in plan: StartPlan) {
         self.plan = plan
@@ -61,6 +63,14 @@ final class StartRequest {
         self.targets = targets ?? StartTargets(options)
         choosesSubscription = options.followsChannel || StartPayload.choosesSubscription(Array(event.record.payload))
         producer = StartTime.number(of: event.record.producer)
+    }
+
+    /// Notes a device that gets no start, because there is no room for its `CardRecord`.
+    func skipUnrecorded(isFirstPass: Bool) {
+        skip(CardRecord(.failed(.limited)))
+        guard isFirstPass || unrecordedCount == 0 else { return }
+        unrecordedCount += 1
+        plan.unrecordedCount += 1
     }
 
     var keyState: KeyState { plan.keyState }

@@ -107,9 +107,11 @@ struct StartSelector {
                 request.skip(facts.sent)
             } else if known != nil || request.hasTopics || !isAtLimit && limits.hasRoom(in: plan) {
                 if let choice = apply(decision, facts, at: known, of: request) { chosen.append(choice) }
+            } else if decision.action == .adopt {
+                request.skip(CardRecord(.showing(.token)))
             } else {
-                if decision.action != .adopt { context.outbox.counters.startsDropped += 1 }
-                request.skip(CardRecord(decision.action == .adopt ? .showing(.token) : .failed(.limited)))
+                context.outbox.counters.startsDropped += 1
+                request.skipUnrecorded(isFirstPass: isFirstPass)
             }
         }
         if context.outbox.counters.startsLimited > limitedBefore {

@@ -78,11 +78,15 @@ package final class UpdateTokens {
     }
 
     package func hasRoom(for destination: Destination, _ keyState: KeyState?, _ instance: UInt32) -> Bool {
-        let others = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
-        guard others < context.settings.tokensMax else { return false }
-        guard let keyState else { return true }
-        let room: Int = context.settings.tokensPerActivityMax - keyState.otherTokenCount(of: instance)
-        return room > 0 && keyState.subscribers.hasRoom(in: instance, tokensMax: room)
+        reachedLimit(for: destination, keyState, instance) == nil && keyState?.hasPlace(forTokensOf: instance) != false
+    }
+
+    /// The limit that another token of an instance would exceed; nil if there is none.
+    package func reachedLimit(for destination: Destination, _ keyState: KeyState?, _ instance: UInt32) -> StartLimit? {
+        let own: Int = keyState?.wholeTokenCount(of: instance) ?? 0
+        if own >= context.settings.tokensPerActivityMax { return .activityTokens }
+        let others: Int = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
+        return others < context.settings.tokensMax ? nil : .nodeTokens
     }
 
     /// Adds a token with a new row, which the caller writes.

@@ -58,10 +58,14 @@ extension KeyState {
 
     package func setBehind(_ token: Subscriber, _ isBehind: Bool) { subscribers.setBehind(token, isBehind) }
 
-    /// If the key already has tokens of too many instances, returns the finished instance whose tokens the caller must
-    /// remove to make room for those of `next`. Otherwise nil.
-    package func evictInstance(for next: UInt32) -> UInt32? {
-        subscribers.evictInstance(for: next, newest: instance, ending: protected?.record.instance)
+    /// Whether the key has a place for the tokens of an instance. The running one always has.
+    package func hasPlace(forTokensOf asked: UInt32) -> Bool {
+        newest != nil && asked == instance || subscribers.hasGroup(for: asked)
+    }
+
+    /// The finished instances whose tokens the caller must remove to make room for those of `next`.
+    package func evictInstances(for next: UInt32) -> [UInt32] {
+        subscribers.evictInstances(for: next, newest: instance, ending: protected?.record.instance)
     }
 
     /// Detaches all subscribers from a key that this node no longer serves. Returns one list of tokens for each

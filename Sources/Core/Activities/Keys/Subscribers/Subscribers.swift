@@ -16,11 +16,12 @@ package struct Subscribers {
         var tokens: [Subscriber] = []
         /// How many of the tokens have `Subscriber.isBehind` set, because they lack the state.
         var behindCount = 0
-        /// Whether `evictInstance` has chosen this instance, so that its tokens are being removed.
+        /// Whether `evictInstances` has chosen this instance, so that its tokens are being removed.
         var isLeaving = false
     }
 
-    /// The maximum number of a key's instances whose tokens are kept.
+    /// For how many of a key's instances tokens are kept. The running instance may exceed it while the tokens of the
+    /// oldest are being removed.
     private static let groupsMax = 8
 
     /// The subscribers that are channels. For a channel key: its APNs channel and then former ones that devices may
@@ -74,11 +75,8 @@ package struct Subscribers {
         return next < groups[group].tokens.count ? groups[group].tokens[next] : nil
     }
 
-    /// Whether an instance can take another token.
-    package func hasRoom(in instance: UInt32, tokensMax: Int) -> Bool {
-        guard let group = group(of: instance) else { return groups.count < Self.groupsMax }
-        return groups[group].tokens.count < tokensMax
-    }
+    /// Whether the tokens of an instance can be kept beside those of the others.
+    func hasGroup(for instance: UInt32) -> Bool { group(of: instance) != nil || groups.count < Self.groupsMax }
 
     mutating func add(_ token: Subscriber, to instance: UInt32) {
         let group = group(of: instance) ?? groups.count
@@ -111,14 +109,15 @@ package struct Subscribers {
         group(of: instance).map { groups[$0].behindCount > 0 } ?? false
     }
 
-    /// If there is no room for the tokens of `instance`, marks the oldest finished instance as leaving and returns it.
-    /// The caller removes its tokens. The instance `ending` is spared, because its end is still to be delivered.
-    mutating func evictInstance(for instance: UInt32, newest: UInt32, ending: UInt32?) -> UInt32? {
-        guard groups.count >= Self.groupsMax, tokenCount(of: instance) == 0, !groups.contains(where: \.isLeaving)
-        else { return nil }
-        let finished = groups.map(\.instance).filter { $0 < min(newest, instance) && $0 != ending }
-        guard let oldest = finished.min(), let group = group(of: oldest) else { return nil }
-        groups[group].isLeaving = true
-        return oldest
+    /// Marks as many of the oldest finished instances as leaving as it takes to make room for the tokens of `instance`,
+    /// and returns them. The caller removes their tokens. The instance `ending` is spared, because its end is still to
+    /// be delivered.
+    mutating func evictInstances(for instance: UInt32, newest: UInt32, ending: UInt32?) -> [UInt32] {
+        guard groups.count >= Self.groupsMax else { return [] }
+        let staying: [UInt32] = groups.filter { !$0.isLeaving && $0.instance != instance }.map(\.instance)
+        let finished: [UInt32] = staying.filter { $0 < min(newest, instance) && $0 != ending }.sorted()
+        let evicted: [UInt32] = Array(finished.prefix(max(0, staying.count + 1 - Self.groupsMax)))
+        for index in groups.indices where evicted.contains(groups[index].instance) { groups[index].isLeaving = true }
+        return evicted
     }
 }

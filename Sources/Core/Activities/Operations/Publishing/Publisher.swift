@@ -262,7 +262,9 @@ package final class Publisher {
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }
         cards.noteCreator(keyState, event.producer)
-        defer { events.timelines.follow(event, in: keyState, beginsInstance: isNext) }
-        return events.recorder.replaceState(with: event, keyState, instance: instance)
+        let stored: StoredEvent = events.recorder.replaceState(with: event, keyState, instance: instance)
+        events.timelines.follow(event, in: keyState, beginsInstance: isNext)
+        if isNext { retention.evictOldInstances(keyState, for: instance) }
+        return stored
     }
 }

@@ -202,14 +202,13 @@ package final class Retention {
         if let rows = cards.forget(keyState, before: instance) { deleter.scheduleDeletion(Remains(rows)) }
     }
 
-    /// If need be, makes room for a new instance by dropping the tokens of the oldest finished one.
-    func evictOldestInstance(_ keyState: KeyState, for instance: UInt32) {
-        guard let oldest = keyState.evictInstance(for: instance) else {
-            return
+    /// If need be, makes room for an instance's tokens by dropping those of the oldest finished instances.
+    func evictOldInstances(_ keyState: KeyState, for instance: UInt32) {
+        for oldest in keyState.evictInstances(for: instance) {
+            var rest = Remains(of: keyState)
+            rest.tokens = .instance(oldest)
+            deleter.scheduleDeletion(rest)
         }
-        var rest = Remains(of: keyState)
-        rest.tokens = .instance(oldest)
-        deleter.scheduleDeletion(rest)
     }
 
     /// When a new instance begins, forgets the quarantined tokens of instances before the one that has just ended,

@@ -60,7 +60,9 @@ package final class PhoneRules {
         let most: Int = DeviceTable.devicesPerUserMax
         guard !input.user.isEmpty, keyState.tokenCount >= most else { return nil }
         let own: [TokenEntry] = tokens.active.tokens(matching: Self.owner(of: input)).filter { $0.keyState == keyState }
-        guard own.count >= most, !own.contains(where: { $0.owner.device == input.device }) else { return nil }
+        // A device keeps its tokens of earlier instances too.
+        let devices: Set<[UInt8]> = Set(own.map(\.owner.device))
+        guard devices.count >= most, !devices.contains(input.device) else { return nil }
         return Fault(.phoneLimit, "the user has tokens of \(most) devices for this activity")
     }
 

@@ -128,7 +128,7 @@ package final class Registrar {
         guard !belongsToOtherProducer(destination, for: input.producer) else {
             throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
         }
-        if let keyState = events.keys.states[key] { retention.evictOldestInstance(keyState, for: instance) }
+        if let keyState = events.keys.states[key] { retention.evictOldInstances(keyState, for: instance) }
         guard
             events.tokens.hasRoom(for: destination, events.keys.states[key], instance)
                 || role == .successor && events.tokens.replaces(input, events.keys.states[key], instance)
@@ -322,7 +322,7 @@ package final class Registrar {
             !events.signOutEnds.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil,
             (try? checkLimits(input, instance: instance, keyState, mayBeLate: true)) != nil
         else { return }
-        retention.evictOldestInstance(keyState, for: instance)
+        retention.evictOldInstances(keyState, for: instance)
         guard events.tokens.hasRoom(for: token, keyState, instance) else { return }
         add(input, to: keyState, instance: instance, mayBeLate: true, role: .outdated)
     }

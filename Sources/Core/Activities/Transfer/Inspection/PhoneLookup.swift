@@ -176,6 +176,11 @@ package final class PhoneLookup {
             start: cards.queries.starts(of: keyState).start(on: device))
         guard let explanation = cards.queries.explain(device, in: keyState) else { return row }
         row.card = card(pair, explanation, cancelledAt: row.start == nil ? cancelledAt : nil)
+        if let limit = explanation.limit, row.start?.reason != limit.rawValue {
+            row.start = ActivityStart(
+                name: device, instance: keyState.instance, state: .refused, sinceMilliseconds: now.wallMilliseconds,
+                reason: limit.rawValue)
+        }
         // Make up a start record for a scheduled or queued start, because readers of release 0.3 ignore `card`.
         if row.start == nil, explanation.reason == .scheduled || explanation.reason == .starting {
             row.start = ActivityStart(

@@ -1,0 +1,22 @@
+/// Findings about starts that Carillon's own limits have refused. Neither APNs nor FCM has seen those.
+extension Finding {
+    /// Nil if `reason` is not that of such a limit.
+    static func ownLimit(_ reason: String, of key: KeyRow) -> Finding? {
+        let counting: String = "Each Android card counts as one."
+        return switch reason {
+        case "token-limit":
+            Finding(
+                fact: "\(key.link) was not started: the activity has reached its limit of update tokens.",
+                advice: "\(counting) Raise `limits.tokens_per_activity`.")
+        case "node-token-limit":
+            Finding(
+                fact: "\(key.link) was not started: its node has reached its limit of update tokens.",
+                advice: "\(counting) Raise `limits.update_tokens`.")
+        case "record-limit":
+            Finding(
+                fact: "\(key.link) was not started: it or its producer has reached the limit of start records.",
+                advice: "Start large audiences by topic, or raise the producer's `update_tokens`.")
+        default: nil
+        }
+    }
+}
