@@ -36,6 +36,8 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case split = 17
     /// A key's pending timeline entries, and what became of the earlier ones. Row key: `Key.nameBytes`.
     case timeline = 18
+    /// The events that began a key's latest instances (`InstanceOpening`). Row key: `Key.nameBytes`.
+    case openings = 19
 
     // Rows of the node itself, not of a shard.
 

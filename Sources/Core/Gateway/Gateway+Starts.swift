@@ -71,6 +71,9 @@ extension Gateway {
         if publish.timeline != nil, !level.supports(.timelines) {
             return "An event with `timeline` needs every node to be newer than 0.4"
         }
+        if publish.id.bytes.count > EventID.shortBytesMax, !level.supports(.longEvents) {
+            return "An ID of over \(EventID.shortBytesMax) bytes needs every node to be newer than 0.5"
+        }
         if publish.replace, !level.supports(.replacingStarts) {
             return "A start with `replace` needs every node to be newer than 0.4"
         }

@@ -69,6 +69,7 @@ import Wire
         case .record, .beside: EventRecord.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .intent: SmallRows.decodeIntent(value) != nil
         case .timeline: StoredTimeline(stored: value[...])?.pending.count == 1
+        case .openings: Openings(stored: value[...])?.all.count == 1
         case .settlement: SmallRows.decodeSettlement(value) != nil
         case .token:
             TokenRow(RowContent(kind: kind.rawValue, key: key, value: value)) != nil

@@ -147,6 +147,7 @@ enum StoredRows {
             ("device-profile", .deviceProfile, profile.key, profile.value),
             ("sign-out", .signOut, signOut.key, signOut.value), ("erasure", .erasure, signOut.key, signOut.value),
             ("timeline", .timeline, name, timeline.stored), ("tombstone", .record, name + [0], nil),
+            ("openings", .openings, name, Openings([InstanceOpening()]).stored),
         ]
         var table = ShardTable()
         table.watermark = ShardVersion(epoch: 3, count: 9)

@@ -20,7 +20,7 @@ enum TraceCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let id = EventID(invocation.argument("ID") ?? "") else {
-            throw Fault(.badOptionValue, "must be 1 to 64 printable bytes", at: "ID")
+            throw Fault(.badOptionValue, "must be 1 to \(EventID.bytesMax) printable bytes", at: "ID")
         }
         let named: Key? = try Naming.selection(program, invocation)?.name
         let circle = try NodeCircle(program, invocation)

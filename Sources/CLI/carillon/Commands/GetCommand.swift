@@ -57,7 +57,7 @@ enum EventCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let id = EventID(invocation.argument("ID") ?? "") else {
-            throw Fault(.badOptionValue, "expected 1 to 64 printable bytes", at: "ID")
+            throw Fault(.badOptionValue, "expected 1 to \(EventID.bytesMax) printable bytes", at: "ID")
         }
         let target = try Naming.target(program, invocation)
         let report = try program.ask(invocation) { client throws(Refusal) in try await client.status(target, id: id) }

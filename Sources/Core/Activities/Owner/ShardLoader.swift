@@ -92,7 +92,7 @@ package final class ShardLoader {
         var value: [UInt8] { stored.value ?? [] }
         switch kind {
         case .record: return restoreRecord(shard, stored) ? nil : Fault.unreadable(kind, value)
-        case .beside, .intent, .settlement, .timeline, .token, .behind:
+        case .beside, .intent, .settlement, .timeline, .openings, .token, .behind:
             return staged.events.add(stored, kind, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)
         case .start, .startTimes, .startPlan, .activityChannel:
             return staged.cards.addStartRow(kind, key, value, in: shard, apps: context.appIndex)
@@ -223,7 +223,7 @@ package final class ShardLoader {
     private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let name: [UInt8]?
         switch StoredKind(rawValue: kind) {
-        case .beside?, .intent?, .settlement?, .timeline?: name = key
+        case .beside?, .intent?, .settlement?, .timeline?, .openings?: name = key
         case let other: name = other.flatMap { StagedCards.activity(of: $0, key, value) }
         }
         guard let name, let app = Key(nameBytes: name)?.app else { return false }

@@ -46,7 +46,7 @@ extension Route {
         [
             .text("channel", 200, "The target channel."),
             .text("activity", 200, "The target activity. An event may have both a channel and an activity."),
-            .text("id", 64, "The event ID, like `Idempotency-Key` for a single event.", required: true),
+            .text("id", EventID.bytesMax, "The event ID, like `Idempotency-Key` for a single event.", required: true),
         ] + eventMembers + AudienceQuery.lineMembers
 
     static let tokenEnvironment: Member = .word(

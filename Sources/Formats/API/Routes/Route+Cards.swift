@@ -6,7 +6,7 @@ extension Route {
     private static let holder: [Member] = [
         user, .text("device", 128, "Your ID for the device. Default: all devices of the user."), instance,
     ]
-    private static let startID: Member = .text("id", 64, "The start's event ID. Default: all unsent starts.")
+    private static let startID: Member = .text("id", EventID.bytesMax, "The start's event ID. Default: all unsent starts.")
     private static let newTime: Member = .integer(
         "not_before_ms", ActivityOperation.timesMilliseconds, "The new time, in milliseconds since 1970.")
 

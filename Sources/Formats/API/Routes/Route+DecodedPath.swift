@@ -4,9 +4,9 @@ extension Route {
     typealias Match = (route: Route, members: [(name: String, value: String)])
 
     private static let parametersWithSlashes: Set<String> = ["channel", "activity", "id", "topic"]
-    /// The most segments that a path may have to be matched. It allows for a 200-byte name and a 64-byte event ID that
+    /// The most segments that a path may have to be matched. It allows for a 200-byte name and a 255-byte event ID that
     /// are full of slashes.
-    private static let segmentsMax: Int = 140
+    private static let segmentsMax: Int = 240
     private static let longestFirst: [Route] = all.sorted { $0.parts.count > $1.parts.count }
 
     /// Returns the routes, of any method, that match `path` when a parameter may span several segments. Longer routes

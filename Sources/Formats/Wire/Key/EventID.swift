@@ -1,18 +1,20 @@
-/// The caller's ID for an event: 1 to 64 bytes of printable UTF-8. Each key remembers its last 16, so a repeated event
+/// The caller's ID for an event: 1 to 255 bytes of printable UTF-8. Each key remembers its last 16, so a repeated event
 /// is acknowledged without being sent again.
 public struct EventID: Hashable, Sendable, CustomStringConvertible {
     /// Longest identifier in bytes.
-    public static let bytesMax = 64
+    public static let bytesMax = 255
+    /// The longest identifier that release 0.5 takes.
+    package static let shortBytesMax: Int = 64
 
     /// The bytes as the producer sent them; compared as bytes, never by Unicode equivalence.
     public let bytes: [UInt8]
 
-    /// Takes text of 1…64 bytes without control characters; nil otherwise.
+    /// Takes text of 1…255 bytes without control characters; nil otherwise.
     public init?(_ text: String) {
         self.init(bytes: Array(text.utf8))
     }
 
-    /// Takes UTF-8 of 1…64 bytes without control characters; nil otherwise.
+    /// Takes UTF-8 of 1…255 bytes without control characters; nil otherwise.
     public init?(bytes: [UInt8]) {
         guard (1...Self.bytesMax).contains(bytes.count), bytes.allSatisfy({ $0 >= 0x20 && $0 != 0x7f }),
             bytes.isUTF8

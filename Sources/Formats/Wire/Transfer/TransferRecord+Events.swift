@@ -13,6 +13,8 @@ extension TransferRecord {
         /// Hashes of recent events, oldest first, by which repeated IDs are recognized. It may omit `newest` and
         /// `previous`.
         package var recent: [RecentEvent] = []
+        /// The events that began the latest instances, oldest first.
+        package var openings: [InstanceOpening] = []
         package var timeline: StoredTimeline?
 
         package init() {}
@@ -21,7 +23,8 @@ extension TransferRecord {
             coder.key(&key, nil)
             coder.object("newest", &newest)
             coder.optional("previous", &previous)
-            coder.objects("recent", &recent, atMost: 16 + TimelineEntry.countMax)
+            coder.objects("recent", &recent, atMost: 32)
+            coder.objects("openings", &openings, atMost: InstanceOpening.countMax)
             coder.optional("timeline", &timeline)
         }
     }
@@ -97,11 +100,7 @@ extension TransferRecord {
         package init() {}
 
         mutating func code(_ coder: inout LineCoder) {
-            var digits: String = String(idHash, radix: 16)
-            coder.text("id_hash", &digits, 1...16)
-            let parsed: UInt64? = UInt64(digits, radix: 16)
-            coder.require(parsed != nil, "id_hash", "must be hexadecimal")
-            idHash = parsed ?? 0
+            coder.hash("id_hash", &idHash)
             coder.integer("payload_hash", &payloadHash, 0...UInt16.max)
             coder.integer("instance", &instance, 1...UInt32.max)
             coder.integer("version", &version, versions)

@@ -34,7 +34,7 @@ package struct PublishInput: Hashable, Sendable {
     package var instance: UInt32?
     /// Whether the event may begin the next instance if the newest one has ended, as a start does.
     package var begins: Bool
-    /// The caller's event ID, 1…64 bytes.
+    /// The caller's event ID, 1…255 bytes.
     package var eventID: [UInt8]
     package var event: EventKind
     /// Whether the event is protected from conflation until it is sent or expires.

@@ -64,10 +64,12 @@ package struct EventRecord: Hashable, Sendable {
         guard let end = lifecycle?.idleEndSeconds, end > 0 else { return nil }
         return max(1, end - (dueAtMilliseconds + 999) / 1_000)
     }
-    /// A copy of the caller's event ID, 1…64 bytes.
+    /// A copy of the caller's event ID, 1…255 bytes.
     package var eventID: [UInt8] { Array(bytes[eventIDRange]) }
     /// The 64-bit hash of the event ID (`EventID.mark`).
     package var eventMark: UInt64 { EventID.mark(ofPart: bytes[eventIDRange]) }
+    /// The hash of the payload as its producer wrote it, before a default date was added.
+    package var publishedHash: UInt16 { lifecycle?.payloadHash ?? RecentEvents.content(of: Array(payload), layout) }
     /// A copy of the producer's name, for its receipts.
     package var producer: [UInt8] { Array(bytes[producerRange]) }
     /// The payload as the producer wrote it.

@@ -36,7 +36,8 @@ extension StoredTimeline {
     /// The event ID of the entry at `index`, such as `ID~1` for the first. `ID` is the ID of the event that carried the
     /// timeline, or its hash if the result could be too long.
     package func entryID(_ index: Int) -> [UInt8] {
-        let fits: Bool = eventID.count + "~\(TimelineEntry.countMax)".utf8.count <= EventID.bytesMax
+        // Stored timelines derive their IDs from this, so it must not follow `EventID.bytesMax`.
+        let fits: Bool = eventID.count + "~64".utf8.count <= EventID.shortBytesMax
         return (fits ? eventID : Array(String(EventID.mark(of: eventID), radix: 16).utf8)) + "~\(index + 1)".utf8
     }
 

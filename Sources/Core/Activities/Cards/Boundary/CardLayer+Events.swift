@@ -85,9 +85,12 @@ extension CardLayer {
         let record: EventRecord = start.storedEvent.record
         let entry: RecentEvents.Entry = RecentEvents.Entry(
             sequence: record.version.sequence, instance: record.instance, outcome: start.outcome,
-            content: record.lifecycle?.payloadHash ?? RecentEvents.content(of: Array(record.payload), record.layout))
+            content: record.publishedHash)
         return (entry, start.targets)
     }
+
+    /// The start that began the key's newest instance; nil if it began otherwise.
+    package func firstStart(of keyState: KeyState) -> EventRecord? { records[keyState]?.anchor?.storedEvent.record }
 
     /// Whether the event is a start that adds to the running instance although its end is scheduled.
     package func joinsInstance(_ event: PublishInput, _ keyState: KeyState) -> Bool {

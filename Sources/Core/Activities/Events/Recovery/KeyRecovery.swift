@@ -38,7 +38,7 @@ package final class KeyRecovery {
 
     private var now: Moment { context.now }
 
-    /// Applies the loaded rows of outcomes, intents, protected events and timelines to their keys.
+    /// Applies the loaded rows of outcomes, intents, protected events, timelines and openings to their keys.
     package func apply(_ rows: StagedRows) {
         for (shard, rowKey, outcomes) in rows.settlements {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
@@ -53,6 +53,7 @@ package final class KeyRecovery {
             keyState.restoreProtected(record)
         }
         for (shard, row) in rows.timelines { keys.keyState(stored: row.key, in: shard)?.restore(timeline: row) }
+        for (shard, row) in rows.openings { keys.keyState(stored: row.key, in: shard)?.restore(openings: row) }
     }
 
     /// Works out which events a loaded key's subscribers lack, sets the key's timers, and asks `Admission` to let it

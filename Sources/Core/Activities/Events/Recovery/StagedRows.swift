@@ -10,6 +10,7 @@ package struct StagedRows: Sendable {
     var intents: [(shard: UInt16, key: [UInt8], originalSequence: UInt64)] = []
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var timelines: [(shard: UInt16, row: RowContent)] = []
+    var openings: [(shard: UInt16, row: RowContent)] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
     package var unalerted: [UInt16: [Destination: UnalertedRow]] = [:]
@@ -36,6 +37,9 @@ package struct StagedRows: Sendable {
         case .timeline:
             guard StoredTimeline(stored: value[...]) != nil else { return false }
             timelines.append((shard, stored))
+        case .openings:
+            guard Openings(stored: value[...]) != nil else { return false }
+            openings.append((shard, stored))
         case .token:
             guard let row = TokenRow(stored), let address = TokenRow.destination(key: key, apps: apps)
             else { return false }

@@ -4,12 +4,8 @@ package import Codes
 import LiveActivity
 import Wire
 
-/// Which instance of a key an event or a token belongs to, and whether an event is a repeat.
+/// Which instance of a key an event or a token belongs to.
 extension KeyState {
-    /// For how long after an end the ended instance's event IDs are still treated as duplicates, even in events for the
-    /// next instance, in milliseconds. A producer that lost its connection resends every unacknowledged event.
-    static let repetitionMilliseconds: Int64 = 60_000
-
     /// Whether the newest event is an end, even one that is scheduled for later.
     package var hasEnded: Bool { newest?.isEnd == true }
 
@@ -104,36 +100,6 @@ extension KeyState {
         return Fault(.badField, "\(cause) set `instance` to \(next)\(alternative)", at: "instance")
     }
 
-    /// The recent event that `event` duplicates, found by its ID; nil if there is none or the ID is free again. A new
-    /// instance may reuse the IDs of an earlier one, such as "goal-1" in the next match. A start with `replace` may
-    /// not, or a late retry of it would end the run that has followed.
-    package func earlierEvent(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
-        guard let known = recent.find(id: event.eventID, instance: event.instance) else { return nil }
-        if event.replaces { return known }
-        if mayReuseIDs(event, now: now) { return nil }
-        if event.instance == nil, known.instance < instance, now.bootMilliseconds >= formerRepeatsUntil { return nil }
-        return known
-    }
-
-    /// Whether the event begins a new instance so long after the end that it cannot be a repeat.
-    package func mayReuseIDs(_ event: PublishInput, now: Moment) -> Bool {
-        event.mayBeginInstance && !event.replaces && hasEnded && repetitionLeft(now: now) == 0
-    }
-
-    /// For how many more milliseconds the ended instance's event IDs count as duplicates. `newest` must be its end.
-    private func repetitionLeft(now: Moment) -> Int64 {
-        guard let newest else { return 0 }
-        if let at = newest.acceptedHereAt { return max(0, Self.repetitionMilliseconds - (now.bootMilliseconds - at)) }
-        let stored = newest.record.acceptedAtMilliseconds
-        return now.isFarBefore(stored: stored) ? 0 : max(0, Self.repetitionMilliseconds - now.age(ofStored: stored))
-    }
-
-    /// Prepares a key that has ended for the first event of its next instance.
-    package func closeInstance(nextTicket: UInt64, now: Moment) {
-        tickets.renew(nextTicket)
-        formerRepeatsUntil = now.bootMilliseconds + repetitionLeft(now: now)
-    }
-
     // MARK: Tokens
 
     /// Whether tokens may register for an instance: for the newest, after its end for the next, and for the one
@@ -160,5 +126,5 @@ extension KeyState {
 extension PublishInput {
     /// Whether the event begins the next instance if the key has ended: it is a start or has `begins`, and names no
     /// instance.
-    fileprivate var mayBeginInstance: Bool { (begins || event == .start) && instance == nil }
+    var mayBeginInstance: Bool { (begins || event == .start) && instance == nil }
 }

@@ -7,7 +7,7 @@ import Wire
 /// When a key was used, and when it ends by itself.
 extension KeyState {
     private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
-    private static let replacedEndID: [UInt8] = Array("carillon-replaced".utf8)
+    static let replacedEndID: [UInt8] = Array("carillon-replaced".utf8)
 
     /// Records that the key is used now, which postpones forgetting it. If `notBefore` (by default that of the newest
     /// record) is in the future, the idle time counts from then.

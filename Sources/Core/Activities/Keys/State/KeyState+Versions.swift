@@ -16,9 +16,11 @@ extension KeyState {
         newest = stored
         unsettled.append(stored)
         let content = event.storedLifecycle?.payloadHash ?? RecentEvents.content(of: event.payload, event.layout)
+        // The end that a start with `replace` causes must not cost the producer one of its IDs.
+        let countsApart: Bool = event.isEntry || event.event == .end && event.eventID == Self.replacedEndID
         recent.append(
             id: event.eventID, content: content ^ event.timelineHash, sequence: stored.sequence, instance: instance,
-            isEntry: event.isEntry)
+            isEntry: countsApart)
         if wasOwed { takePendingSubscribers(nil, now: now) }
         return stored
     }

@@ -29,6 +29,7 @@ package final class KeyState {
         var dismissedCount: Int32 = 0
         var share: AudienceShare?
         var timelineRow: [UInt8]?
+        var openingsRow: [UInt8]?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -156,13 +157,13 @@ package final class KeyState {
         (newest, protected, unsettled, pendingSubscribers, asked) = (nil, nil, UnsettledEvents(), [], nil)
         // Queues may refer to this key for hours, so stop sharing the row that holds its last payload.
         stem.unshare()
-        (recent, timelineRow) = (RecentEvents(), nil)
+        (recent, timelineRow, openingsRow) = (RecentEvents(), nil, nil)
         unsentSinceMilliseconds = nil
     }
 
     // MARK: What few keys have
 
-    /// Until when event IDs of ended instances count as repeats, in milliseconds since boot.
+    /// Until when event IDs of ended instances count as repeats whatever their payload, in milliseconds since boot.
     var formerRepeatsUntil: Int64 {
         get { rare?.formerRepeatsUntil ?? .min }
         set { madeRare().formerRepeatsUntil = newValue }
@@ -178,6 +179,12 @@ package final class KeyState {
     var timelineRow: [UInt8]? {
         get { rare?.timelineRow }
         set { (newValue == nil ? rare : madeRare())?.timelineRow = newValue }
+    }
+
+    /// The key and value of the row of `Openings`, which the shard's table shares.
+    var openingsRow: [UInt8]? {
+        get { rare?.openingsRow }
+        set { (newValue == nil ? rare : madeRare())?.openingsRow = newValue }
     }
 
     package internal(set) var deletion: ChannelDeletion {

@@ -53,6 +53,10 @@ package final class KeyWriter {
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: event.originalSequence))
     }
 
+    package func write(_ openings: Openings, of keyState: KeyState) {
+        if let row = keyState.setOpenings(openings) { context.buffer.write(keyState.shard, row) }
+    }
+
     /// Schedules a key's outcomes to be written with the next batch, or after `settlementMilliseconds` at the latest.
     ///
     /// Few receipts wait for them, and flushing them separately would double the disk flushes of a lightly loaded node.

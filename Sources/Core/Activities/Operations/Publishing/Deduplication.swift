@@ -10,11 +10,17 @@ import Wire
 
 /// Recognizes an event that its producer has sent before.
 final class Deduplication {
+    /// After this time, the ID of a start whose run is over may begin another, as a daily job does. A day has at least
+    /// 23 hours.
+    private static let startMemoryMilliseconds: Int64 = 20 * 3_600_000
+
     private let context: OwnerContext
+    private let writer: KeyWriter
     private let cards: CardLayer
 
-    init(context: OwnerContext, cards: CardLayer) {
+    init(context: OwnerContext, writer: KeyWriter, cards: CardLayer) {
         self.context = context
+        self.writer = writer
         self.cards = cards
     }
 
@@ -27,6 +33,7 @@ final class Deduplication {
     func repeated(_ event: PublishInput, _ keyState: KeyState) -> Result<Acknowledgement, Fault>? {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
+        if event.event == .start, start == nil || keyState.hasEnded, hasOutlivedID(event, keyState) { return nil }
         guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, now: now) else { return nil }
         guard !cards.hasLost(event.eventID, in: keyState) else { return nil }
         guard hasSameContent(event, as: known, isOfStart: start != nil, keyState) else {
@@ -42,6 +49,38 @@ final class Deduplication {
             Acknowledgement(
                 eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
                 instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome))
+    }
+
+    /// The key's openings, with what else is known of how its newest instance began. Call it before the next instance,
+    /// which `event` is to begin, replaces that.
+    func openings(of keyState: KeyState, before event: PublishInput) -> Openings {
+        var openings: Openings = keyState.openings
+        if let start = cards.firstStart(of: keyState) {
+            openings.add(InstanceOpening(start))
+        } else if openings.all.isEmpty, let known = keyState.recent.find(id: event.eventID) {
+            // Nothing says how a first instance without a start began, but this shows that its IDs are used again.
+            var opening: InstanceOpening = InstanceOpening()
+            (opening.idHash, opening.payloadHash) = (EventID.mark(of: event.eventID), known.content)
+            (opening.instance, opening.version, opening.dueAt) = (known.instance, known.sequence, now.wallMilliseconds)
+            openings.add(opening)
+        }
+        return openings
+    }
+
+    /// Stores the event that has begun the key's newest instance, after the `earlier` ones.
+    func noteOpening(_ record: EventRecord, after earlier: Openings, of keyState: KeyState) {
+        guard context.featureLevel.supports(.openings), !keyState.stem.isOfPartition else { return }
+        var openings: Openings = earlier
+        openings.add(InstanceOpening(record))
+        writer.write(openings, of: keyState)
+    }
+
+    private func hasOutlivedID(_ start: PublishInput, _ keyState: KeyState) -> Bool {
+        guard start.instance == nil, let opening = openings(of: keyState, before: start).find(id: start.eventID) else {
+            return false
+        }
+        let isOver: Bool = opening.instance < keyState.instance || !keyState.needsEnd(now: now)
+        return isOver && now.wallMilliseconds - opening.dueAt >= Self.startMemoryMilliseconds
     }
 
     /// Whether the event has the same content as the earlier one with its ID, judging by their hashes. A hash in

@@ -46,7 +46,7 @@ package final class Publisher {
         self.cards = cards
         self.retention = retention
         checks = PublishCheck(context: context, keys: events.keys, cards: cards, splits: splits)
-        deduplication = Deduplication(context: context, cards: cards)
+        deduplication = Deduplication(context: context, writer: events.writer, cards: cards)
     }
 
     private var now: Moment { context.now }
@@ -258,13 +258,17 @@ package final class Publisher {
     /// Clears away what is left of an earlier instance, and makes the event the newest record.
     private func replaceState(with event: PublishInput, _ keyState: KeyState, instance: UInt32) -> StoredEvent {
         let isNext: Bool = instance != keyState.instance && keyState.newest != nil
+        let earlier: Openings? = isNext ? deduplication.openings(of: keyState, before: event) : nil
         if isNext { retention.forgetOldQuarantined(keyState) }
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }
         cards.noteCreator(keyState, event.producer)
         let stored: StoredEvent = events.recorder.replaceState(with: event, keyState, instance: instance)
         events.timelines.follow(event, in: keyState, beginsInstance: isNext)
-        if isNext { retention.evictOldInstances(keyState, for: instance) }
+        if let earlier {
+            deduplication.noteOpening(stored.record, after: earlier, of: keyState)
+            retention.evictOldInstances(keyState, for: instance)
+        }
         return stored
     }
 }

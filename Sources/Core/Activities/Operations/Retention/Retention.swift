@@ -167,6 +167,7 @@ package final class Retention {
             context.buffer.writeKeyRow(keyState, kind, nil)
         }
         events.timelines.set(nil, of: keyState)
+        events.writer.write(Openings(), of: keyState)
         events.keys.unlist(keyState)
         var rest = Remains(of: keyState)
         rest.tokens = .all

@@ -18,6 +18,7 @@ extension StoredKind {
         case .startTimes: 2
         case .startPlan: 1
         case .activityChannel, .split: 1
+        case .openings: Openings.layoutVersion
         case .timeline: StoredTimeline.layoutVersion
         case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState: .max
         }

@@ -80,7 +80,7 @@ extension TransferRecord {
             recent.isEntry = item.isEntry
             return recent
         }
-        record.timeline = keyState.timeline
+        (record.openings, record.timeline) = (keyState.openings.all, keyState.timeline)
         self = .state(record)
     }
 }

@@ -26,6 +26,7 @@ extension RecordImporter {
         guard let recipient = StartAudience(packed: event.fields.audience) else {
             throw Fault(.badField, "the `event` of an audience must be a start", at: "event")
         }
+        try checkIDs([audience.event.id])
         let isAlive: Bool = event.survives(loss)
         guard let keyState = try find(key), keyState.newest != nil else {
             guard options.isDryRun else { throw missing("state", of: key) }
@@ -55,7 +56,7 @@ extension RecordImporter {
 
     func add(_ start: TransferRecord.Start) throws(Fault) -> Bool {
         let state: StartState = try Self.states.named(start.state, by: \.name, field: "state")
-        if start.card?.control != nil { try requireCardControl() }
+        if start.card?.control != nil { try require(.cardControl) }
         let known: KeyState? = try find(start.key)
         guard known?.newest != nil || !options.isDryRun else { return true }
         let keyState: KeyState

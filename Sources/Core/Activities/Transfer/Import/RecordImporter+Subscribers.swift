@@ -14,7 +14,7 @@ import Wire
 extension RecordImporter {
     func add(_ token: TransferRecord.Token) throws(Fault) -> Bool {
         let destination = Destination(kind: .token, app: try index(ofApp: token.key.app), address: token.digits)
-        if destination.provider == .fcm { try requireCardControl() }
+        if destination.provider == .fcm { try require(.cardControl) }
         var row = TokenRow(
             activity: Array(token.key.nameBytes), instance: token.instance,
             registeredAtMilliseconds: token.registeredAt, user: token.user, device: token.device)
@@ -78,7 +78,7 @@ extension RecordImporter {
         // A linked channel is deleted with its activity, which must never happen to a producer's own.
         guard link.channel.hasPrefix("auto/"), let channel = Key(app: link.key.app, kind: .channel, name: link.channel)
         else { throw Fault(.badField, "`channel` must be a name that begins with auto/", at: "channel") }
-        if channel.isOfMutedChannel { try requireCardControl() }
+        if channel.isOfMutedChannel { try require(.cardControl) }
         let keyState: KeyState? = try find(link.key)
         guard !cards.importer.isLinked(channel) else { return false }
         if let keyState, keyState.newest != nil, link.instance > keyState.instance {
@@ -161,7 +161,7 @@ extension RecordImporter {
             DeviceProfile.EndedTopic(name: $0.topic, atMilliseconds: $0.endedAt)
         }
         profile.formerNames = try formerNames(of: device)
-        if profile.hasAppendix || tokens.first?.destination.provider == .fcm { try requireCardControl() }
+        if profile.hasAppendix || tokens.first?.destination.provider == .fcm { try require(.cardControl) }
         guard device.updatedAt != nil || tokens.isEmpty || profile != DeviceProfile() else { return (nil, tokens) }
         profile.updatedAtMilliseconds = device.updatedAt ?? now.wallMilliseconds
         return (profile, tokens)

@@ -55,11 +55,15 @@ struct RecordImporter {
         throw Fault(.unknownApp, "The app '\(app)' is not configured; add [app.\(app)] and import again", at: "app")
     }
 
-    /// Throws unless all nodes have the feature `cardControl`. Call it for a line that nodes of 0.3 could not store
-    /// whole.
-    func requireCardControl() throws(Fault) {
-        guard !context.featureLevel.supports(.cardControl) else { return }
-        throw Fault(.upgradeIncomplete, "nodes of 0.3 cannot store this line; finish the upgrade and import again")
+    /// Throws unless all nodes have the feature. Call it for a line that older nodes could not store whole.
+    func require(_ feature: FeatureLevel.Feature) throws(Fault) {
+        guard !context.featureLevel.supports(feature) else { return }
+        let release: String = "0.\(feature.level.rawValue - 1)"
+        throw Fault(.upgradeIncomplete, "nodes of \(release) cannot store this line; finish the upgrade and import again")
+    }
+
+    func checkIDs(_ ids: [[UInt8]]) throws(Fault) {
+        if ids.contains(where: { $0.count > EventID.shortBytesMax }) { try require(.longEvents) }
     }
 
     /// The key's state on this node; nil if it has none. Throws if its app is not configured.
@@ -97,6 +101,8 @@ struct RecordImporter {
     private func add(_ state: TransferRecord.State) throws(Fault) -> Bool {
         let imported: [ImportedEvent] = try importedEvents(of: state)
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
+        if !state.openings.isEmpty { try require(.openings) }
+        try checkIDs([state.newest, state.previous].compactMap { $0?.id })
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
         let known: KeyState? = try find(state.key)
         let timeline: StoredTimeline? = importedTimeline(of: state, recent: recent)
@@ -109,6 +115,7 @@ struct RecordImporter {
         cards.noteCreator(keyState, state.newest.producer)
         events.writer.touchRecord(keyState)
         events.timelines.set(timeline, of: keyState)
+        events.writer.write(Openings(state.openings), of: keyState)
         if imported.count > 1 {
             keyState.restoreProtected(EventRecord(imported[0].fields))
             events.writer.writeProtected(keyState)

@@ -1,0 +1,61 @@
+package import Wire
+
+/// The events that began a key's latest instances, oldest first. A key gets them with its second instance. They are
+/// kept apart from `RecentEvents`, so that a busy run cannot push out the start of the one before.
+package struct Openings: Equatable, Sendable {
+    package static let layoutVersion: UInt8 = 1
+
+    package private(set) var all: [InstanceOpening]
+
+    package init(_ all: [InstanceOpening] = []) { self.all = all }
+
+    /// Decodes the value of a row; nil if it is malformed.
+    package init?(stored value: ArraySlice<UInt8>) {
+        var openings: Openings = Openings()
+        guard Coder.decode(part: value, { openings.code(&$0) }) else { return nil }
+        self = openings
+    }
+
+    package var stored: [UInt8] {
+        var openings: Openings = self
+        return Coder.encode { openings.code(&$0) }
+    }
+
+    /// Adds an event unless it is there already, and drops the oldest beyond `InstanceOpening.countMax`.
+    package mutating func add(_ opening: InstanceOpening) {
+        guard !all.contains(where: { $0.instance == opening.instance && $0.idHash == opening.idHash }) else { return }
+        all = (all + [opening]).suffix(InstanceOpening.countMax)
+    }
+
+    /// The latest event with this ID. If `instance` is given, only events of that instance match.
+    package func find(id: [UInt8], instance: UInt32? = nil) -> InstanceOpening? {
+        let mark: UInt64 = EventID.mark(of: id)
+        return all.last { $0.idHash == mark && $0.instance == instance ?? $0.instance }
+    }
+
+    /// Whether the instance began with an ID that no earlier one began with. A producer that begins each run with the
+    /// same ID is taken to reuse its other IDs too.
+    package func hasOwnID(_ instance: UInt32) -> Bool {
+        guard let last = all.last, last.instance == instance else { return false }
+        return !all.dropLast().contains { $0.idHash == last.idHash }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.list(&all, limit: InstanceOpening.countMax, smallest: 30, prefix: .oneByte, blank: InstanceOpening()) {
+            $1.field(&$0.idHash)
+            $1.field(&$0.payloadHash)
+            $1.field(&$0.instance)
+            $1.field(&$0.version)
+            $1.time(&$0.dueAt)
+        }
+    }
+}
+
+extension InstanceOpening {
+    package init(_ record: EventRecord) {
+        self.init()
+        (idHash, payloadHash) = (record.eventMark, record.publishedHash)
+        (instance, version, dueAt) = (record.instance, record.version.sequence, record.dueAtMilliseconds)
+    }
+}

@@ -1,0 +1,70 @@
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonPrimitives
+import LiveActivity
+package import Wire
+
+/// Whether an event repeats an earlier one of its key, in this instance or another (guarantee 8).
+extension KeyState {
+    /// For how long after an end every event ID of the ended instance is taken, whatever the payload, in milliseconds.
+    /// A producer that lost its connection resends every unacknowledged event.
+    static let repetitionMilliseconds: Int64 = 60_000
+
+    package var openings: Openings {
+        openingsRow.flatMap { Openings(stored: $0.dropFirst(stem.bytes.count)) } ?? Openings()
+    }
+
+    /// Replaces the key's openings. Returns the row or deletion to write; nil if the key neither had nor gets any.
+    package func setOpenings(_ openings: Openings) -> RowContent? {
+        guard !openings.all.isEmpty || openingsRow != nil else { return nil }
+        let row: RowContent = row(.openings, openings.all.isEmpty ? nil : openings.stored)
+        openingsRow = openings.all.isEmpty ? nil : row.bytes
+        return row
+    }
+
+    /// Loads the row of `Openings`, which must be well-formed. It is ignored if the key has no event.
+    package func restore(openings row: RowContent) {
+        if newest != nil { openingsRow = row.bytes }
+    }
+
+    /// The earlier event that has the ID of `event`; nil if there is none or the ID is free again.
+    ///
+    /// A later instance may use an ID for another payload, such as "goal-1" in the next match. If it began with a used
+    /// ID, it may do so for the same payload too.
+    package func earlierEvent(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
+        let known: RecentEvents.Entry? = recent.find(id: event.eventID, instance: event.instance)
+        guard known != nil || event.event == .start, !mayReuseIDs(event, now: now) else { return nil }
+        let namesItsRun: Bool = event.replaces || event.instance != nil
+        if let known, namesItsRun || known.instance == instance || now.bootMilliseconds < formerRepeatsUntil {
+            return known
+        }
+        let (openings, hash): (Openings, UInt16) = (openings, RecentEvents.content(of: event.payload, event.layout))
+        guard namesItsRun || openings.hasOwnID(instance) else { return nil }
+        if let known { return known.content == hash ^ event.timelineHash ? known : nil }
+        guard let start = openings.find(id: event.eventID, instance: event.instance), start.payloadHash == hash else {
+            return nil
+        }
+        return RecentEvents.Entry(
+            sequence: start.version, instance: start.instance, outcome: .unknown, content: hash ^ event.timelineHash)
+    }
+
+    /// Whether the event begins a new instance so long after the end that it cannot be a repeat. That does not hold
+    /// for a start with `replace`, whose retry may come at any time.
+    package func mayReuseIDs(_ event: PublishInput, now: Moment) -> Bool {
+        event.mayBeginInstance && !event.replaces && hasEnded && repetitionLeft(now: now) == 0
+    }
+
+    /// How many milliseconds of `repetitionMilliseconds` are left. `newest` must be an end.
+    private func repetitionLeft(now: Moment) -> Int64 {
+        guard let newest else { return 0 }
+        if let at = newest.acceptedHereAt { return max(0, Self.repetitionMilliseconds - (now.bootMilliseconds - at)) }
+        let stored = newest.record.acceptedAtMilliseconds
+        return now.isFarBefore(stored: stored) ? 0 : max(0, Self.repetitionMilliseconds - now.age(ofStored: stored))
+    }
+
+    /// Prepares a key that has ended for the first event of its next instance.
+    package func closeInstance(nextTicket: UInt64, now: Moment) {
+        tickets.renew(nextTicket)
+        formerRepeatsUntil = now.bootMilliseconds + repetitionLeft(now: now)
+    }
+}
