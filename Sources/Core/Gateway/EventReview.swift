@@ -1,4 +1,5 @@
 import CarillonDelivery
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -22,9 +23,11 @@ struct EventReview {
     private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
 
     init(_ publish: Publish, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
+        // A payload's dates must be right when it is sent.
+        let due: Int64 = max(nowMilliseconds, Moment.bounded(milliseconds: publish.notBeforeMilliseconds ?? 0))
         func lint(_ target: Target, as kind: RequestKind) -> PayloadReport {
             linters.linter(app: app, name: target.name.ownNameBytes)
-                .lint(publish.payload.span, as: kind, nowMilliseconds: nowMilliseconds)
+                .lint(publish.payload.span, as: kind, nowMilliseconds: due)
         }
         let kind: RequestKind =
             publish.target.name.kind == .channel ? .broadcast : publish.event == .start ? .start : .device
@@ -34,7 +37,7 @@ struct EventReview {
         localized = kind == .start || isUndeclaredStart ? LocalizedStart(publish.payload) : nil
         if let localized {
             let linter = linters.linter(app: app, name: publish.target.name.ownNameBytes)
-            report = localized.lint(with: linter, nowMilliseconds: nowMilliseconds)
+            report = localized.lint(with: linter, nowMilliseconds: due)
         } else {
             report = isUndeclaredStart ? lint(publish.target, as: .start) : first
         }
@@ -140,6 +143,9 @@ struct EventReview {
             !servesChannel(Array(id.utf8))
         {
             warnings.append(WireFinding(warning: .inputPushChannelUnknown, at: "aps.input-push-channel"))
+        }
+        if isStart, report.followsChannel, publish.replace || publish.timeline?.isEmpty == false {
+            warnings.append(WireFinding(warning: .ownChannelNotReached, at: publish.replace ? "replace" : "timeline"))
         }
         if reachesAndroid, !fitsFCM { warnings.append(WireFinding(warning: .tooLargeForFCM, at: "aps.content-state")) }
         if isStart, let linkAttribute, !hasLink(in: linkAttribute) {

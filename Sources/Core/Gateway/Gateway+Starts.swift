@@ -74,6 +74,14 @@ extension Gateway {
         if publish.id.bytes.count > EventID.shortBytesMax, !level.supports(.longEvents) {
             return "An ID of over \(EventID.shortBytesMax) bytes needs every node to be newer than 0.5"
         }
+        if publish.timeline?.count ?? 0 > TimelineEntry.shortCountMax, !level.supports(.longEvents) {
+            return "A timeline of over \(TimelineEntry.shortCountMax) entries needs every node to be newer than 0.5"
+        }
+        if !level.supports(.timelineOptions),
+            publish.lifecycle.isStaleFromEvent || publish.timeline?.contains(where: \.lifecycle.isStaleFromEvent) == true
+        {
+            return "An event with `stale_from_event` needs every node to be newer than 0.5"
+        }
         if publish.replace, !level.supports(.replacingStarts) {
             return "A start with `replace` needs every node to be newer than 0.4"
         }

@@ -30,7 +30,8 @@ final class TimelineReview {
         }
     }
 
-    /// The refusal if the timeline is not allowed on this kind of event, is out of order or fails lint; otherwise nil.
+    /// The refusal if the timeline is not allowed on this kind of event, is out of order, fails lint or is too large;
+    /// otherwise nil.
     func refusal(on event: EventKind) -> Nack? {
         if event == .end, !entries.isEmpty { return badField("timeline", "An end cannot have a timeline") }
         if event == .update, publish.notBeforeMilliseconds != nil {
@@ -45,7 +46,11 @@ final class TimelineReview {
                 }
             }
         }
-        return nil
+        let (size, most): (Int, Int) = (entries.reduce(0) { $0 + $1.payload.count }, TimelineEntry.totalBytesMax)
+        guard size > most else { return nil }
+        let detail: String =
+            "The timeline's payloads have \(size) bytes together, and the limit is \(most). Publish fewer entries at once"
+        return Nack(.tooLarge, sequence: publish.sequence, detail: detail, field: "timeline")
     }
 
     /// The entries as the owner stores them: without null fields, and with the event's lifecycle options as defaults.
@@ -53,13 +58,14 @@ final class TimelineReview {
         let defaults: LifecycleOptions = publish.lifecycle
         return entries.enumerated().map { index, entry in
             let own: LifecycleOptions = entry.lifecycle
+            var lifecycle: LifecycleOptions = LifecycleOptions(
+                staleAfterSeconds: own.staleAfterSeconds ?? defaults.staleAfterSeconds,
+                dismissAfterSeconds: own.dismissAfterSeconds ?? defaults.dismissAfterSeconds,
+                endAfterIdleSeconds: own.endAfterIdleSeconds ?? defaults.endAfterIdleSeconds)
+            lifecycle.isStaleFromEvent = own.isStaleFromEvent || defaults.isStaleFromEvent
             return TimelineEntry(
                 atMilliseconds: entry.atMilliseconds, payload: reports[index][0].payloadWithoutNulls ?? entry.payload,
-                priority: entry.priority, fallback: entry.fallback && canFallBack(index),
-                lifecycle: LifecycleOptions(
-                    staleAfterSeconds: own.staleAfterSeconds ?? defaults.staleAfterSeconds,
-                    dismissAfterSeconds: own.dismissAfterSeconds ?? defaults.dismissAfterSeconds,
-                    endAfterIdleSeconds: own.endAfterIdleSeconds ?? defaults.endAfterIdleSeconds))
+                priority: entry.priority, fallback: entry.fallback && canFallBack(index), lifecycle: lifecycle)
         }
     }
 

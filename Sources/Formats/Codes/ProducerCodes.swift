@@ -185,14 +185,21 @@ extension Code {
     /// A warning: a timeline entry is due already.
     public static let timelineInPast: Code = Code(
         "CRL-P150", "timeline-in-past",
-        "The entry's time has passed, so it is due at once. Of several such entries, only the last is published.",
-        "Leave out the entries whose time has passed, or check the backend's clock.")
+        "The entry's time has passed. It is skipped if it is no later than the previous event, or else is due at once.",
+        "That is normal when you publish a whole plan again. Otherwise check the backend's clock.")
 
     /// A warning: the payload has a `timeline` beside `aps`.
     public static let timelineInPayload: Code = Code(
         "CRL-P151", "timeline-in-payload",
         "A `timeline` inside the payload is sent to the phones as data, and schedules nothing.",
         "To schedule it, put `timeline` beside `payload`, as in `{\"payload\":{\"aps\":…},\"timeline\":[…]}`.")
+
+    /// A warning: a start has a timeline or `replace`, and names a channel that the producer has made.
+    public static let ownChannelNotReached: Code = Code(
+        "CRL-P152", "own-channel-not-reached",
+        "Cards on the start's channel get neither its timeline nor the end that `replace` sends. Publish those to the "
+            + "channel too, or start by topic without a channel.",
+        "Send the timeline in an update that names both the channel and the activity, and end both before the next run.")
 
     /// The codes of area P: the producer protocol.
     static let producerCodes: [Code] = [
@@ -202,5 +209,6 @@ extension Code {
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
+        ownChannelNotReached,
     ]
 }

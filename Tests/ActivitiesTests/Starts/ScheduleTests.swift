@@ -249,7 +249,7 @@ extension Stadium {
         let out: [OwnerEffect] = send(
             .schedule(
                 ScheduleInput(origin: 1, operation, key: CoreDriver.activity(), eventID: id.map { Array($0.utf8) })))
-        guard case .cards(.changed(let count))? = out.replies.last else { return out.refusals.joined() }
+        guard case .cards(.rescheduled(let count, _))? = out.replies.last else { return out.refusals.joined() }
         return String(count)
     }
 

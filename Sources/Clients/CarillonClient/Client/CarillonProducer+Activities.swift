@@ -36,6 +36,20 @@ extension CarillonProducer {
         try await count("starts", .moveStarts(id, toMilliseconds: notBeforeMilliseconds), activity)
     }
 
+    /// Moves starts and, with `withTimeline`, the timeline's pending entries by as much. Returns the number of starts,
+    /// and whether entries are pending that have stayed where they were.
+    @discardableResult
+    public func moveSchedule(
+        activity: Target, notBeforeMilliseconds: Int64, id: EventID? = nil, withTimeline: Bool
+    ) async throws(Refusal) -> (starts: Int, timelineStayed: Bool) {
+        let move: ActivityOperation = .moveStarts(id, toMilliseconds: notBeforeMilliseconds, withTimeline: withTimeline)
+        let response: GatewayMessage = try await send(try selecting(.operate(activity, move), activity.name.app, "", ""))
+        guard case .devices(_, let document) = response, let json = try? JSONValue(parsing: document.span),
+            let count = json["starts"]?.integer
+        else { throw unexpected(response) }
+        return (Int(clamping: count), json["timeline"]?.string == "stayed")
+    }
+
     /// Cancels the start with this ID, or all unsent starts, and returns their number.
     @discardableResult
     public func cancelSchedule(activity: Target, id: EventID? = nil) async throws(Refusal) -> Int {

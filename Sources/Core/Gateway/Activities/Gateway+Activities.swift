@@ -54,6 +54,10 @@ extension Gateway {
             let check: PendingRequest = pending(request.sequence, kind, call)
             return finish(check, GatewayMessage(card: .keep(nil), to: check))
         }
+        if operation.movesTimeline, !core.featureLevel.supports(.timelineOptions) {
+            let fault: Fault = Fault(.upgradeIncomplete, "`with_timeline` needs every node to be newer than 0.5")
+            return refuseBeforeUpgrade(request, fault, call, way)
+        }
         direct(.devices(request), kind, call, way, core, now: now) { origin in
             func cards(_ action: CardInput.Operation) -> NodeInput {
                 let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
@@ -63,14 +67,14 @@ extension Gateway {
             }
             func schedule(_ action: ScheduleInput.Operation, _ id: EventID?) -> NodeInput {
                 var input = ScheduleInput(origin: origin, action, key: target.name, eventID: id?.bytes)
-                input.producer = call.user
+                (input.producer, input.movesTimeline) = (call.user, operation.movesTimeline)
                 return .request(.schedule(input))
             }
             switch operation {
             case .restartCards: return cards(.restart)
             case .endCards: return cards(.end)
             case .checkCard(let generation): return cards(.check(generation: generation))
-            case .moveStarts(let id, let time): return schedule(.move(notBeforeMilliseconds: time), id)
+            case .moveStarts(let id, let time, _): return schedule(.move(notBeforeMilliseconds: time), id)
             case .cancelStarts(let id): return schedule(.cancel, id)
             }
         }

@@ -59,9 +59,10 @@ extension GatewayMessage {
         var json: JSONWriter = JSONWriter()
         json.beginObject()
         switch response {
-        case .changed(let count):
-            let name: String = if case .schedule = request.kind { "starts" } else { "devices" }
-            json.member(name, Int64(count))
+        case .changed(let count): json.member("devices", Int64(count))
+        case .rescheduled(let count, let timeline):
+            json.member("starts", Int64(count))
+            if let timeline { json.member("timeline", timeline.rawValue) }
         case .remove(let reason):
             json.member("keep", false)
             json.member("reason", reason.rawValue)

@@ -14,7 +14,7 @@ package enum EventBody {
             .integer("priority", 5...10, "`apns-priority`, 5 or 10. Default: 10."),
         ]
         + Route.eventMembers.filter {
-            ["fallback", "stale_after_s", "dismiss_after_s", "end_after_idle_s"].contains($0.name)
+            ["fallback", "stale_after_s", "stale_from_event", "dismiss_after_s", "end_after_idle_s"].contains($0.name)
         }
 
     /// Whether the body of a single event has the form `{"payload":…,"timeline":…}`, recognized by a top-level

@@ -29,6 +29,7 @@ extension Route {
         .word("channel_storage", ["none", "newest"], "For a topic start: what its channel keeps for offline devices."),
         .flag("fallback", "Send the alert as an ordinary notification to devices that have no card."),
         .integer("stale_after_s", LifecycleOptions.durations, "Seconds until the state is stale; 0 for never."),
+        .flag("stale_from_event", "Count `stale_after_s` from this event, not from the timeline's next entry."),
         .integer(
             "dismiss_after_s", LifecycleOptions.dismissals,
             "Seconds from the end until the card is removed; 0 for immediately, -1 to let iOS decide."),

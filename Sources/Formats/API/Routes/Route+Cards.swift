@@ -10,6 +10,8 @@ extension Route {
     private static let newTime: Member = .integer(
         "not_before_ms", ActivityOperation.timesMilliseconds, "The new time, in milliseconds since 1970.")
 
+    private static let withTimeline: Member = .flag("with_timeline", "Move the timeline's entries by as much.")
+
     static let cards: [Route] = [
         Route(
             .get, "/v1/apps/{app}/activities", "List activities with their scheduled starts", .command("activities"),
@@ -22,7 +24,7 @@ extension Route {
         operation(
             "cards", "check", "Ask whether a phone should keep a card, and get its latest state",
             [user, device.required, instance, generation.required]),
-        operation("schedule", "move", "Change the time of scheduled starts", [newTime.required, startID]),
+        operation("schedule", "move", "Change the time of scheduled starts", [newTime.required, startID, withTimeline]),
         operation("schedule", "cancel", "Cancel scheduled starts", [startID]),
     ]
 

@@ -3,8 +3,9 @@ package enum ActivityOperation: Hashable, Sendable {
     case restartCards
     case endCards
     case checkCard(generation: UInt16)
-    /// Reschedules the unsent start with this event ID or, if the ID is nil, all unsent starts.
-    case moveStarts(EventID?, toMilliseconds: Int64)
+    /// Reschedules the unsent start with this event ID or, if the ID is nil, all unsent starts. With
+    /// `withTimeline`, the pending entries move by as much as the earliest of them.
+    case moveStarts(EventID?, toMilliseconds: Int64, withTimeline: Bool = false)
     case cancelStarts(EventID?)
 
     private enum CardAction: String, CaseIterable {
@@ -20,6 +21,8 @@ package enum ActivityOperation: Hashable, Sendable {
     package static let timesMilliseconds: ClosedRange<Int64> = 100_000_000_000...99_999_999_999_999
 
     package var isCheck: Bool { if case .checkCard = self { true } else { false } }
+
+    package var movesTimeline: Bool { if case .moveStarts(_, _, true) = self { true } else { false } }
 
     package var words: (command: StaticString, action: String) {
         switch self {
@@ -58,7 +61,7 @@ package enum ActivityOperation: Hashable, Sendable {
             guard Self.timesMilliseconds.contains(time) else {
                 throw header.fault("not_before_ms", "must be a time in milliseconds since 1970")
             }
-            self = .moveStarts(id, toMilliseconds: time)
+            self = .moveStarts(id, toMilliseconds: time, withTimeline: try header.flag("with_timeline"))
         }
     }
 
@@ -67,9 +70,10 @@ package enum ActivityOperation: Hashable, Sendable {
         switch self {
         case .restartCards, .endCards: break
         case .checkCard(let generation): header.integer("generation", Int64(generation))
-        case .moveStarts(let id, let time):
+        case .moveStarts(let id, let time, let withTimeline):
             if let id { header.string("id", id.bytes) }
             header.integer("not_before_ms", time)
+            header.flag("with_timeline", withTimeline)
         case .cancelStarts(let id): if let id { header.string("id", id.bytes) }
         }
     }

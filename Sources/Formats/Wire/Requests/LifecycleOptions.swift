@@ -8,6 +8,9 @@ public struct LifecycleOptions: Hashable, Sendable {
 
     /// Sets `stale-date` this many seconds ahead on a start or update that has none. 0 sets no date.
     public var staleAfterSeconds: Int32?
+    /// Counts the stale date from the event, although a timeline's next entry comes later. A card then turns stale when
+    /// its backend stops.
+    public var isStaleFromEvent: Bool = false
     /// Sets `dismissal-date` this many seconds ahead on an end that has none. 0 dismisses at once, and -1 leaves it to
     /// iOS.
     public var dismissAfterSeconds: Int32?
@@ -31,6 +34,7 @@ public struct LifecycleOptions: Hashable, Sendable {
 
     init(_ header: inout HeaderReader) throws(WireFault) {
         staleAfterSeconds = try header.integer("stale_after_s", in: Self.durations).map { Int32($0) }
+        isStaleFromEvent = try header.flag("stale_from_event")
         dismissAfterSeconds = try header.integer("dismiss_after_s", in: Self.dismissals).map { Int32($0) }
         endAfterIdleSeconds = try header.integer("end_after_idle_s", in: Self.durations).map { Int32($0) }
         startExpirationSeconds = try header.integer("start_expiration_s", in: Self.durations).map { Int32($0) }
@@ -38,17 +42,28 @@ public struct LifecycleOptions: Hashable, Sendable {
 
     func write(_ header: inout HeaderWriter) {
         header.integer("stale_after_s", staleAfterSeconds.map { Int64($0) })
+        header.flag("stale_from_event", isStaleFromEvent)
         header.integer("dismiss_after_s", dismissAfterSeconds.map { Int64($0) })
         header.integer("end_after_idle_s", endAfterIdleSeconds.map { Int64($0) })
         header.integer("start_expiration_s", startExpirationSeconds.map { Int64($0) })
     }
 
     mutating func code(_ coder: inout Coder) {
-        Self.code(&staleAfterSeconds, in: Self.durations, &coder)
+        codeStaleness(&coder)
         Self.code(&dismissAfterSeconds, in: Self.dismissals, &coder)
         Self.code(&endAfterIdleSeconds, in: Self.durations, &coder)
         Self.code(&startExpirationSeconds, in: Self.durations, &coder)
         coder.require(!isEmpty)
+    }
+
+    /// `isStaleFromEvent` shares the byte that says whether `staleAfterSeconds` follows.
+    private mutating func codeStaleness(_ coder: inout Coder) {
+        var flags: UInt8 = (staleAfterSeconds == nil ? 0 : 1) | (isStaleFromEvent ? 2 : 0)
+        var seconds: Int32 = staleAfterSeconds ?? 0
+        coder.field(&flags)
+        if flags & 1 != 0 { coder.field(&seconds) }
+        coder.require(flags < 4 && Self.durations.contains(Int64(seconds)))
+        (staleAfterSeconds, isStaleFromEvent) = (flags & 1 == 0 ? nil : seconds, flags & 2 != 0)
     }
 
     private static func code(_ seconds: inout Int32?, in range: ClosedRange<Int64>, _ coder: inout Coder) {

@@ -149,7 +149,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         audience?.write(&header)
         header.flag("replace", replace)
         if let timeline { header.objects("timeline", timeline) { $1.write(&$0) } }
-        // With `strict`, a node of release 0.4 refuses `replace` and `timeline` instead of silently ignoring them.
-        header.flag("strict", replace || timeline != nil)
+        // With `strict`, an older node refuses these fields instead of silently ignoring them.
+        header.flag("strict", replace || timeline != nil || lifecycle.isStaleFromEvent)
     }
 }

@@ -4,9 +4,14 @@ package import LiveActivity
 /// A future update or end, which the cluster publishes when its time comes.
 public struct TimelineEntry: Hashable, Sendable {
     /// Most entries of a timeline.
-    public static let countMax: Int = 16
+    public static let countMax: Int = 64
+    /// Most bytes that the payloads of a timeline may have together.
+    public static let totalBytesMax: Int = 131_072
+    /// The most entries that release 0.5 takes.
+    package static let shortCountMax: Int = 16
 
-    /// When the entry is due, in milliseconds since 1970. An entry in the past is due at once.
+    /// When the entry is due, in milliseconds since 1970. One in the past is due at once, or is skipped if
+    /// it is no later than the previous event.
     public var atMilliseconds: Int64
     /// An APNs payload whose `aps.event` is `update` or, in the last entry, `end`. Without `content-state`, it takes
     /// the state that is the newest when it is due.
@@ -43,6 +48,9 @@ public struct TimelineEntry: Hashable, Sendable {
 extension TimelineEntry {
     private static let aheadMillisecondsMax: Int64 = 366 * 24 * 3_600_000
 
+    /// The start of 2001, from which Apple's `Date` counts.
+    private static let referenceMilliseconds: Int64 = 978_307_200_000
+
     /// Returns a fault if an entry's time is implausible, or is not after both `notBefore` and the previous entry, or
     /// if an end is not last. Otherwise nil. Past times are allowed, because a retry may arrive after its first entry
     /// is due.
@@ -51,6 +59,9 @@ extension TimelineEntry {
             func fault(_ detail: String) -> Fault { Fault(.badField, detail, at: path(index, "at_ms")) }
             let time: Int64 = entry.atMilliseconds
             if time < now / 100 { return fault("looks like seconds or a duration; expected milliseconds since 1970") }
+            if abs(min(time, now) + referenceMilliseconds - now) < aheadMillisecondsMax {
+                return fault("looks like milliseconds since 2001; expected milliseconds since 1970")
+            }
             if time - now > aheadMillisecondsMax {
                 return fault("is more than a year ahead; expected milliseconds since 1970")
             }

@@ -7,7 +7,8 @@ package struct StoredTimeline: LineCoded, Hashable, Sendable {
         case alertLate
         /// The entry was published without its alert, because the push would have been too large with it.
         case alertTooLarge
-        /// The entry was not published, because a later entry was also due or a newer update had arrived.
+        /// The entry was not published, because a later entry was also due, a newer update had arrived, or it was
+        /// history when its timeline came.
         case skipped
         /// The entry was not published, because it fell due before a restore, a recovery or an import.
         case missed
@@ -63,6 +64,7 @@ package struct StoredTimeline: LineCoded, Hashable, Sendable {
             coder.require(entry.priority % 5 == 0, "priority", "must be 5 or 10")
             coder.flag("fallback", &entry.fallback)
             Self.code("stale_after_s", &entry.lifecycle.staleAfterSeconds, LifecycleOptions.durations, &coder)
+            coder.flag("stale_from_event", &entry.lifecycle.isStaleFromEvent)
             Self.code("dismiss_after_s", &entry.lifecycle.dismissAfterSeconds, LifecycleOptions.dismissals, &coder)
             Self.code("end_after_idle_s", &entry.lifecycle.endAfterIdleSeconds, LifecycleOptions.durations, &coder)
             coder.text("payload", &entry.payload, 1...ProducerProtocol.payloadBytesMax)

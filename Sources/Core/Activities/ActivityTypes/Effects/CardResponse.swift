@@ -10,9 +10,15 @@ package enum CardResponse: Hashable, Sendable {
         }
     }
 
-    /// How many devices the restart or end applies to. In response to a `ScheduleInput`, how many starts were moved or
-    /// cancelled.
+    /// What a move has done with the pending entries. Raw values are in the API.
+    package enum TimelineMove: String, Sendable {
+        case moved, stayed
+    }
+
+    /// How many devices the restart or end applies to.
     case changed(devices: Int)
+    /// How many starts were moved or cancelled. `timeline` is nil for a cancellation, and without pending entries.
+    case rescheduled(starts: Int, timeline: TimelineMove?)
     case keep(State?)
     /// The app should take the card off the screen.
     case remove(CardReason)

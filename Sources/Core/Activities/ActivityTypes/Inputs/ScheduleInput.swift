@@ -1,6 +1,6 @@
 package import Wire
 
-/// Moves or cancels starts that are not due yet. The reply is `CardResponse.changed`, with the number of starts.
+/// Moves or cancels starts that are not due yet. The reply is `CardResponse.rescheduled`.
 package struct ScheduleInput: Hashable, Sendable {
     package enum Operation: Hashable, Sendable {
         /// Makes the starts due at this time, in milliseconds since 1970. A time in the past means now.
@@ -14,6 +14,8 @@ package struct ScheduleInput: Hashable, Sendable {
     package var key: Key
     /// The event ID of the start to move or cancel; nil means all scheduled starts of the activity.
     package var eventID: [UInt8]?
+    /// For a move: whether the timeline's pending entries move by as much as the earliest start.
+    package var movesTimeline: Bool = false
     /// The name of the calling producer, which may move a start only if it would be allowed to publish it. Empty if
     /// that was already checked.
     package var producer: [UInt8] = []

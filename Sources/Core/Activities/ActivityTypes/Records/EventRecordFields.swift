@@ -33,6 +33,8 @@ package struct EventRecordFields: Hashable {
         package static let unstored: Flags = Flags(rawValue: 4)
         /// An update or end whose alert also goes to the devices without a card.
         package static let fallback: Flags = Flags(rawValue: 8)
+        /// The event came from a timeline entry, or an earlier one of its instance did.
+        package static let followsEntry: Flags = Flags(rawValue: 16)
         /// The event belongs to an instance that a start with `replace` began.
         package static let replacement: Flags = Flags(rawValue: 64)
     }

@@ -9,14 +9,14 @@ package import Wire
 ///
 /// Invariants:
 /// - Events are in the order in which they were appended, oldest first.
-/// - The list has at most `countMax` published events and `TimelineEntry.countMax` timeline entries. The two are
-///   counted separately, so an entry never displaces an ID that a producer may repeat.
+/// - The list has at most `countMax` published events and as many timeline entries. The two are counted
+///   separately, so an entry never displaces an ID that a producer may repeat.
 /// - Only a failed event has a reason.
 package struct RecentEvents: Equatable, Sendable {
     /// How many events are remembered for each key.
     package static let countMax = 16
     /// The most items in the list, including timeline entries.
-    package static let storedMax = countMax + TimelineEntry.countMax
+    package static let storedMax = 2 * countMax
     /// The longest failure reason that is stored, in bytes.
     package static let reasonBytesMax = 64
 
@@ -208,7 +208,7 @@ package struct RecentEvents: Equatable, Sendable {
         item.isEntry = isEntry
         var kept: [Item] = items + [item]
         while kept.count(where: { !$0.isEntry }) > Self.countMax { kept.removeFirst() }
-        while kept.count(where: \.isEntry) > TimelineEntry.countMax, let oldest = kept.firstIndex(where: \.isEntry) {
+        while kept.count(where: \.isEntry) > Self.countMax, let oldest = kept.firstIndex(where: \.isEntry) {
             kept.remove(at: oldest)
         }
         store(kept, reasons: stored)

@@ -51,6 +51,16 @@ extension StoredTimeline {
         past.append(handled)
     }
 
+    /// Skips the entries up to `time`, which earlier events have already described. An end is never skipped.
+    package mutating func skipHistory(upTo time: Int64, now: Int64) {
+        passAll(dueBy: min(time, (endMilliseconds ?? .max) - 1), .overtaken, now: now)
+    }
+
+    /// Moves the pending entries by this many milliseconds.
+    package mutating func shift(by milliseconds: Int64) {
+        for index in pending.indices { pending[index].atMilliseconds += milliseconds }
+    }
+
     /// Moves all due entries from `pending` to `past`. Returns the last of them if it is to be published; the others
     /// are skipped. An entry without a state of its own takes that of `newest`, the key's newest record. Pass nil if
     /// that state must not be sent.

@@ -52,8 +52,13 @@ package struct ScheduleEditor {
             guard requests.allSatisfy({ context.mayStart($0, as: input.producer) }) else {
                 throw Fault(.notAllowed, "moving a start needs the right to make it: check `starts` and `topics`")
             }
-            for request in requests { try checkMove(of: request, to: time) }
-            for request in requests where request.dueAt != time { move(request, to: max(time, now)) }
+            for request in requests { try checkMove(of: request, to: time, movesTimeline: input.movesTimeline) }
+            if input.movesTimeline, let first = requests.min(by: { $0.dueAt < $1.dueAt }) {
+                try moveTimeline(of: first.keyState, by: max(time, now) - first.dueAt)
+            }
+            for request in requests where request.dueAt != time {
+                move(request, to: max(time, now), movesTimeline: input.movesTimeline)
+            }
         case .cancel:
             // Restart the idle timer, or an overdue automatic end would come before the producer's next start.
             if let last = requests.last { timetable.restartTimers(for: last, at: now) }
@@ -95,7 +100,7 @@ package struct ScheduleEditor {
         return []
     }
 
-    private func checkMove(of request: StartRequest, to time: Int64) throws(Fault) {
+    private func checkMove(of request: StartRequest, to time: Int64, movesTimeline: Bool) throws(Fault) {
         if let fault = EventTimes.fault(notBefore: time, expiresAt: nil, now: now) { throw fault }
         if let expiry = request.storedEvent.record.expiresAtMilliseconds, expiry <= time {
             let detail: String =
@@ -103,14 +108,24 @@ package struct ScheduleEditor {
             throw Fault(.badField, detail, at: "not_before_ms")
         }
         if let fault = endFault(of: request.keyState, startingAt: time) { throw fault }
-        if let fault = timelineFault(of: request.keyState, startingAt: time) { throw fault }
+        if !movesTimeline, let fault = timelineFault(of: request.keyState, startingAt: time) { throw fault }
+    }
+
+    private func moveTimeline(of keyState: KeyState, by milliseconds: Int64) throws(Fault) {
+        guard var timeline = keyState.timeline, let next = keyState.nextEntryMilliseconds else { return }
+        guard next + milliseconds > now else {
+            let detail: String = "`with_timeline` would move the next entry into the past; publish a new `timeline`"
+            throw Fault(.badField, detail, at: "with_timeline")
+        }
+        timeline.shift(by: milliseconds)
+        events.timelines.set(timeline, of: keyState)
     }
 
     private func timelineFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
         guard let end = keyState.timeline?.endMilliseconds, end <= time else { return nil }
         let detail: String =
-            "`not_before_ms` is not before the end in the activity's timeline (\(end)); to postpone both, first "
-            + "publish an update with a later `timeline`"
+            "`not_before_ms` is not before the end in the activity's timeline (\(end)); to postpone both, move "
+            + "the start with `with_timeline`, or first publish an update with a later `timeline`"
         return Fault(.badField, detail, at: "not_before_ms")
     }
 
@@ -122,8 +137,8 @@ package struct ScheduleEditor {
         return Fault(.badField, detail, at: "not_before_ms")
     }
 
-    private func move(_ request: StartRequest, to time: Int64) {
-        reschedule(request, to: time)
+    private func move(_ request: StartRequest, to time: Int64, movesTimeline: Bool) {
+        reschedule(request, to: time, movesTimeline: movesTimeline)
         records.store(request)
         reconciler.noteMove(of: request)
         guard request.keyState.newest === request.storedEvent else { return }
@@ -131,17 +146,18 @@ package struct ScheduleEditor {
     }
 
     private func cancel(_ request: StartRequest) {
-        reschedule(request, to: now)
+        reschedule(request, to: now, movesTimeline: false)
         request.storedEvent.cancel(at: now)
         request.keyState.noteUse(now: context.now, notBefore: nil)
         reconciler.cancel(request)
         if request.keyState.newest === request.storedEvent { request.keyState.clearUnsent() }
     }
 
-    private func reschedule(_ request: StartRequest, to time: Int64) {
+    private func reschedule(_ request: StartRequest, to time: Int64, movesTimeline: Bool) {
         let event: StoredEvent = request.storedEvent
-        // With a timeline, the stale date counts from its next entry, which stays put if the start is moved earlier.
-        let since: Int64 = request.keyState.hasPendingEntry ? max(time, request.dueAt) : time
+        // A stale date that counts from the next entry stays put with that entry if the start is moved earlier.
+        let next: TimelineEntry? = movesTimeline ? nil : request.keyState.timeline?.pending.first
+        let since: Int64 = next?.lifecycle.isStaleFromEvent == false ? max(time, request.dueAt) : time
         event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: since))
         guard request.keyState.newest === event else { return }
         events.writer.touchRecord(request.keyState)

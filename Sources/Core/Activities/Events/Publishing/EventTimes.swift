@@ -20,16 +20,17 @@ package enum EventTimes {
         guard start != nil || end != nil else { return nil }
         for (time, place) in [(start, "not_before_ms"), (end, "expires_at_ms")] {
             guard let unit = time.flatMap({ otherUnit($0, now: now) }) else { continue }
-            return Fault(.badField, "looks like \(unit); expected milliseconds since 1970", at: place)
+            return Fault(.badField, "`\(place)` looks like \(unit); expected milliseconds since 1970", at: place)
         }
-        if let end, end <= now { return Fault(.badField, "is in the past", at: "expires_at_ms") }
+        if let end, end <= now { return Fault(.badField, "`expires_at_ms` is in the past", at: "expires_at_ms") }
         guard let start else { return nil }
         if start > now, start - now > aheadMilliseconds {
-            let words = "is more than a year ahead; expected milliseconds since 1970"
+            let words = "`not_before_ms` is more than a year ahead; expected milliseconds since 1970"
             return Fault(.badField, words, at: "not_before_ms")
         }
         guard let end, end <= start else { return nil }
-        return Fault(.badField, "is not before expires_at_ms, so the event could never be sent", at: "not_before_ms")
+        let words: String = "`not_before_ms` is not before expires_at_ms, so the event could never be sent"
+        return Fault(.badField, words, at: "not_before_ms")
     }
 
     /// The unit other than milliseconds in which the number would be a time near now, if any.

@@ -40,7 +40,8 @@ package struct LifecyclePolicy {
         var result: PublishInput = event
         result.storedLifecycle = stored
         let field: StaticString = event.event == .end ? "dismissal-date" : "stale-date"
-        let quietSeconds: Int64 = max(0, ((nextEntry ?? 0) + 999) / 1000 - dueSeconds)
+        let quietUntil: Int64 = own.isStaleFromEvent ? 0 : nextEntry ?? 0
+        let quietSeconds: Int64 = max(0, (quietUntil + 999) / 1000 - dueSeconds)
         let date: Int64? =
             event.event == .end
             ? DismissalPayload.date(after: stored.dismissAfterSeconds, nowSeconds: dueSeconds)

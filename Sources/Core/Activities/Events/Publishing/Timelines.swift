@@ -11,6 +11,10 @@ package import Wire
 /// A timeline's row is written in the same batch as the event that carried it or came from it. So no owner finds one
 /// without the other, and an entry is published at most once.
 package final class Timelines {
+    /// How long an entry that is due when its timeline arrives waits for the alert of the update that carried it. APNs
+    /// does not keep the order of pushes, and a phone drops the older one with its alert.
+    private static let alertLeadMilliseconds: Int64 = 3_000
+
     private let context: OwnerContext
     private let timers: KeyTimers
 
@@ -31,14 +35,32 @@ package final class Timelines {
         timers.watch(keyState)
     }
 
-    /// Replaces, clears or keeps the timeline for an event that has become the newest record.
-    package func follow(_ event: PublishInput, in keyState: KeyState, beginsInstance: Bool) {
+    /// Replaces, clears or keeps the timeline for an event that has become the newest record. Entries up to
+    /// `historyEnd` are skipped.
+    package func follow(_ event: PublishInput, in keyState: KeyState, beginsInstance: Bool, historyEnd: Int64) {
         guard !event.isEntry, event.timeline != nil || event.event != .update || beginsInstance else { return }
         guard let entries = event.timeline, !entries.isEmpty, event.event != .end else { return clear(keyState) }
         var timeline: StoredTimeline = StoredTimeline()
         (timeline.eventID, timeline.producer) = (event.eventID, event.producer)
         (timeline.acceptedAt, timeline.pending) = (now, entries)
+        timeline.skipHistory(upTo: historyEnd, now: now)
         set(timeline, of: keyState)
+        timers.watch(keyState)
+    }
+
+    /// For how many more milliseconds the key's due entry must wait for the alert of the event that carried it.
+    package func alertLead(of keyState: KeyState) -> Int64 {
+        guard let newest = keyState.newest?.record, newest.event == .update, newest.layout.hasAlert,
+            case let age = now - newest.acceptedAtMilliseconds, (0..<Self.alertLeadMilliseconds).contains(age),
+            keyState.timeline.map({ isDueWithCarrier($0, keyState) }) == true
+        else { return 0 }
+        return Self.alertLeadMilliseconds - age
+    }
+
+    /// Whether the next entry was due when its timeline arrived, and the event that carried it is still the newest.
+    private func isDueWithCarrier(_ timeline: StoredTimeline, _ keyState: KeyState) -> Bool {
+        timeline.pending.first?.atMilliseconds ?? .max <= timeline.acceptedAt
+            && keyState.newest?.record.eventID == timeline.eventID
     }
 
     /// Whether the key's due timeline entry is held back because its producer lacks the right to publish on this node.
@@ -66,10 +88,13 @@ package final class Timelines {
         // After a recovery, devices may show a newer state. An end can leave that alone, but an update needs a state.
         let isEnding: Bool = timeline.endMilliseconds ?? .max <= now
         let newest: EventRecord? = state.flatMap { $0.isCancelled || $0.isRetired && isEnding ? nil : $0.record }
+        let yieldsToAlert: Bool = isDueWithCarrier(timeline, keyState) && newest?.flags.contains(.keepsAlert) == true
         guard let due = timeline.takeDue(now: now, newest: newest, kind: keyState.isChannel ? .broadcast : .device)
         else { return nil }
-        let event: PublishInput = PublishInput(
+        var event: PublishInput = PublishInput(
             due, producer: timeline.producer, app: keyState.account.app, key: keyState.key)
+        // A protected alert would take the place of the carrying event's, if that is still unsent.
+        event.conflates = yieldsToAlert
         return applyingLifecycle(to: event, nextEntry: timeline.pending.first?.atMilliseconds)
     }
 

@@ -18,6 +18,17 @@ extension KeyState {
 
     package var hasPendingEntry: Bool { nextEntryMilliseconds != nil }
 
+    var hasPublishedEntry: Bool { newest?.record.flags.contains(.followsEntry) == true }
+
+    /// Up to when the entries of a timeline that an update brings `now` are history, in milliseconds since 1970.
+    ///
+    /// That is the time of the previous event. A plan that returns after it was cleared, as when a paused timer goes
+    /// on, has moved its old entries past that event, so then all past entries are history.
+    package func historyEnd(now: Int64) -> Int64 {
+        let isResumed: Bool = hasPublishedEntry && timelineRow == nil
+        return isResumed ? now : min(now, newest?.record.acceptedAtMilliseconds ?? .min)
+    }
+
     package var wasEndedByTimeline: Bool {
         guard hasEnded, let timeline, let last = timeline.past.indices.last else { return false }
         return newest?.record.eventID == timeline.entryID(last)

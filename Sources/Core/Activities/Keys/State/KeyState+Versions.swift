@@ -41,6 +41,7 @@ extension KeyState {
         if event.isUnstored { flags.insert(.unstored) }
         if event.wantsFallback { flags.insert(.fallback) }
         if event.replaces || instance == self.instance && hasReplacedEarlierRuns { flags.insert(.replacement) }
+        if event.isEntry || instance == self.instance && hasPublishedEntry { flags.insert(.followsEntry) }
         let fields = EventRecordFields(
             version: version, originalSequence: version.sequence, instance: instance, timestampSeconds: timestamp,
             event: event.event,

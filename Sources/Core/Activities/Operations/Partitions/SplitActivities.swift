@@ -81,7 +81,9 @@ package final class SplitActivities {
             if count > 0, let keyState = keys.states[input.key], inspector.cards.isCancelled(keyState) {
                 inspector.events.timelines.clear(keyState)
             }
-            let reply: Reply = .cards(.changed(devices: count))
+            let hasEntries: Bool = input.operation != .cancel && keys.states[input.key]?.hasPendingEntry == true
+            let timeline: CardResponse.TimelineMove = input.movesTimeline ? .moved : .stayed
+            let reply: Reply = .cards(.rescheduled(starts: count, timeline: hasEntries ? timeline : nil))
             guard let feed else { return context.buffer.respondAfterWrites(shard, input.origin, reply) }
             if count > 0 { feed.append(ActivityChange(input)) }
             feed.respond(to: input.origin, with: reply)

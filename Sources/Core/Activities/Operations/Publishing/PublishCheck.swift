@@ -89,7 +89,8 @@ final class PublishCheck {
         }
         if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
         if let audience = event.audience, !audience.isShort {
-            return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
+            let detail: String = "`attributes-type` has more than \(DeviceName.bytesMax) bytes"
+            return .failure(Fault(.badField, detail, at: "attributes-type"))
         }
         if event.event == .start, let fault = cards.limitFault(for: event, keyState) { return .failure(fault) }
         return instance(for: event, keyState)
@@ -105,7 +106,7 @@ final class PublishCheck {
     /// The instance that an event is for, or why it is refused.
     private func instance(for event: PublishInput, _ keyState: KeyState?) -> Result<UInt32, Fault> {
         if let asked = event.instance, asked == 0 {
-            return .failure(Fault(.badField, "must be 1 or higher", at: "instance"))
+            return .failure(Fault(.badField, "`instance` must be 1 or higher", at: "instance"))
         }
         guard let keyState else { return .success(event.instance ?? 1) }
         if context.mutant == .endNotFinal, keyState.hasEnded { return .success(keyState.instance) }

@@ -179,6 +179,7 @@ package final class Publisher {
         guard checks.takesEntry(keyState), !events.timelines.awaitsRights(keyState) else {
             return Self.retryMilliseconds
         }
+        if case let lead = events.timelines.alertLead(of: keyState), lead > 0 { return lead }
         if let event = events.timelines.takeDue(of: keyState, after: cards.latestState(of: keyState)) {
             _ = accept(event, keyState, instance: keyState.instance)
         }
@@ -263,8 +264,10 @@ package final class Publisher {
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }
         cards.noteCreator(keyState, event.producer)
+        let hasHistory: Bool = event.timeline != nil && event.event == .update && !isNext
+        let historyEnd: Int64 = hasHistory ? keyState.historyEnd(now: now.wallMilliseconds) : .min
         let stored: StoredEvent = events.recorder.replaceState(with: event, keyState, instance: instance)
-        events.timelines.follow(event, in: keyState, beginsInstance: isNext)
+        events.timelines.follow(event, in: keyState, beginsInstance: isNext, historyEnd: historyEnd)
         if let earlier {
             deduplication.noteOpening(stored.record, after: earlier, of: keyState)
             retention.evictOldInstances(keyState, for: instance)

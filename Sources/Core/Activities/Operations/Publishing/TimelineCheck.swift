@@ -20,14 +20,15 @@ struct TimelineCheck {
                 let next = nextEntry(after: event, keyState, instance: instance), next < due
             else { return nil }
             let detail: String =
-                "is after the next timeline entry (\(next)), which would replace this update; add it to the timeline"
+                "`not_before_ms` is after the next timeline entry (\(next)), which would replace this update; add it "
+                + "to the timeline"
             return Fault(.badField, detail, at: "not_before_ms")
         }
         guard context.featureLevel.supports(.timelines) else {
             return Fault(.upgradeIncomplete, "timelines need all nodes to be upgraded")
         }
         if let keyState, onlyAddsDevices(event, keyState, instance: instance) {
-            let detail: String = "is not allowed on a start that only adds devices; publish it with an update"
+            let detail: String = "`timeline` is not allowed on a start that only adds devices; publish it with an update"
             return Fault(.badField, detail, at: "timeline")
         }
         // A full cluster still takes a timeline that needs no more room than the one that it replaces.
@@ -38,7 +39,9 @@ struct TimelineCheck {
     /// When the key's next timeline entry will be due once the event is accepted, in milliseconds since 1970; nil if
     /// there will be none.
     func nextEntry(after event: PublishInput, _ keyState: KeyState?, instance: UInt32) -> Int64? {
-        if let entries = event.timeline { return entries.first?.atMilliseconds }
+        if let entries = event.timeline {
+            return entries.lazy.map(\.atMilliseconds).first { $0 > context.now.wallMilliseconds }
+        }
         guard let keyState, let next = keyState.nextEntryMilliseconds, instance == keyState.instance else { return nil }
         return event.event == .update || onlyAddsDevices(event, keyState, instance: instance) ? next : nil
     }

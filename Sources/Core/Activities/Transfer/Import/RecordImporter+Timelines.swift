@@ -16,7 +16,12 @@ extension RecordImporter {
         guard context.featureLevel.supports(.timelines) else {
             throw Fault(.upgradeIncomplete, "nodes of 0.4 cannot store a timeline; finish the upgrade and import again")
         }
-        guard let pending = state.timeline?.pending, !pending.isEmpty else { return }
+        guard let timeline = state.timeline else { return }
+        let pending: [TimelineEntry] = timeline.pending
+        try checkIDs([timeline.eventID])
+        if timeline.past.count + pending.count > TimelineEntry.shortCountMax { try require(.longEvents) }
+        if pending.contains(where: \.lifecycle.isStaleFromEvent) { try require(.timelineOptions) }
+        guard !pending.isEmpty else { return }
         guard !hasEnded, state.key.partitionShard == nil else {
             throw Fault(.badField, "an ended instance or a partition cannot have `pending` entries", at: "timeline")
         }
