@@ -53,7 +53,9 @@ import Wire
             $0.wanted.startToken?.fault = .dead
         }
         row("a token on trial", alerting) { ($0.wanted.startToken!.fault, $0.wanted.mayTryToken) = (.dead, true) }
-        row("too many tokens", .fail(.refused(reason: "token-limit"), .refused)) { $0.wanted.reachedLimit = .activityTokens }
+        row("too many tokens", .fail(.refused(reason: "token-limit"), .refused)) {
+            $0.wanted.reachedLimit = .activityTokens
+        }
         row("the hourly limit", .fail(.limited, .limited)) { $0.wanted.isLimited = true }
 
         let again = decisions(.withoutCard.with { ($0.phase, $0.wanted.isLimited) = (.failed(.limited), true) })

@@ -50,7 +50,7 @@ import Wire
     }
 
     @Test func timesMustBeMillisecondsInAscendingOrder() throws {
-        for time in [Self.now / 1000, 600_000, Self.now * 1000, Self.now + 1000] {
+        for time in [Self.now / 1000, 600_000, Self.now - 978_307_200_000, Self.now * 1000, Self.now + 1000] {
             var second = entry(2)
             second.atMilliseconds = time
             #expect(try verdict(event([entry(1), second])) == ["bad-field", "timeline[1].at_ms"])
@@ -136,6 +136,43 @@ import Wire
             #expect(node.take(beforeUpgrade: .publish(publish), level: .release04) == ["1/2 upgrade-incomplete"])
             #expect(node.take(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 ack"])
         }
+    }
+
+    @Test func whatRelease05CannotStoreWaitsForEveryMember() throws {
+        var (named, stale) = (try event(nil), try event(nil))
+        named.id = try #require(EventID(String(repeating: "i", count: 255)))
+        (stale.lifecycle.isStaleFromEvent, stale.id) = (true, try #require(EventID("stale")))
+        let node = LoneNode()
+        _ = node.take(
+            .hello(Hello(sequence: 1, client: "test")), Visitor(user: "scores", credential: "k", role: .producer))
+        for publish in [named, stale, try event((1...64).map { entry(600 * $0) })] {
+            #expect(node.take(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 upgrade-incomplete"])
+            #expect(node.take(beforeUpgrade: .publish(publish), level: .release06) == ["1/2 ack"])
+        }
+    }
+
+    @Test func aTimelineHasATotalSize() throws {
+        #expect(try verdict(event((1...64).map { entry($0, state(bytes: 1_900)) })) == [])
+        #expect(try verdict(event((1...64).map { entry($0, state(bytes: 2_100)) })) == ["too-large", "timeline"])
+    }
+
+    @Test func aScheduledEventsDatesAreLintedAgainstItsTime() throws {
+        let due = Self.now / 1000 + 6 * 3_600
+        var update = try event(nil, Self.update + #","stale-date":\#(Self.now / 1000 + 900)"#)
+        var end = try event(nil, #""event":"end","content-state":{"n":1},"dismissal-date":\#(due + 600)"#)
+        (update.notBeforeMilliseconds, end.notBeforeMilliseconds) = (due * 1000, due * 1000)
+        #expect(try verdict(update) == ["stale-in-past aps.stale-date"] && verdict(end) == [])
+    }
+
+    @Test func aStartOnTheBackendsOwnChannelSaysWhatWillNotReachIt() throws {
+        var start = try event(nil, Self.start + #","input-push-channel":"dHN0LXNyY2gtY2hubA==""#)
+        start.user = "fan-1"
+        let own = { (found: [String]) in found.filter { $0.hasPrefix("own-channel") } }
+        #expect(try own(verdict(start)) == [])
+        start.timeline = [entry(5)]
+        #expect(try own(verdict(start)) == ["own-channel-not-reached timeline"])
+        (start.timeline, start.replace) = (nil, true)
+        #expect(try own(verdict(start)) == ["own-channel-not-reached replace"])
     }
 
     @Test func entriesTakeRoomWhileTheirChannelIsCreated() throws {

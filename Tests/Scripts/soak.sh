@@ -6,13 +6,15 @@
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards
-#   --scenarios   instead, the long tests: more seeds, kills, faults, sabotage, load, retention, Kubernetes, packaging
+#   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
+#                 retention, Kubernetes, packaging
 # CARILLON_BINARY names the program, otherwise a release build is made.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 if [ "$*" = --scenarios ]; then
     CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
         --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests'
+    CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --skip-build --filter theLastRunOfAName
     Deploy/faults.sh
     Deploy/faults.sh sickness
     Tests/Scripts/sabotage.sh drop-last reorder double-ring

@@ -78,7 +78,8 @@ extension Gateway {
             return "A timeline of over \(TimelineEntry.shortCountMax) entries needs every node to be newer than 0.5"
         }
         if !level.supports(.timelineOptions),
-            publish.lifecycle.isStaleFromEvent || publish.timeline?.contains(where: \.lifecycle.isStaleFromEvent) == true
+            publish.lifecycle.isStaleFromEvent
+                || publish.timeline?.contains(where: \.lifecycle.isStaleFromEvent) == true
         {
             return "An event with `stale_from_event` needs every node to be newer than 0.5"
         }

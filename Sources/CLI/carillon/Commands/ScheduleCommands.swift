@@ -48,7 +48,9 @@ enum ScheduleCommands {
 
     private static func id(_ invocation: Invocation) throws(Fault) -> EventID? {
         guard let text = invocation.text("id") else { return nil }
-        guard let id = EventID(text) else { throw Fault(.badOptionValue, "expected 1 to \(EventID.bytesMax) bytes", at: "--id") }
+        guard let id = EventID(text) else {
+            throw Fault(.badOptionValue, "expected 1 to \(EventID.bytesMax) bytes", at: "--id")
+        }
         return id
     }
 

@@ -43,11 +43,9 @@ extension CarillonProducer {
         activity: Target, notBeforeMilliseconds: Int64, id: EventID? = nil, withTimeline: Bool
     ) async throws(Refusal) -> (starts: Int, timelineStayed: Bool) {
         let move: ActivityOperation = .moveStarts(id, toMilliseconds: notBeforeMilliseconds, withTimeline: withTimeline)
-        let response: GatewayMessage = try await send(try selecting(.operate(activity, move), activity.name.app, "", ""))
-        guard case .devices(_, let document) = response, let json = try? JSONValue(parsing: document.span),
-            let count = json["starts"]?.integer
-        else { throw unexpected(response) }
-        return (Int(clamping: count), json["timeline"]?.string == "stayed")
+        let json: JSONValue = try await deviceDocument(
+            try selecting(.operate(activity, move), activity.name.app, "", nil))
+        return (Int(json["starts"]?.integer ?? 0), json["timeline"]?.string == "stayed")
     }
 
     /// Cancels the start with this ID, or all unsent starts, and returns their number.

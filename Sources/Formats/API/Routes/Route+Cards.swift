@@ -6,7 +6,8 @@ extension Route {
     private static let holder: [Member] = [
         user, .text("device", 128, "Your ID for the device. Default: all devices of the user."), instance,
     ]
-    private static let startID: Member = .text("id", EventID.bytesMax, "The start's event ID. Default: all unsent starts.")
+    private static let startID: Member = .text(
+        "id", EventID.bytesMax, "The start's event ID. Default: all unsent starts.")
     private static let newTime: Member = .integer(
         "not_before_ms", ActivityOperation.timesMilliseconds, "The new time, in milliseconds since 1970.")
 
@@ -24,7 +25,8 @@ extension Route {
         operation(
             "cards", "check", "Ask whether a phone should keep a card, and get its latest state",
             [user, device.required, instance, generation.required]),
-        operation("schedule", "move", "Change the time of scheduled starts", [newTime.required, startID, withTimeline]),
+        operation(
+            "schedule", "move", "Change the time of scheduled starts", [newTime.required, startID, withTimeline]),
         operation("schedule", "cancel", "Cancel scheduled starts", [startID]),
     ]
 

@@ -86,7 +86,8 @@ extension Schema {
         ], optional: ["ends_at_ms": endsAt, "lost_count": .integer, "lost": .list(lostPlan), "is_channel": .flag])
     static let activityPage: Schema = .object("ActivityPage", ["activities": .list(listed), "next": next])
     static let changedCards: Schema = .object("ChangedCards", ["devices": .integer])
-    static let changedStarts: Schema = .object("ChangedStarts", ["starts": .integer], optional: ["timeline": .word(["moved", "stayed"])])
+    static let changedStarts: Schema = .object(
+        "ChangedStarts", ["starts": .integer], optional: ["timeline": .word(["moved", "stayed"])])
     static let verdict: Schema = .object(
         "CardVerdict", ["keep": .flag], optional: ["reason": .text, "payload": payload, "timestamp": .integer])
 

@@ -87,7 +87,8 @@ extension AppLedger.Entry {
 
     var check: AppRequest {
         AppRequest(
-            subject: "check/\(card.activity)/\(card.generation)", path: AppRequest.path(card.activity, "cards/check"),
+            subject: "check/\(card.activity)/\(card.instance)/\(card.generation)",
+            path: AppRequest.path(card.activity, "cards/check"),
             fields: ["instance": instance, "generation": .integer(card.generation)], mayWait: true, checkedCard: index)
     }
 

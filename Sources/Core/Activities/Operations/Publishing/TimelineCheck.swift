@@ -28,7 +28,8 @@ struct TimelineCheck {
             return Fault(.upgradeIncomplete, "timelines need all nodes to be upgraded")
         }
         if let keyState, onlyAddsDevices(event, keyState, instance: instance) {
-            let detail: String = "`timeline` is not allowed on a start that only adds devices; publish it with an update"
+            let detail: String =
+                "`timeline` is not allowed on a start that only adds devices; publish it with an update"
             return Fault(.badField, detail, at: "timeline")
         }
         // A full cluster still takes a timeline that needs no more room than the one that it replaces.

@@ -59,7 +59,8 @@ struct RecordImporter {
     func require(_ feature: FeatureLevel.Feature) throws(Fault) {
         guard !context.featureLevel.supports(feature) else { return }
         let release: String = "0.\(feature.level.rawValue - 1)"
-        throw Fault(.upgradeIncomplete, "nodes of \(release) cannot store this line; finish the upgrade and import again")
+        throw Fault(
+            .upgradeIncomplete, "nodes of \(release) cannot store this line; finish the upgrade and import again")
     }
 
     func checkIDs(_ ids: [[UInt8]]) throws(Fault) {
