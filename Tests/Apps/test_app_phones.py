@@ -74,6 +74,16 @@ class AppPhoneTests(unittest.TestCase):
         bench.expect(phone, "state", [{"step": 2}])
         self.assertNotIn("update", [token["kind"] for token in bench.call(f"GET {APP}/activities/order")["tokens"]])
 
+    def test_a_replaced_card_without_a_token_goes_when_the_app_opens(self):
+        bench = self.bench
+        phone = bench.add_phone("dora", gives_update_tokens=False)
+        bench.send("oven", "start", {"run": 1}, "user=dora")
+        bench.expect(phone, "state", [{"run": 1}])
+        bench.send("oven", "start", {"run": 2}, "user=dora&replace=true")
+        wait_for("the second card", lambda: {"run": 2} in [card["state"] for card in bench.phone(phone)["cards"]])
+        bench.control("use-phone", phone=phone, action="open")
+        bench.expect(phone, "state", [{"run": 2}])
+
     def test_the_requests_are_those_of_the_kit_and_a_failure_is_retried(self):
         statuses = [503]
         server = self.enterContext(Server(lambda _: (statuses.pop() if statuses else 200, {}, b"{}")))

@@ -114,7 +114,8 @@ import Wire
         let registry = makeRegistry()
         let events = EventLayer(context: context, registry: registry, admission: AdmissionSettings())
         let deduplication = Deduplication(
-            context: context, cards: CardLayer(context: context, registry: registry, events: events))
+            context: context, writer: events.writer,
+            cards: CardLayer(context: context, registry: registry, events: events))
         accept(CoreDriver.event("a"))
         #expect(try deduplication.repeated(CoreDriver.event("a"), keyState)?.get().isRepeated == true)
         #expect(deduplication.repeated(CoreDriver.event("b"), keyState) == nil)

@@ -191,7 +191,7 @@ import Wire
     @Test func aRowIsReadBackOrRefused() {
         var timeline: StoredTimeline = StoredTimeline()
         (timeline.eventID, timeline.pending) = (Array(repeating: 97, count: 64), [.at(1, "a"), .at(2, ends: true)])
-        timeline.pass(.skipped, now: 3)
+        timeline.pass(.overtaken, now: 3)
         let bytes: [UInt8] = timeline.stored
         #expect(StoredTimeline(stored: bytes[...]) == timeline && EventID(bytes: timeline.entryID(15)) != nil)
         #expect(bytes.indices.allSatisfy { StoredTimeline(stored: bytes[..<$0]) == nil })

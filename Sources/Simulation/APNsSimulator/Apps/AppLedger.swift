@@ -87,7 +87,7 @@ extension AppLedger.Entry {
 
     var check: AppRequest {
         AppRequest(
-            subject: "check/\(card.activity)/\(card.instance)/\(card.generation)",
+            subject: "check/\(card.activity)/\(card.instance ?? 0)/\(card.generation)",
             path: AppRequest.path(card.activity, "cards/check"),
             fields: ["instance": instance, "generation": .integer(card.generation)], mayWait: true, checkedCard: index)
     }

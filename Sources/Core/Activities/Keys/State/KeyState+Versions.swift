@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 package import CarillonPrimitives
+import LiveActivity
 import Wire
 
 /// How a key's records get their versions and timestamps.

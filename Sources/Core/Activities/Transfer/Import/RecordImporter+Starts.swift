@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCards
+import CarillonCoreTypes
 import CarillonDelivery
 import CarillonDevices
 import CarillonKeys
