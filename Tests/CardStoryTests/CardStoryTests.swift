@@ -79,7 +79,7 @@ import Testing
             record("seed \(seed): \(await StoryRun.play(short).failure ?? failure)", short)
         }
         print("stories: \(failures) of \(seeds.count) failed. \(tally)")
-        guard seeds.count(where: { !StoryWriter.isMatchDay(seed: $0) }) >= Self.sampleMin, failures == 0 else { return }
+        guard seeds.count(where: { !StoryWriter.isMatchDay(seed: $0) }) >= Self.sampleMin else { return }
         for check in Tally.Check.allCases where check != .entries || seeds.contains(where: StoryWriter.hasPlans) {
             if check == .retries { continue }
             if check == .silences, !seeds.contains(where: StoryWriter.isMatchDay) { continue }

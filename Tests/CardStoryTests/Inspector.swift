@@ -72,6 +72,10 @@
     func noteHandoff() { reasons.ownerChangedAt = timeline.now }
 
     func checkAccepted(_ push: Push, among matches: [Match]) {
+        let numbers = [push.content.state?.number, push.alert?.split(separator: " ").last.flatMap { Int($0) }]
+        for number in numbers.compactMap(\.self) where matches.contains(where: { $0.withheld.contains(number) }) {
+            referee.fail("is sent entry \(number), which is not due or was withdrawn")
+        }
         alerts.checkAccepted(push)
         starts.checkAccepted(push, among: matches)
     }
