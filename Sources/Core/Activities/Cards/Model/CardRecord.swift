@@ -60,8 +60,7 @@ struct CardRecord: Hashable {
 
         case .reportedClosed(let end): return enter(phase.isRevoked ? phase : .closed(end), now)
         case .listedClosed(let end, let endsToken) where phase.mayHaveCard || phase.isClosed:
-            let isNewDismissal: Bool = end == .dismissed && phase != .closed(.dismissed)
-            return [takeAway(as: .closed(end), endsToken: endsToken, now), .reportDismissal.when(isNewDismissal)]
+            return close(end, endsToken: endsToken, now)
         case .withdrawn(let endsToken) where phase.mayHaveCard || phase.isClosed:
             return [takeAway(as: .withdrawn, endsToken: endsToken, now), retire(as: .withdrawn, now)]
         case .misdirected where phase.mayHaveCard: return [.unsubscribe, begin(.failed(.noStartToken), now)]
@@ -75,18 +74,18 @@ struct CardRecord: Hashable {
             return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]
         case .tokenSignedOut where phase == .showing(.token):
             return [enter(.signedOut, now), card == nil ? [] : [retire(as: .withdrawn, now), .review]]
-        case .revoked(let scope):
-            let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
-            return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
+        case .revoked(let scope): return revoke(scope, now)
         case .restarted: return restart(now)
         // Keep a retired card, since the phone may return to this user and device ID, as when it signs out again.
         case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
-        case .erased:
-            card = nil
-            return enter(.closed(.ended), now)
+        case .erased: return erase(now)
 
         case .clockCorrected where card != nil: return setCard(card?.redated(to: now))
-        default: return []
+        // Each of these is ignored in the phases that no case above names. A new event must be decided here.
+        case .chosen, .blocked, .adopted, .inherited, .offered, .answerLost, .tokenRegistered, .successorRegistered,
+            .subscribed, .listedRunning, .tokenOverdue, .listedClosed, .withdrawn, .misdirected, .dropped,
+            .endedForSuccessor, .signedOut, .tokenSignedOut, .clockCorrected:
+            return []
         }
     }
 
@@ -114,6 +113,21 @@ struct CardRecord: Hashable {
 
     private mutating func retire(as fate: Card.Fate, _ now: Int64) -> CardEffects {
         setCard((card ?? Card(sentAt: now)).retired(as: fate))
+    }
+
+    private mutating func close(_ end: ActivityEnd, endsToken: Bool, _ now: Int64) -> CardEffects {
+        let isNewDismissal: Bool = end == .dismissed && phase != .closed(.dismissed)
+        return [takeAway(as: .closed(end), endsToken: endsToken, now), .reportDismissal.when(isNewDismissal)]
+    }
+
+    private mutating func revoke(_ scope: CardPhase.Revocation, _ now: Int64) -> CardEffects {
+        let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
+        return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
+    }
+
+    private mutating func erase(_ now: Int64) -> CardEffects {
+        card = nil
+        return enter(.closed(.ended), now)
     }
 
     private mutating func restart(_ now: Int64) -> CardEffects {
