@@ -18,7 +18,7 @@ enum PublishCommand {
             --user, or on each --device. Devices belong to the only --user, or to the --user at the same position; \
             without --user, they are those registered without one. A later start adds devices, and each device gets \
             at most one start per instance. `aps.localized-alerts` maps language tags to a start's alerts. The file \
-            of --timeline is a JSON array of up to 16 future events, such as `{"in_s":600,"payload":{…}}`. Each has \
+            of --timeline is a JSON array of up to 64 future events, such as `{"in_s":600,"payload":{…}}`. Each has \
             `in_s`, in seconds from now, or `at_ms`; a retry needs `at_ms`. An empty array clears the timeline. \
             With --not-before, `in_s` and --expires-in count from that time.
             """,
@@ -46,6 +46,7 @@ enum PublishCommand {
             .duration("expires-in", "Drop the event if it is not delivered within this time."),
             .flag("no-store", "Send apns-expiration 0: APNs does not store the push for an offline phone."),
             .duration("stale-after", "Set stale-date this far ahead, unless the payload has it; 0s for none."),
+            .flag("stale-from-event", "Count --stale-after from this event, not from the timeline's next entry."),
             .duration("dismiss-after", "Remove the card this long after the end, at most 4h; 0s for immediately."),
             .duration("end-after-idle", "End the instance if no event follows within this time; 0s for never."),
             .duration("start-expiration", "For a start: how long APNs stores it for an offline phone."),
@@ -103,6 +104,7 @@ enum PublishCommand {
             conflate: invocation.flag("conflate"), noStore: invocation.flag("no-store"))
         try address(&event, invocation)
         event.lifecycle = try lifecycle(invocation)
+        event.lifecycle.isStaleFromEvent = invocation.flag("stale-from-event")
         event.replace = invocation.flag("replace")
         event.timeline = try timeline(invocation, from: due)
         do throws(Fault) {

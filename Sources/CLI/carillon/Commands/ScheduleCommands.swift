@@ -15,7 +15,9 @@ enum ScheduleCommands {
 
     static let move: Command = Command(
         "schedule move", "Change the time of an activity's scheduled starts.",
-        arguments: [CommandArgument("NAME", "Activity name.")], options: [time] + selection + Program.askingOptions,
+        arguments: [CommandArgument("NAME", "Activity name.")],
+        options: [time, .flag("with-timeline", "Move the timeline's entries by as much.")] + selection
+            + Program.askingOptions,
         examples: [
             CommandExample("carillon schedule move match/7 --to 2027-03-01T18:30:00Z", "Postpones a match."),
             CommandExample("carillon schedule move match/7 --id toss --to 1803925800", "Moves one start."),
@@ -32,10 +34,12 @@ enum ScheduleCommands {
     static func move(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let seconds: Int64 = try invocation.seconds("to") ?? 0
         let (id, target): (EventID?, Target) = (try id(invocation), try program.activity(invocation))
-        let count: Int = try program.ask(invocation) { client throws(Refusal) in
-            try await client.moveSchedule(activity: target, notBeforeMilliseconds: seconds * 1000, id: id)
+        let withTimeline: Bool = invocation.flag("with-timeline")
+        let move: (starts: Int, timelineStayed: Bool) = try program.ask(invocation) { client throws(Refusal) in
+            try await client.moveSchedule(
+                activity: target, notBeforeMilliseconds: seconds * 1000, id: id, withTimeline: withTimeline)
         }
-        return show(count, program.console)
+        return show(move.starts, timelineStayed: move.timelineStayed, program.console)
     }
 
     static func cancel(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -54,8 +58,11 @@ enum ScheduleCommands {
         return id
     }
 
-    private static func show(_ count: Int, _ console: Console) -> ExitStatus {
-        console.show(Table([.number("STARTS")]).with([[Table.Cell("\(count)")]]), json: ["starts": .count(count)])
+    private static func show(_ count: Int, timelineStayed: Bool = false, _ console: Console) -> ExitStatus {
+        let json: JSONValue =
+            timelineStayed ? ["starts": .count(count), "timeline": "stayed"] : ["starts": .count(count)]
+        console.show(Table([.number("STARTS")]).with([[Table.Cell("\(count)")]]), json: json)
+        if timelineStayed { console.say("The timeline has stayed where it was. Publish it again with the new times.") }
         if count == 0 { console.say("Nothing has changed: the start was already cancelled.") }
         return .success
     }
