@@ -46,6 +46,18 @@ class Advice(Case):
         self.assertEqual(lasting - followed - NOT_MET - NEEDS_ANOTHER_APP, set())
 
     @each()
+    def test_a_timeline_for_cards_on_the_backends_channel(self, variant):
+        client, name = variant.connect(), f"own/{variant.name}"
+        phone, start = self.rider(client, name)
+        plan = [variant.library.events.at(datetime.now(UTC) + timedelta(hours=1), None, end=True)]
+        ack = client.start(name, {"step": 0}, **start, channel_id=client.create_channel(name), timeline=plan)
+        self.warned("own-channel-not-reached", "to the channel too", ack)
+        wait_for("the card", lambda: nodes.card(phone).get("state") == {"step": 0})
+        plan = [variant.library.events.at(datetime.now(UTC) + timedelta(seconds=0.5), {"step": 2})]
+        client.update(Channel(name), {"step": 1}, timeline=plan)
+        wait_for("the entry", lambda: nodes.card(phone).get("state") == {"step": 2})
+
+    @each()
     def test_a_second_trip_under_one_name(self, variant):
         client, name = variant.connect(), f"rider/{variant.name}"
         phone, start = self.rider(client, name)

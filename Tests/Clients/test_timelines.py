@@ -62,6 +62,21 @@ class Timelines(Case):
         wait_for("the end", lambda: nodes.card(phone)["status"] == "dismissed" and not nodes.android_states(android))
         self.assertEqual(client.state(name).content_state, {"step": 5})
 
+    @each(HTTP)
+    def test_a_booking_moves_with_its_sixty_four_entries(self, variant):
+        client, at, name = variant.connect(), variant.library.events.at, f"booking/{variant.name}"
+        phone, android = self.phones(client, name)
+        booked, task = datetime.now(UTC).replace(microsecond=0) + 24 * HOUR, "t" * 255
+        plan = [at(booked + timedelta(seconds=1), {"step": 1})] + [at(booked + n * HOUR, None) for n in range(1, 64)]
+        start = START | {"users": [name], "id": task, "not_before": booked, "timeline": plan}
+        client.start(name, {"step": 0}, **start, stale_after_s=600, stale_from_event=True)
+        self.assertEqual(client.move_schedule(name, soon(), with_timeline=True).timeline, "moved")
+        wait_for("the card", lambda: nodes.card(phone).get("token"))
+        client.register_token(name, nodes.card(phone)["token"], user=name, device="d")
+        self.shows(phone, android, {"step": 1})
+        self.assertAlmostEqual(nodes.card(phone)["stale_at_ms"] / 1000, datetime.now(UTC).timestamp() + 600, delta=60)
+        self.assertEqual(results(client, name), ["published"] + ["pending"] * 63)
+
     @each()
     def test_a_batch_of_large_timelines_is_split_and_reports_each_failure(self, variant):
         client, events, name = variant.connect(), variant.library.events, f"plans/{variant.name}"
