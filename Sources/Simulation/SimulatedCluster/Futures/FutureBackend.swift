@@ -22,6 +22,7 @@ final class FutureBackend {
     private var unregistered: [(name: String, token: String)] = []
     private var isBusy: Bool = false
     private var hasEnded: Bool = false
+    private var isPlanCleared: Bool = false
     private var nextAt: Int64 = 0
     private var startCount: Int = 0
     /// Event numbers are unique over all activities.
@@ -117,6 +118,7 @@ final class FutureBackend {
             target: target, id: id, payload: payload(event, number, alerts: notBefore != nil), event: event,
             notBeforeMilliseconds: notBefore.map { SimulatedClock.start + $0 })
         request.timeline = timeline
+        let unsent: [Future] = ledger.futures(of: index).filter { !$0.hasFired && $0.replacement == nil }
         futures.forEach(ledger.add)
         for future in old { future.replacement = Future.Replacement(sentAt: now) }
         send(request, expected: [.ended]) { [unowned self] isAccepted in
@@ -124,7 +126,18 @@ final class FutureBackend {
             for future in futures { future.isAcknowledged = isAccepted }
             for future in old { future.replacement?.acknowledgedAt = isAccepted ? now : nil }
             for future in kept where future.dueAt <= now + ledger.clockError { future.isExcused = true }
+            guard let timeline else { return }
+            excuseHistory(in: timeline.last?.summary.event == .end ? futures.dropLast() : futures, after: unsent)
+            isPlanCleared = timeline.isEmpty
         }
+    }
+
+    /// An entry that is past when it arrives is skipped if an entry of the former plan has been published since its
+    /// time, or if that plan was cleared.
+    private func excuseHistory(in entries: [Future], after unsent: [Future]) {
+        let latest: Int64 = now + ledger.clockError
+        guard isPlanCleared || unsent.contains(where: { $0.dueAt <= latest }) else { return }
+        for entry in entries where entry.dueAt <= latest { entry.isExcused = true }
     }
 
     // MARK: Starts
