@@ -121,7 +121,7 @@ extension Check {
         Check(
             "imports follow the arrows", applies: { $0.isSource },
             find: { file in
-                let isSample = file.path.contains("/Sample")
+                let isSample = file.path.hasSuffix("/Sample.swift")
                 guard let table = isSample ? sampleTable : table, let target = file.target else {
                     return [Violation(file, "no manifest or target")]
                 }
