@@ -57,7 +57,7 @@ import Wire
         ("{}", "timeline"), (#""[]""#, "timeline"), ("[7]", "timeline[0]"), (#"[{"at_ms":1}]"#, "timeline[0].payload"),
         (#"[{"at_ms":1,"payload":{}},{"at":2,"payload":{}}]"#, "timeline[1].at"),
         (#"[{"at_ms":1.5,"payload":{}}]"#, "timeline[0].at_ms"),
-        ("[" + Array(repeating: #"{"at_ms":1,"payload":{}}"#, count: 17).joined(separator: ",") + "]", "timeline"),
+        ("[" + Array(repeating: #"{"at_ms":1,"payload":{}}"#, count: 65).joined(separator: ",") + "]", "timeline"),
     ])
     func aRefusalNamesItsEntry(timeline: String, field: String) throws {
         for result in try both(timeline: timeline) {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Names that are used for a long time. `CARILLON_DAYS=365` plays a year, and `CARILLON_COMMUTES=1,2` chooses the seeds.
+/// Names that are used for a long time. `CARILLON_DAYS=365` plays a year, and `CARILLON_COMMUTES=1,2` sets the seeds.
 extension CardStoryTests {
     @Test(.enabled(if: given == nil)) func theLastRunOfANameIsAsRightAsTheFirst() async throws {
         let days = Int(Self.environment["CARILLON_DAYS"] ?? "") ?? 10

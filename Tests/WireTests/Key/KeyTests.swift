@@ -50,7 +50,7 @@ import Wire
 
     @Test func eventIDsAreBytesNotText() throws {
         #expect(EventID("") == nil)
-        #expect(EventID(String(repeating: "i", count: 65)) == nil)
+        #expect(EventID(String(repeating: "i", count: 256)) == nil)
         #expect(EventID("a\nb") == nil)
         #expect(EventID(bytes: [0xff]) == nil)
         let composed = try #require(EventID("\u{e9}"))

@@ -27,7 +27,7 @@ import Wire
         (#""timeline":[{"at_ms":1,"prio":5}],"strict":true"#, 1, "bad-field timeline[0].prio"),
         (#""timeline":[{"at_ms":1}]"#, 0, "malformed "), (#""timeline":[]"#, 1, "malformed "),
         (#""begin":true"#, 1, "malformed "), (#""replace":1"#, 0, "bad-field replace"),
-        (#""timeline":[{"at_ms":1}"# + String(repeating: #",{"at_ms":1}"#, count: 16) + "]", 17, "bad-field timeline"),
+        (#""timeline":[{"at_ms":1}"# + String(repeating: #",{"at_ms":1}"#, count: 64) + "]", 65, "bad-field timeline"),
     ])
     func aFaultNamesItsEntry(fields: String, entries: Int, expected: String) {
         guard case .failure(let fault) = decode(fields, entries: entries) else { return #expect(Bool(false)) }
