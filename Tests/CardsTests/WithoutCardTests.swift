@@ -94,6 +94,10 @@ import Wire
         row("not for the same one", .wait(.refused)) { ($0.wanted.isFirstPass, $0.wanted.dueAt) = (true, now - 500) }
         row("not outside its first pass", .wait(.refused)) { $0.wanted.dueAt = now - 499 }
         row("with the right key", alerting) { $0.wanted.hasGainedKey = true }
+        row("below the limit that it met", alerting) { $0.phase = .failed(.refused(reason: "token-limit")) }
+        row("not at that limit", .wait(.refused)) {
+            ($0.phase, $0.wanted.reachedLimit) = (.failed(.refused(reason: "token-limit")), .activityTokens)
+        }
         row("with a new token", alerting) { $0.wanted.startToken?.registeredAt = now - 499 }
         row("not with the same", .wait(.refused)) { $0.wanted.startToken?.registeredAt = now - 500 }
         row("not with a dead one", .wait(.refused)) { $0.wanted.startToken = .init(registeredAt: now, fault: .dead) }

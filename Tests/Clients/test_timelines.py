@@ -173,4 +173,4 @@ class Timelines(Case):
                 self.assertEqual((moved, moved.timeline, warnings), (2, result, []))
             response = {"starts": 2, "timeline": "stayed"}
             self.assertEqual(client.move_schedule("a", soon()), 2)
-        self.assertEqual(warnings, ["The start of a moved, but not its timeline. Set with_timeline."])
+        self.assertEqual(warnings, ["The start of a moved, but not its timeline. Publish the timeline again."])

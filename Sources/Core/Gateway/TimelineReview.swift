@@ -49,7 +49,7 @@ final class TimelineReview {
         let (size, most): (Int, Int) = (entries.reduce(0) { $0 + $1.payload.count }, TimelineEntry.totalBytesMax)
         guard size > most else { return nil }
         let detail: String =
-            "The timeline's payloads have \(size) bytes together, and the limit is \(most). Publish fewer entries at once"
+            "The timeline's payloads have \(size) bytes, and the limit is \(most). Publish fewer entries at once"
         return Nack(.tooLarge, sequence: publish.sequence, detail: detail, field: "timeline")
     }
 

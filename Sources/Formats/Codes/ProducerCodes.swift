@@ -199,8 +199,8 @@ extension Code {
         "CRL-P152", "own-channel-not-reached",
         "Cards on the start's channel get neither its timeline nor the end that `replace` sends. Publish those to the "
             + "channel too, or start by topic without a channel.",
-        "Send the timeline in an update that names both the channel and the activity, and end both before the next run."
-    )
+        "Publish the same timeline to the channel too, with `begin` in each run's first event, and end the channel "
+            + "before the next run.")
 
     /// The codes of area P: the producer protocol.
     static let producerCodes: [Code] = [

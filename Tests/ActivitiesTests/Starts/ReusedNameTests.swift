@@ -125,6 +125,23 @@ import Wire
         }
     }
 
+    @Test mutating func aDailyJobWhoseEndsAreLostStillGetsItsCards() {
+        site = Self.site { $0.activityKeepMilliseconds = 48 * Stadium.hour }
+        for day in 1...3 {
+            #expect(publish(start("start"), after: 23 * Stadium.hour) == "\(day)")
+            #expect(publish(start("start"), after: Stadium.hour) == "\(day) again")
+        }
+    }
+
+    @Test mutating func finishedRunsGiveWayAtTheNodesLimit() {
+        site = Self.site { $0.tokensMax = 4 }
+        for run in 1...12 {
+            publish(start("s\(run)"), after: Stadium.hour)
+            publish(Stadium.event("u\(run)"))
+            #expect(site.arrived.last?.has("state-u\(run)") == true, "run \(run)")
+        }
+    }
+
     @Test mutating func aForgottenNameLeavesNoRow() {
         for trip in 1...2 { publish(start("trip-\(trip)")) }
         let kinds = { (site: Stadium) in Set(site.driver.disk.keys.map(\.kind)) }

@@ -31,11 +31,12 @@ import Wire
     }
 
     /// Each pause moves the reminder, until it lies after the event before.
-    @Test mutating func aTimerThatIsPausedTwentyTimesRingsOnce() {
+    @Test(arguments: [false, true]) mutating func aTimerThatIsPausedTwentyTimesRingsOnce(keepsEnd: Bool) {
         site.publish(Stadium.event("running").carrying(.at(100, alert: "Soon"), .at(160, ends: true)))
         site.visit(0, 100)
         for pause: Int64 in 1...20 {
-            site.publish(Stadium.event("paused\(pause)").carrying())
+            let paused = Stadium.event("paused\(pause)")
+            site.publish(keepsEnd ? paused.carrying(.at(3_000, ends: true)) : paused.carrying())
             site.visit(100 + 30 * pause)
             let reminder = TimelineEntry.at(99 + 30 * pause, alert: "Soon")
             site.publish(Stadium.event("resumed\(pause)").carrying(reminder, .at(159 + 30 * pause, ends: true)))

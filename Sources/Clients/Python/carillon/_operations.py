@@ -221,7 +221,7 @@ class Operations:
         moved = Moved(result["starts"])
         moved.timeline = result.get("timeline")
         if moved.timeline == "stayed" and with_timeline is None:
-            _log.warning("The start of %s moved, but not its timeline. Set with_timeline.", activity)
+            _log.warning("The start of %s moved, but not its timeline. Publish the timeline again.", activity)
         return moved
 
     def cancel_schedule(self, activity: str, *, id: str | None = None, timeout_s: _Timeout = None) -> Steps[int]:

@@ -223,7 +223,9 @@ export class Carillon {
     const fields = { ...which, not_before_ms: unixMilliseconds(time, "notBefore") };
     const { starts, timeline } = await this.#post<Moved>(`${activityPath(activity)}/schedule/move`, fields);
     if (fields.with_timeline != null) return { starts, timeline };
-    if (timeline === "stayed") console.warn(`The start of ${activity} moved, but not its timeline. Set with_timeline.`);
+    if (timeline === "stayed") {
+      console.warn(`The start of ${activity} moved, but not its timeline. Publish the timeline again.`);
+    }
     return starts;
   }
 

@@ -60,7 +60,7 @@ enum Description {
     }
 
     /// The maximum length in bytes of each path parameter, by name. Those that are not listed may have 200.
-    private static let bytesMax: [String: Int64] = ["id": 64, "app": 128, "node": 64, "topic": 128]
+    private static let bytesMax: [String: Int64] = ["id": 255, "app": 128, "node": 64, "topic": 128]
 
     private static func parameters(_ route: Route) -> [JSONValue] {
         var all: [JSONValue] = []
@@ -74,7 +74,7 @@ enum Description {
             all.append([
                 "name": "Idempotency-Key", "in": "header", "required": true,
                 "description": "The event ID. A retry with the same ID is not sent to devices again.",
-                "schema": ["type": "string", "minLength": 1, "maxLength": 64],
+                "schema": ["type": "string", "minLength": 1, "maxLength": 255],
             ])
         }
         if route.publishes {

@@ -74,6 +74,7 @@ package enum ActivityOperation: Hashable, Sendable {
             if let id { header.string("id", id.bytes) }
             header.integer("not_before_ms", time)
             header.flag("with_timeline", withTimeline)
+            header.flag("strict", withTimeline)
         case .cancelStarts(let id): if let id { header.string("id", id.bytes) }
         }
     }

@@ -1,6 +1,6 @@
 package import Wire
 
-/// The events that began a key's latest instances, oldest first. A key gets them with its second instance. They are
+/// The starts that began a key's latest instances, oldest first. A key gets them with its second instance. They are
 /// kept apart from `RecentEvents`, so that a busy run cannot push out the start of the one before.
 package struct Openings: Equatable, Sendable {
     package static let layoutVersion: UInt8 = 1
@@ -33,10 +33,10 @@ package struct Openings: Equatable, Sendable {
         return all.last { $0.idHash == mark && $0.instance == instance ?? $0.instance }
     }
 
-    /// Whether the instance began with an ID that no earlier one began with. A producer that begins each run with the
-    /// same ID is taken to reuse its other IDs too.
+    /// Whether the instance began with a start whose ID differs from those of earlier starts. A producer that begins
+    /// each run with the same ID, or without a start, is taken to reuse its other IDs too.
     package func hasOwnID(_ instance: UInt32) -> Bool {
-        guard let last = all.last, last.instance == instance else { return false }
+        guard let last = all.last, last.instance == instance, all.count > 1 else { return false }
         return !all.dropLast().contains { $0.idHash == last.idHash }
     }
 

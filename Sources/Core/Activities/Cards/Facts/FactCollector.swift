@@ -172,7 +172,8 @@ final class FactCollector {
     /// Which of Carillon's own limits keeps the device from getting a start, given the rules' decision about it.
     func limit(on facts: CardFacts, _ decision: CardDecision, in plan: StartPlan) -> StartLimit? {
         if let limit = facts.wanted.reachedLimit, decision.reason == .refused { return limit }
-        guard let request = facts.request, request.unrecordedCount > 0, plan.ledger.ordinal(of: facts.name) == nil
+        guard let request = facts.request, request.unrecordedCount > 0, plan.ledger.ordinal(of: facts.name) == nil,
+            !facts.seen.hasToken
         else { return nil }
         return .records
     }

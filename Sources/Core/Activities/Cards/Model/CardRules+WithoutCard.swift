@@ -65,13 +65,19 @@ extension CardRules {
     private var mayTryAgain: Bool {
         guard let failure = sent.phase.failure else { return true }
         let isLaterRequest: Bool = wanted.isFirstPass && sent.since < wanted.dueAt
-        if isLaterRequest || wanted.hasGainedKey || awaitsRoom { return true }
+        if isLaterRequest || wanted.hasGainedKey || awaitsRoom || isBelowLimitAgain { return true }
         if failure == .activitiesOff { return wanted.activitiesEnabled == true }
         guard let token = wanted.startToken, token.fault == nil else { return false }
         let hasNewToken: Bool = failure == .noStartToken || failure != .limited && token.registeredAt > sent.since
         guard seen.listsCards else { return hasNewToken && abs(now - sent.since) < wanted.lateStartMilliseconds }
         let hasListedSince: Bool = seen.reportedAt > sent.since && seen.reportedAt <= max(sent.since + 1, now)
         return hasNewToken || failure == .limited || hasListedSince
+    }
+
+    /// Whether the start failed at one of Carillon's limits on tokens, and there is room now.
+    private var isBelowLimitAgain: Bool {
+        guard case .refused(let reason) = sent.phase.failure else { return false }
+        return StartLimit(rawValue: reason) != nil && wanted.reachedLimit == nil
     }
 
     /// Whether the device's start is sent with its alert. That is for devices that were in the audience when the start

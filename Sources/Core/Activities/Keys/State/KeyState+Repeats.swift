@@ -29,8 +29,8 @@ extension KeyState {
 
     /// The earlier event that has the ID of `event`; nil if there is none or the ID is free again.
     ///
-    /// A later instance may use an ID for another payload, such as "goal-1" in the next match. If it began with a used
-    /// ID, it may do so for the same payload too.
+    /// A later instance may use an ID for another payload, such as "goal-1" in the next match. Unless it began with a
+    /// start of a new ID, it may do so for the same payload too.
     package func earlierEvent(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
         let known: RecentEvents.Entry? = recent.find(id: event.eventID, instance: event.instance)
         guard known != nil || event.event == .start, !mayReuseIDs(event, now: now) else { return nil }

@@ -64,8 +64,9 @@ extension KeyState {
     }
 
     /// The finished instances whose tokens the caller must remove to make room for those of `next`.
-    package func evictInstances(for next: UInt32) -> [UInt32] {
-        subscribers.evictInstances(for: next, newest: instance, ending: protected?.record.instance)
+    package func evictInstances(for next: UInt32, isShortOfRoom: Bool) -> [UInt32] {
+        subscribers.evictInstances(
+            for: next, newest: instance, ending: protected?.record.instance, isShortOfRoom: isShortOfRoom)
     }
 
     /// Detaches all subscribers from a key that this node no longer serves. Returns one list of tokens for each

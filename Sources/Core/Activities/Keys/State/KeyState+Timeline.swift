@@ -25,8 +25,13 @@ extension KeyState {
     /// That is the time of the previous event. A plan that returns after it was cleared, as when a paused timer goes
     /// on, has moved its old entries past that event, so then all past entries are history.
     package func historyEnd(now: Int64) -> Int64 {
-        let isResumed: Bool = hasPublishedEntry && timelineRow == nil
+        let isResumed: Bool = hasPublishedEntry && timeline.map(Self.isOnlyAnEnd) != false
         return isResumed ? now : min(now, newest?.record.acceptedAtMilliseconds ?? .min)
+    }
+
+    /// A paused timer may keep a plan that only ends it.
+    private static func isOnlyAnEnd(_ timeline: StoredTimeline) -> Bool {
+        timeline.past.isEmpty && timeline.pending.count == 1 && timeline.endMilliseconds != nil
     }
 
     package var wasEndedByTimeline: Bool {

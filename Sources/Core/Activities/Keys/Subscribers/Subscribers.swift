@@ -111,12 +111,14 @@ package struct Subscribers {
 
     /// Marks as many of the oldest finished instances as leaving as it takes to make room for the tokens of `instance`,
     /// and returns them. The caller removes their tokens. The instance `ending` is spared, because its end is still to
-    /// be delivered.
-    mutating func evictInstances(for instance: UInt32, newest: UInt32, ending: UInt32?) -> [UInt32] {
-        guard groups.count >= Self.groupsMax else { return [] }
+    /// be delivered. If the node `isShortOfRoom`, only the latest finished instance stays.
+    mutating func evictInstances(for instance: UInt32, newest: UInt32, ending: UInt32?, isShortOfRoom: Bool) -> [UInt32]
+    {
+        let keptMax: Int = isShortOfRoom ? 2 : Self.groupsMax
+        guard groups.count >= keptMax else { return [] }
         let staying: [UInt32] = groups.filter { !$0.isLeaving && $0.instance != instance }.map(\.instance)
         let finished: [UInt32] = staying.filter { $0 < min(newest, instance) && $0 != ending }.sorted()
-        let evicted: [UInt32] = Array(finished.prefix(max(0, staying.count + 1 - Self.groupsMax)))
+        let evicted: [UInt32] = Array(finished.prefix(max(0, staying.count + 1 - keptMax)))
         for index in groups.indices where evicted.contains(groups[index].instance) { groups[index].isLeaving = true }
         return evicted
     }

@@ -13,6 +13,8 @@ final class Deduplication {
     /// After this time, the ID of a start whose run is over may begin another, as a daily job does. A day has at least
     /// 23 hours.
     private static let startMemoryMilliseconds: Int64 = 20 * 3_600_000
+    /// A run that has had no event for this long, which is the life of a card, is taken to have lost its end.
+    private static let abandonedMilliseconds: Int64 = 8 * 3_600_000
 
     private let context: OwnerContext
     private let writer: KeyWriter
@@ -33,7 +35,8 @@ final class Deduplication {
     func repeated(_ event: PublishInput, _ keyState: KeyState) -> Result<Acknowledgement, Fault>? {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
-        if event.event == .start, start == nil || keyState.hasEnded, hasOutlivedID(event, keyState) { return nil }
+        let mayBeginRun: Bool = event.event == .start && (start == nil || keyState.hasEnded || event.replaces)
+        if mayBeginRun, hasOutlivedID(event, keyState) { return nil }
         guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, now: now) else { return nil }
         guard !cards.hasLost(event.eventID, in: keyState) else { return nil }
         guard hasSameContent(event, as: known, isOfStart: start != nil, keyState) else {
@@ -57,7 +60,7 @@ final class Deduplication {
         var openings: Openings = keyState.openings
         if let start = cards.firstStart(of: keyState) {
             openings.add(InstanceOpening(start))
-        } else if openings.all.isEmpty, let known = keyState.recent.find(id: event.eventID) {
+        } else if openings.all.isEmpty, event.event == .start, let known = keyState.recent.find(id: event.eventID) {
             // Nothing says how a first instance without a start began, but this shows that its IDs are used again.
             var opening: InstanceOpening = InstanceOpening()
             (opening.idHash, opening.payloadHash) = (EventID.mark(of: event.eventID), known.content)
@@ -67,11 +70,11 @@ final class Deduplication {
         return openings
     }
 
-    /// Stores the event that has begun the key's newest instance, after the `earlier` ones.
+    /// Stores the `earlier` openings, and the event that has begun the key's newest instance if it is a start.
     func noteOpening(_ record: EventRecord, after earlier: Openings, of keyState: KeyState) {
         guard context.featureLevel.supports(.openings), !keyState.stem.isOfPartition else { return }
         var openings: Openings = earlier
-        openings.add(InstanceOpening(record))
+        if record.event == .start { openings.add(InstanceOpening(record)) }
         writer.write(openings, of: keyState)
     }
 
@@ -79,8 +82,17 @@ final class Deduplication {
         guard start.instance == nil, let opening = openings(of: keyState, before: start).find(id: start.eventID) else {
             return false
         }
-        let isOver: Bool = opening.instance < keyState.instance || !keyState.needsEnd(now: now)
-        return isOver && now.wallMilliseconds - opening.dueAt >= Self.startMemoryMilliseconds
+        let dueAt: Int64 = max(now.wallMilliseconds, start.notBeforeMilliseconds ?? .min)
+        guard dueAt - opening.dueAt >= Self.startMemoryMilliseconds else { return false }
+        let hasEnded: Bool = keyState.hasEnded && keyState.scheduledEnd(now: now) == nil
+        return opening.instance < keyState.instance || hasEnded || start.replaces && isAbandoned(keyState)
+    }
+
+    private func isAbandoned(_ keyState: KeyState) -> Bool {
+        guard let newest = keyState.newest, !keyState.hasPendingEntry, !cards.hasScheduledStart(keyState) else {
+            return false
+        }
+        return now.wallMilliseconds - newest.record.dueAtMilliseconds >= Self.abandonedMilliseconds
     }
 
     /// Whether the event has the same content as the earlier one with its ID, judging by their hashes. A hash in

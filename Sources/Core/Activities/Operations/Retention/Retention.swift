@@ -205,7 +205,8 @@ package final class Retention {
 
     /// If need be, makes room for an instance's tokens by dropping those of the oldest finished instances.
     func evictOldInstances(_ keyState: KeyState, for instance: UInt32) {
-        for oldest in keyState.evictInstances(for: instance) {
+        let isShortOfRoom: Bool = events.tokens.active.count > context.settings.tokensMax / 2
+        for oldest in keyState.evictInstances(for: instance, isShortOfRoom: isShortOfRoom) {
             var rest = Remains(of: keyState)
             rest.tokens = .instance(oldest)
             deleter.scheduleDeletion(rest)
