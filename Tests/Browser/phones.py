@@ -220,7 +220,6 @@ class WithoutSimulatorTests(unittest.TestCase):
         bench, port = self.enterContext(PhoneBench(PROGRAM)), str(next(free_ports()))
         # Apple's sandbox is played by the simulator, on loopback.
         bench.override("APP_CRICKET_ENVIRONMENT", "sandbox")
-        bench.override("APP_CRICKET_FCM_KEY_FILE", "")
         bench.override("SIMULATOR_SEND_PORT", port)
         for setting, value in [
             ("SEND_HOST", "127.0.0.1"), ("MANAGE_HOST", "127.0.0.1"), ("SEND_PORT", port), ("MANAGE_PORT", port),

@@ -114,8 +114,9 @@ extension HTTPResponse {
         let detail: HTML = text.isEmpty ? "" : "<p class=\"lead\">\(.prose(text))</p>"
         let signIn: String = """
             Reload this page, and enter any user name. The password is in `data/console-password`. For a container, \
-            run `docker exec carillon cat data/console-password`, or set `CARILLON_CONSOLE_PASSWORD`. Without that \
-            file, create a password with `carillon keys new --role reader --http NAME`.
+            run `docker exec carillon cat /var/lib/carillon/single/data/console-password`, or set \
+            `CARILLON_CONSOLE_PASSWORD`. Without that file, create a password with \
+            `carillon keys new --role reader --http NAME`.
             """
         let body: HTML = """
             <section class="answer">

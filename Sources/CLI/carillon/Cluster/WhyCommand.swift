@@ -19,7 +19,7 @@ enum WhyCommand {
         ],
         options: Program.askingOptions,
         examples: [
-            CommandExample("carillon why ann", "Checks all devices of a user."),
+            CommandExample("carillon why anna", "Checks all devices of a user."),
             CommandExample("carillon why order/17 -o json", "Checks an activity and prints JSON."),
         ])
 

@@ -65,7 +65,7 @@ enum SimulatorCommand {
         examples: [
             CommandExample("carillon apns-simulator --config cluster.toml", "Runs the simulator."),
             CommandExample("carillon apns-simulator state", "Prints what phones show."),
-            CommandExample("carillon apns-simulator add --user ann --topic team.red", "Adds a phone of the user ann."),
+            CommandExample("carillon apns-simulator add --user anna --topic team.red", "Adds a phone of anna."),
             CommandExample("carillon apns-simulator add --tokens activity", "Adds a phone, and prints its token."),
             CommandExample("carillon apns-simulator token", "Prints a provider token, for `authorization: bearer`."),
             CommandExample(

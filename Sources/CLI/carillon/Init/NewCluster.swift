@@ -29,7 +29,7 @@ struct NewCluster {
         let own: String = "fcm_key_file = \"data/keys/service-account.json\""
         if isAndroidOnly { return own + "\nfcm_to_google = true" }
         return environment == .simulator
-            ? "fcm_key_file = \"data/simulator/service-account.json\"   # Android; remove it or use yours with Apple"
+            ? "fcm_key_file = \"data/simulator/service-account.json\"   # Android, while the simulator is used"
             : "# \(own)   # also send to Android (Docs/Android.md)"
     }
     static let tokenFile = "data/token"

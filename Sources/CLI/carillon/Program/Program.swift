@@ -24,13 +24,15 @@ struct Program {
         if let invocation, ["node", "cluster recover"].contains(invocation.command) {
             environment["CARILLON_NAME"] = invocation.text("name")
         }
+        let isContainer: Bool = invocation.map { $0.command == "node" && $0.flag("container") } ?? false
+        // Hosting platforms pass fields that were left blank as empty variables.
+        if isContainer { environment = environment.filter { !$0.key.hasPrefix("CARILLON_APP_") || !$0.value.isEmpty } }
         self.environment = environment
         let path: String = invocation?.text("config") ?? "cluster.toml"
         let isDefault: Bool = invocation.map { $0.origin("config") == .fallback && $0.command != "init" } ?? false
-        let usesSystem: Bool = isDefault && access(path, F_OK) != 0 && access(Self.systemConfigPath, F_OK) == 0
-        let isContainer: Bool = invocation.map { $0.command == "node" && $0.flag("container") } ?? false
-        let usesVolume: Bool = isDefault && (isContainer || access(ContainerVolume.configPath, F_OK) == 0)
-        configPath = usesVolume ? ContainerVolume.configPath : usesSystem ? Self.systemConfigPath : path
+        let places: [String] =
+            isContainer ? [ContainerVolume.configPath] : [path, Self.systemConfigPath, ContainerVolume.configPath]
+        configPath = isDefault ? places.first { access($0, F_OK) == 0 } ?? places[0] : path
         let loss = Lock<Fault?>(nil)
         self.loss = loss
         console = Console(

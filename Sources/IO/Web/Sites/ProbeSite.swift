@@ -23,6 +23,8 @@ final class ProbeSite: HTTPHandler {
     private var lastNumber: Int64 = 0
     /// The number of the outstanding `ListenerRequest.status`, which concurrent probes share. Nil if there is none.
     private var statusNumber: Int64?
+    /// The same for `ListenerRequest.pulse`, so that probes without credentials cannot fill the core's queue.
+    private var pulseNumber: Int64?
     private var status: (document: JSONValue, at: Int64)?
 
     /// Whether the node is stopping, which makes `/ready` fail although the core still serves requests.
@@ -42,10 +44,14 @@ final class ProbeSite: HTTPHandler {
         let now = Clock.bootMilliseconds()
         let question = Question(probe: probe, exchange: exchange, askedAt: now)
         guard probe.needsStatus else {
+            if let pulseNumber {
+                questions[pulseNumber, default: []].append(question)
+                return nil
+            }
             lastNumber += 1
             let ofPhones: ListenerRequest? = phoneThread.map { .phonePulse(number: lastNumber, thread: $0) }
             guard node.asked.post(ofPhones ?? .pulse(number: lastNumber)) else { return Self.silence }
-            questions[lastNumber] = [question]
+            (pulseNumber, questions[lastNumber]) = (lastNumber, [question])
             return nil
         }
         if let status, now - status.at < Self.freshMilliseconds { return response(probe, status.document) }
@@ -74,6 +80,7 @@ final class ProbeSite: HTTPHandler {
     /// Responds to the liveness or readiness probe that waited for the core's `ListenerResponse.pulse` with this
     /// `number`.
     func take(_ number: Int64, isReady: Bool, isLive: Bool) {
+        if pulseNumber == number { pulseNumber = nil }
         for question in questions.removeValue(forKey: number) ?? [] {
             let isWell = question.probe == .live ? isLive : isReady && !isStopping
             let condition =
@@ -98,6 +105,7 @@ final class ProbeSite: HTTPHandler {
         for (number, waiting) in late {
             questions[number] = nil
             if statusNumber == number { statusNumber = nil }
+            if pulseNumber == number { pulseNumber = nil }
             for question in waiting { question.exchange.respond(Self.silence) }
         }
         // Release the stale document, because it is large.

@@ -27,6 +27,15 @@ enum AppCredentials {
         reader.report(.badValue, "bundle_id: '\(app.bundleID)' \(mistake)", at: "\(section).bundle_id")
     }
 
+    /// Whether an app that has left the simulator still names the simulator's service account, as `init` wrote it.
+    /// Google would refuse that account.
+    static func hasSimulatedAccount(_ app: AppSettings, _ settings: Settings) -> Bool {
+        let path: String = settings.simulator.credentialsDirectory + "/service-account.json"
+        guard app.environment != .simulator, app.fcmKeyFile == path else { return false }
+        guard let account = try? ConfigurationFile.read(path).get() else { return true }
+        return String(decoding: account, as: UTF8.self).contains("\"carillon-simulator\"")
+    }
+
     private static func readOtherKey(_ app: inout AppSettings, _ reader: inout SettingsReader) {
         let section: String = "app.\(app.name)"
         app.otherKey = reader.secret("\(section).other_environment_key")

@@ -106,6 +106,10 @@ extension Settings {
         LegacySettings.readStorage(entry("storage"), into: &settings, &reader)
         settings.log = reader.read("log", entry("log"), base: settings.log)
         settings.simulator = reader.read("simulator", entry("simulator"), base: settings.simulator)
+        for index in settings.apps.indices
+        where AppCredentials.hasSimulatedAccount(settings.apps[index], settings) {
+            settings.apps[index].fcmKeyFile = ""
+        }
         settings.demo = reader.read("demo", entry("demo"), base: settings.demo)
         return settings
     }

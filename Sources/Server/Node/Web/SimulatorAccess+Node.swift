@@ -11,7 +11,7 @@ extension SimulatorAccess {
     /// Gives the console access to the simulated phones; nil if `control` is nil or no app sends to the simulator.
     /// `rules` are the gateway's current settings.
     init?(_ settings: Settings, _ rules: Lock<GatewaySettings>, control: Control?) {
-        let apps: [AppSettings] = settings.apps.filter { $0.environment == .simulator }
+        let apps: [AppSettings] = settings.apps.filter { $0.environment == .simulator && !$0.fcmToGoogle }
         guard let control, !apps.isEmpty else { return nil }
         let names: [String] = apps.map(\.name)
         @Sendable func describe(_ app: String) -> SimulatedPhones.App {

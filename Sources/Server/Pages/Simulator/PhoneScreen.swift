@@ -39,7 +39,8 @@ struct PhoneScreen {
             \(form("\([button(toggle, "Go \(toggle)"), opener, button("remove", "Remove")])"))
             <details\(next.isEmpty ? " hidden" : "")><summary>Command for the sample card</summary>
             <pre><code>PRODUCER_TOKEN=$(cat data/token)</code></pre>
-            <small>For a container, put <code>docker exec carillon</code> before <code>cat</code>.</small>
+            <small>For a container, use <code>docker exec carillon cat /var/lib/carillon/single/data/token</code>.
+            </small>
             \(next.map(sample.command))</details></section>
             """
     }
