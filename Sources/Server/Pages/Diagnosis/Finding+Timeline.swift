@@ -58,8 +58,13 @@ extension Finding {
         var fact: HTML = "\(subject) \(kind.words)."
         let alertCount: Int64 = Int64(entries.count(where: \.hasAlert))
         if !kind.isPublished, alertCount > 0 { fact += " That includes \(Format.count(alertCount, "alert"))." }
+        if kind == .skipped, hadLateAlert(last) { fact += " By then, the alert was over 2 minutes late." }
         let isOvertaken: Bool = key.acceptedAt ?? 0 > last.handledAtMilliseconds ?? last.atMilliseconds
         guard !kind.leavesOldState || !isOvertaken else { return Finding(isCause: false, fact: fact) }
         return Finding(isCause: kind.leavesOldState, fact: fact, advice: kind.advice)
+    }
+
+    private static func hadLateAlert(_ entry: TimelineView.Entry) -> Bool {
+        entry.hasAlert && (entry.handledAtMilliseconds ?? 0) - entry.atMilliseconds > 120_000
     }
 }
