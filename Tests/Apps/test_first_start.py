@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import os
 import re
 import socket
 import subprocess
@@ -32,7 +33,14 @@ class Volume(Cluster):
         super().__init__(BINARY, RELEASES / "0.2", 1)
         (self.directory / "cluster.toml").unlink()
         self.set(CARILLON_CONFIG="cluster.toml", CARILLON_NODE_N1_PHONES=f"tcp://127.0.0.1:{next(free_ports())}")
-        self.callback(lambda: self.stop(list(self.pids), kill=False))
+        self.callback(wait_for, "the end of the node's simulator", lambda: not self.is_in_use())
+
+    def is_in_use(self):
+        for process in filter(str.isdigit, os.listdir("/proc")):
+            with contextlib.suppress(OSError):
+                if self.directory.samefile(f"/proc/{process}/cwd"):
+                    return True
+        return False
 
     def boot(self, **variables):
         self.stop(list(self.pids), kill=False)

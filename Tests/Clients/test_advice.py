@@ -170,7 +170,7 @@ class Advice(Case):
         client.update(name, {"step": 1}, not_before=later)
         self.warned("schedule-dropped", "`timeline`", client.update(name, {"step": 0}))
         past, future = at(earlier, {"step": 0}), at(later, {"step": 1})
-        self.warned("timeline-in-past", "Leave out the entries", client.update(name, {"step": 0}, timeline=[past]))
+        self.warned("timeline-in-past", "the backend's clock", client.update(name, {"step": 0}, timeline=[past]))
         self.assertEqual(client.update(name, {"step": 0}, timeline=[future]).warnings, ())
         self.assertEqual(client.update(name, {"step": 0}).warnings, ())
         client.end(name, {"step": 2}, not_before=later)

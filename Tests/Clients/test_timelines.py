@@ -64,7 +64,7 @@ class Timelines(Case):
 
     @each(HTTP)
     def test_a_booking_moves_with_its_sixty_four_entries(self, variant):
-        client, at, name = variant.connect(), variant.library.events.at, f"booking/{variant.name}"
+        client, at, name = variant.connect(), variant.library.events.at, f"workout/{variant.name}"
         phone, android = self.phones(client, name)
         booked, task = datetime.now(UTC).replace(microsecond=0) + 24 * HOUR, "t" * 255
         plan = [at(booked + timedelta(seconds=1), {"step": 1})] + [at(booked + n * HOUR, None) for n in range(1, 64)]

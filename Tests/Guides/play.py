@@ -165,10 +165,24 @@ def play_libraries(shell, node):
     shell.expect(f"python3 - <<'END'\n{cleanup}{check}cards_are_current()\nEND\n", "Anna's phone shows {}")
 
 
+def play_readme(shell):
+    """Sends one event at a time, as the page asks."""
+    [(_, commands, _)] = blocks(README, "sh")
+    definition, *events = commands.rstrip().split("\n\n")
+    shell.run(definition)
+    shown = [("active", 0), ("active", 1), ("ended", 1)]
+    for event, (status, goals) in zip(events, shown, strict=True):
+        shell.expect(event + "\n", "")
+        shell.expect("cards anna\n", f'match/7 {status} {{"home": {goals}, "away": 0}}')
+
+
 def play(page, shell, node=None):
     print(f"== {page}", flush=True)
     if page == LIBRARIES:
         play_libraries(shell, node)
+        return
+    if page == README:
+        play_readme(shell)
         return
     if not (found := blocks(page, "sh|env")):
         sys.exit("There is no command on this page.")
@@ -177,8 +191,6 @@ def play(page, shell, node=None):
             node.start(commands)
         else:
             shell.expect(commands, expected)
-    if page == README:
-        shell.expect("cards anna\n", 'match/7 ended {"home": 1, "away": 0}')
 
 
 def play_tutorials(pages, home, options, stack):
