@@ -30,8 +30,7 @@ struct Program {
         self.environment = environment
         let path: String = invocation?.text("config") ?? "cluster.toml"
         let isDefault: Bool = invocation.map { $0.origin("config") == .fallback && $0.command != "init" } ?? false
-        let places: [String] =
-            isContainer ? [ContainerVolume.configPath] : [path, Self.systemConfigPath, ContainerVolume.configPath]
+        let places: [String] = isContainer ? [ContainerVolume.configPath] : Self.defaultPlaces(after: path)
         configPath = isDefault ? places.first { access($0, F_OK) == 0 } ?? places[0] : path
         let loss = Lock<Fault?>(nil)
         self.loss = loss
@@ -39,6 +38,15 @@ struct Program {
             format: invocation?.text("output").flatMap(OutputFormat.init(rawValue:)) ?? .table,
             environment: environment, noColour: invocation?.flag("no-color") ?? false
         ) { fault in loss.withLock { $0 = fault } }
+    }
+
+    /// Where to look for the configuration. The image's working directory has an example, which yields to a volume.
+    private static func defaultPlaces(after local: String) -> [String] {
+        var (below, volume): (stat, stat) = (stat(), stat())
+        let isAboveVolume: Bool =
+            stat("single/cluster.toml", &below) == 0 && stat(ContainerVolume.configPath, &volume) == 0
+            && (below.st_dev, below.st_ino) == (volume.st_dev, volume.st_ino)
+        return isAboveVolume ? [ContainerVolume.configPath] : [local, systemConfigPath, ContainerVolume.configPath]
     }
 
     /// The final exit status: success becomes a failure if the output could not be written.
