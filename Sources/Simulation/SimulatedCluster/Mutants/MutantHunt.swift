@@ -66,7 +66,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 3),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 14),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
@@ -85,7 +85,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 115),
+            [.versionsAreUnique], hint: 4),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
         MutantHunt(.clockStepIgnored, .clocks, [.timestampsGrow, .leaseBeforeWrite], hint: 22),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
@@ -98,9 +98,9 @@ package struct MutantHunt: Sendable {
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsReplicated], hint: 2),
-        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 1),
+        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 8),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsReplicated], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 17),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 36),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsReplicated], hint: 1),
@@ -108,7 +108,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 5),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 248),
+        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 25),
     ]
 
     private static let owner = [
@@ -130,9 +130,9 @@ package struct MutantHunt: Sendable {
         MutantHunt(
             .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 2),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 14),
-        MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 17),
+        MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 27),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
-        MutantHunt(.startSentAgain, .none, [.alertsOnce], hint: 1),
+        MutantHunt(.startSentAgain, .none, [.alertsOnce], hint: 12),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsReplicated], hint: 2),
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
@@ -148,11 +148,11 @@ package struct MutantHunt: Sendable {
         MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.receiptWithheld, .none, [.responsesAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.responsesAreTrue], hint: 1),
-        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.responsesAreTrue], hint: 15),
-        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 2),
+        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.responsesAreTrue], hint: 14),
+        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 4),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
-        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 3),
+        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 4),
         MutantHunt(.namesBeyondLimit, .limits, [.queuesAreBounded], hint: 1),
         MutantHunt(.eventIsNoUse, .memory, [.keysAreKept], hint: 1),
     ]
