@@ -96,7 +96,7 @@ class FirstStartTests(unittest.TestCase):
 
     def test_variables_set_up_a_node_and_again_change_nothing(self):
         with Volume() as volume:
-            volume.boot(**GIVEN, CARILLON_APP="shop")
+            volume.boot(**GIVEN, **of_shop(ENVIRONMENT="", KEY_ID=""))
             volume.wait_until_healthy()
             self.assertEqual(volume.ask("GET /v1/apps/shop/devices?user=anna", TOKEN)[0], 200)
             self.assertEqual(volume.ask("GET /v1/status", PASSWORD)[0], 200)

@@ -199,9 +199,13 @@ class Advice(Case):
         start = START | {"users": [name]}
         ack = client.start(f"{name}/1", state, **start, channel_id="dW5rbm93biBjaGFubmVsIQ==")
         self.warned("input-push-channel-unknown", "Use a channel ID", ack)
-        ack = client.start(f"{name}/2", state, **start, channel_id=client.create_channel(name))
-        self.warned("no-devices", "Check the spelling", ack)
-        self.assertEqual(len(ack.warnings), 1)
+        channel = client.create_channel(name)
+
+        def start_on_channel():
+            return client.start(f"{name}/2", state, **start, channel_id=channel)
+
+        wait_for("the channel on the client's node", lambda: len(start_on_channel().warnings) == 1)
+        self.warned("no-devices", "Check the spelling", start_on_channel())
         [token] = nodes.control("android-add")["tokens"]
         client.register_devices([{"user": name, "device": "d", "fcm_token": token}])
         client.start(f"{name}/3", state, **start)
