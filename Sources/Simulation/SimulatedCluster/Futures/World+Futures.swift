@@ -65,7 +65,11 @@ extension World {
         noteOutage(of: Set(shards), futures)
         futures.isRestored = true
         for node in nodes { crash(node, downMilliseconds: pause + scheme.dice.below(500)) }
-        advance(to: time + pause + 500)
+        let end: Int64 = time + pause + 500
+        advance(to: time + 3_500)
+        // A restart that an earlier fault has planned can cut the outage short.
+        if nodes.contains(where: \.isUp) { futures.ledger.outages = [:] }
+        advance(to: end)
         awaitCalm(story)
         listLost(futures)
     }
