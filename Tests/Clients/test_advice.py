@@ -1,5 +1,6 @@
 """Meets each refusal and warning that a backend can get, and follows its advice through every client."""
 
+import itertools
 import json
 import re
 from datetime import UTC, datetime, timedelta
@@ -199,10 +200,10 @@ class Advice(Case):
         start = START | {"users": [name]}
         ack = client.start(f"{name}/1", state, **start, channel_id="dW5rbm93biBjaGFubmVsIQ==")
         self.warned("input-push-channel-unknown", "Use a channel ID", ack)
-        channel = client.create_channel(name)
+        channel, numbers = client.create_channel(name), itertools.count()
 
         def start_on_channel():
-            return client.start(f"{name}/2", state, **start, channel_id=channel)
+            return client.start(f"{name}/on/{next(numbers)}", state, **start, channel_id=channel)
 
         wait_for("the channel on the client's node", lambda: len(start_on_channel().warnings) == 1)
         self.warned("no-devices", "Check the spelling", start_on_channel())
