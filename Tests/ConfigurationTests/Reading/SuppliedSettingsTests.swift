@@ -43,6 +43,8 @@ struct SuppliedSettingsTests {
             #expect(!String(reflecting: app).contains("bytes"))
         }
         #expect(faults(keyless, ["CARILLON_APP_CRICKET_KEY": ""]).map(\.code) == [.settingMissing])
+        let blank = ["CARILLON_APP_CRICKET_ENVIRONMENT": "", "CARILLON_APP_CRICKET_KEY_ID": ""]
+        #expect(faults(keyless, blank).map(\.code) == [.settingMissing], "blank fields count as unset")
     }
 
     @Test(arguments: ["com.example.cricket.push-type.liveactivity", "SIMTEAM001.com.example.cricket"])

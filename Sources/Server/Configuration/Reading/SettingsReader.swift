@@ -148,7 +148,7 @@ struct SettingsReader {
             report(.conflictingSettings, "\(key) and \(other) would share the variable \(variable)", position)
         }
         variables[variable] = key
-        if let text = environment[variable] {
+        if let text = environment[variable], !isLeftBlank(text, field, path) {
             origins[key] = ("environment variable \(variable)", SourcePosition(line: .max))
             store(check(variable: text, field, key), field, key, into: &section)
         } else if let entry {
@@ -160,6 +160,11 @@ struct SettingsReader {
             }
             resolve(field, &section)
         }
+    }
+
+    /// Whether a variable of an app is empty, which its setting cannot be. Hosting platforms pass blank fields that way.
+    private func isLeftBlank<Section>(_ text: String, _ field: Field<Section>, _ path: String) -> Bool {
+        text.isEmpty && path.hasPrefix("app.") && (try? field.type.check(variable: text).get()) == nil
     }
 
     /// Reads a variable without its quotes. Earlier releases kept them, so a path that holds data still does.
