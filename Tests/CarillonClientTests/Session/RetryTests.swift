@@ -16,6 +16,34 @@ import Wire
         return driver
     }
 
+    /// The node takes 10 s for what the credit allows, which is longer than the client waits before it resends.
+    @Test func aSlowNodeGetsEachEventOnce() throws {
+        var driver = SessionDriver()
+        driver.open(credit: 100)
+        var (queue, handed) = ([Int64](), 0)
+        for _ in 0..<95 {
+            for _ in 0..<(handed == 0 ? 90 : 1) {
+                handed += 1
+                driver.submit(try event(handed, name: "m\(handed)", revision: 1), tag: UInt64(handed))
+            }
+            driver.pass(100)
+            queue += driver.sent()
+            #expect(queue.count <= 100, "the credit is exceeded")
+            driver.ack(queue.removeFirst())
+        }
+        #expect(driver.session.statistics.repeated == 0 && driver.session.statistics.acknowledged == 95)
+    }
+
+    @Test func anEventThatLaterOnesHaveOvertakenIsSentAgain() throws {
+        var driver = try sentOne()
+        for number in 2...4 {
+            driver.pass(1_000)
+            driver.submit(try event(number, name: "other"), tag: UInt64(number))
+            driver.ack(Int64(number))
+        }
+        #expect(driver.sent() == [2, 3, 1, 4])
+    }
+
     /// Revisions count anew in each instance. A repeat that the node has forgotten would begin another after the end.
     @Test(arguments: [false, true]) func anUnansweredBeginningStaysAmongTheLastSixteen(isStart: Bool) throws {
         var driver = SessionDriver()

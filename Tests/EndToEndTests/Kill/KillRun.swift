@@ -166,17 +166,21 @@ final class KillRun {
     func settle() async throws {
         load.stop()
         report.seconds = Double(Clock.bootMilliseconds() - loadBegan) / 1000
-        try #require(eventually(within: 60_000) { ledger.isSettled }, "unanswered events are left")
+        let before = ledger.current
+        try #require(
+            eventually(within: 60_000) { ledger.isSettled },
+            "\(before.submitted - before.results) events waited, and \(ledger.current.results - before.results) got a result"
+        )
         await noteConflated()
         try #require(load.publishOnce(), "the client takes no more")
         try kill(at: .write)
         try #require(load.close(), "the client takes no more")
         try restart()
         try kill(at: .lastAck)
-        let before = report.recoveredUnsettled
+        let unsettled = report.recoveredUnsettled
         try restart()
         // APNs answers after 50 ms: what was acknowledged last cannot be settled.
-        #expect(report.recoveredUnsettled > before)
+        #expect(report.recoveredUnsettled > unsettled)
         try kill(at: .firstWrite)
         try restart()
         for id in offline { try trial.control.setOnline(true, channel: id) }

@@ -194,7 +194,8 @@ extension ClientSession {
 
     // MARK: Answers
 
-    func acknowledge(_ ack: Ack) {
+    func acknowledge(_ ack: Ack, _ now: Int64) {
+        lastAck = (now, max(lastAck.sentAt, pending[ack.sequence]?.sentAt ?? .min))
         // An ack may arrive for an event that is waiting to be resent. Its credit was already returned.
         let isOut = pending[ack.sequence]?.isOut ?? false
         if !unserved.isEmpty, let target = pending[ack.sequence]?.publish.target { unserved[target] = nil }
@@ -264,12 +265,19 @@ extension ClientSession {
             if submission.deadline <= now {
                 if submission.isOut { credit.answer() }
                 settlePending(sequence, .failure(refusal))
-            } else if submission.isOut, mayRepeat(submission) {
+            } else if submission.isOut, !isQueuedAtNode(submission, now), mayRepeat(submission) {
                 credit.answer()
                 pending[sequence]?.isOut = false
                 retries.append(Retry(at: now, sequence: sequence, refusal: refusal))
             }
         }
+    }
+
+    /// Whether the node is still acknowledging what was sent before or with this event. It is slow then, and a second
+    /// copy would add to its work and exceed the credit, which it counts by copies.
+    private func isQueuedAtNode(_ submission: Submission, _ now: Int64) -> Bool {
+        let isOvertaken: Bool = lastAck.sentAt > submission.sentAt + patience.resendMilliseconds / 2
+        return lastAck.at > now - patience.resendMilliseconds && !isOvertaken
     }
 
     // MARK: Results

@@ -111,6 +111,8 @@ final class ClientSession {
     var retries: [Retry] = []
     var targets: [Target: TargetTrack] = [:]
     var nextPublish: Int64 = 1
+    /// When the last ack came, and the latest time at which an acknowledged publish was sent.
+    var lastAck: (at: Int64, sentAt: Int64) = (.min, .min)
 
     var requests: [Int64: ClientRequest] = [:]
     /// Orders `forget` requests and publishes.
@@ -241,7 +243,7 @@ final class ClientSession {
         switch message {
         case .ack(let ack):
             progressAt = now
-            acknowledge(ack)
+            acknowledge(ack, now)
         case .nack(let nack): refuse(nack, now)
         case .receipt(let report):
             statistics.receipts += 1
