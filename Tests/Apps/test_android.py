@@ -257,6 +257,19 @@ class ClusterTests(unittest.TestCase):
         restart("data/simulator/service-account.json")
         nodes.expect(token, {"red": 1})
 
+    def test_a_new_key_waits_with_a_new_environment(self) -> None:
+        nodes = self.enterContext(AndroidNodes())
+        nodes.start()
+        token = nodes.android("ann", "red")
+        key_file, config = nodes.directory / "data/simulator/service-account.json", nodes.directory / "cluster.toml"
+        key_file.write_text(json.dumps(json.loads(key_file.read_text()) | {"client_email": "new@example.com"}))
+        config.write_text(config.read_text().replace('environment = "simulator"', 'environment = "sandbox"'))
+        for _ in range(2):
+            waiting = nodes.call("POST /v1/reload")["needs_restart"]
+            self.assertLessEqual({"app.cricket.environment", "app.cricket.fcm_key_file"}, set(waiting))
+        nodes.begin("red", "red")
+        nodes.expect(token, {"red": 1})
+
     def test_the_right_project_brings_the_cards_of_a_running_match(self) -> None:
         nodes = self.enterContext(AndroidNodes())
         nodes.start()

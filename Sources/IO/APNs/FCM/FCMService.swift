@@ -84,6 +84,13 @@ package final class FCMService: Sendable {
         use(state.withLock { $0.keys })
     }
 
+    /// Returns `keys`, except that the apps with these indexes keep the service accounts in use.
+    package func keeping(_ apps: [Int], in keys: Keys) -> Keys {
+        var kept: Keys = keys
+        for app in apps.map(UInt16.init) { kept.access[app] = state.withLock { $0.keys.access[app] } }
+        return kept
+    }
+
     /// Switches to these service accounts. An unchanged one keeps its access token.
     func use(_ keys: Keys) {
         noteExposures(keys)

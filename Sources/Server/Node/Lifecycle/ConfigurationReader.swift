@@ -47,8 +47,8 @@ struct ConfigurationReader: Sendable {
             report.warnings = loaded.warnings
             report.faults = AppSchemas.faults(loaded.settings)
             let change = SettingsChange(from: running, to: loaded.settings, node: nodeName)
-            let heldKeys = change.moving.flatMap {
-                ["app.\($0.name).key_file", "app.\($0.name).other_environment_key_file"]
+            let heldKeys = change.moving.flatMap { app in
+                ["key_file", "other_environment_key_file", "fcm_key_file"].map { "app.\(app.name).\($0)" }
             }
             let filesNow = StartFiles(appsOf: change.settings).keeping(heldKeys, of: filesBefore)
             let replaced = filesBefore.changed().filter { !change.changed.contains($0) }
@@ -70,8 +70,8 @@ struct ConfigurationReader: Sendable {
         }
     }
 
-    /// Loads the APNs and FCM keys of all apps. An app whose change of environment waits for a restart keeps the APNs
-    /// key in use, because its file may already hold the key for the new environment.
+    /// Loads the APNs and FCM keys of all apps. An app whose change of environment waits for a restart keeps the keys
+    /// in use, because their files may already hold those for the new environment.
     private func readKeys(_ change: SettingsChange) throws(Fault) -> ProviderService.Keys {
         // Also validate the APNs keys that apply only after a restart, because the node could not start with a bad one.
         for app in change.moving + change.moving.compactMap(change.settings.inOtherEnvironment) {
@@ -81,7 +81,7 @@ struct ConfigurationReader: Sendable {
         let read: APNsSettings = APNsSettings(change.settings)
         var keys: ProviderService.Keys = try apns.readKeys(
             read.apps, otherEnvironments: read.otherEnvironments, keeping: Set(kept))
-        keys.fcm = try FCMService.Keys(read.android)
+        keys.fcm = apns.fcm.keeping(kept, in: try FCMService.Keys(read.android))
         return keys
     }
 }
