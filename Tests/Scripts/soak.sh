@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs clusters in virtual time on seeds that nobody has run: CI takes the same seeds every time, so that a change is
-# judged by itself, and never finds what these do. Three and five nodes in turn; each seed chooses its plan and faults.
+# judged by itself, and never finds what these do. Half of the seeds choose their plan, on three and five nodes in turn.
+# The others take the plans that test cards, on five nodes.
 # Prints a line for every broken seed that repeats it, and ends with 1 when there was one.
 #   --minutes N   how long (10 unless --seeds is given)
 #   --seeds N     how many seeds
@@ -55,32 +56,34 @@ if [ -z "${CARILLON_BINARY:-}" ]; then
 fi
 
 broken=0
-run() { # FIRST LAST NODES: prints what is broken among these seeds
+run() { # FIRST LAST OPTION...: prints what is broken among these seeds
     local output status=0 seed
-    output=$("$CARILLON_BINARY" simulate --seeds "$1..$2" --nodes "$3" 2>&1) || status=$?
+    output=$("$CARILLON_BINARY" simulate --seeds "$1..$2" "${@:3}" 2>&1) || status=$?
     if [ "$status" -le 1 ]; then
         grep '^carillon simulate' <<<"$output" || [ "$status" -eq 0 ] || printf '%s\n' "$output"
     elif [ "$1" -eq "$2" ]; then
         # The program itself has ended, and cannot say on which seed.
-        echo "carillon simulate --seeds $1..$1 --nodes $3  exited with status $status: $(tail -n 1 <<<"$output")"
+        echo "carillon simulate --seeds $1..$1 ${*:3}  exited with status $status: $(tail -n 1 <<<"$output")"
     else
-        for ((seed = $1; seed <= $2; seed++)); do run "$seed" "$seed" "$3" || true; done
+        for ((seed = $1; seed <= $2; seed++)); do run "$seed" "$seed" "${@:3}" || true; done
     fi
     return "$status"
 }
 
 stage "soak: from seed $first"
-begun=$SECONDS next=$first nodes=3
+begun=$SECONDS next=$first round=0
+card_plans=(renewal lifecycle erasure transfer audiences)
 while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
-    count=50
+    count=10
     if [ -n "$seeds" ]; then
         left=$((first + seeds - next))
         [ "$left" -gt 0 ] || break
         [ "$left" -ge "$count" ] || count=$left
     fi
-    run "$next" $((next + count - 1)) "$nodes" || broken=$((broken + 1))
-    next=$((next + count))
-    nodes=$((8 - nodes))
+    options=(--nodes $((3 + round % 4)))
+    if ((round % 2)); then options=(--nodes 5 --plan "${card_plans[round / 2 % ${#card_plans[@]}]}"); fi
+    run "$next" $((next + count - 1)) "${options[@]}" || broken=$((broken + 1))
+    next=$((next + count)) round=$((round + 1))
 done
 stage "soak: $((next - first)) seeds, $([ "$broken" -eq 0 ] && echo "none" || echo "some") failed"
 [ "$broken" -eq 0 ]
