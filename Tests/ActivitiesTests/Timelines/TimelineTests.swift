@@ -105,6 +105,23 @@ import Wire
         #expect(parking.states == ["u", alert == nil ? "new" : "new!"])
     }
 
+    /// It takes the state of the latest skipped entry that has one, unless an update has come since.
+    @Test(arguments: [(nil, "two!"), (150, "two!"), (250, "new!")] as [(Int64?, String)])
+    mutating func anOverdueEntryWithoutAStateTakesTheNewest(updatedAt: Int64?, state: String) throws {
+        let plan = Stadium.event("u").carrying(.at(100, "one"), .at(200, "two"), .at(300, alert: "Soon"))
+        parking.deliver(plan)
+        parking.driver.core.maySend = false
+        if let updatedAt {
+            parking.driver.now = parking.driver.now.advanced(
+                byMilliseconds: CoreDriver.start + updatedAt * 1_000 - parking.driver.now.wallMilliseconds)
+            parking.driver.publishDurably(Stadium.event("new"))
+        }
+        parking.driver.now.wallMilliseconds = CoreDriver.start + 310_000
+        parking.crash()
+        parking.run()
+        #expect(parking.states.last == state)
+    }
+
     @Test mutating func aClockThatIsSetBackRepeatsNothing() {
         parking.deliver(paid)
         parking.visit(600)

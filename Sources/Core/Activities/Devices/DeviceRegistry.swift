@@ -97,6 +97,7 @@ package final class DeviceRegistry {
         guard context.shards.owns(Shard.registry) else { return unconfirmed.insert(row) }
         unconfirmed.noteWrite(row, batch: context.buffer.batchNumber)
         bytesInTurn += row.bytes.count + 16
+        assert(context.shards.owns(Shard.registry), "only the registry's owner writes its rows")
         context.buffer.write(Shard.registry, row)
     }
 

@@ -20,6 +20,7 @@ package struct AudienceSplit: Hashable, Sendable {
     package private(set) var residents: [UInt32] = []
 
     package init(id: Int64 = 0, shards: [UInt16] = [], residents: Set<UInt32> = []) {
+        assert(Set(shards).count == shards.count, "a split has a shard twice")
         (self.id, self.shards, self.residents) = (id, shards, residents.sorted())
     }
 

@@ -143,6 +143,7 @@ package struct EventRecord: Hashable, Sendable {
 /// Converts a record from its fields or its row, and into a row.
 extension EventRecord {
     package init(_ fields: consuming EventRecordFields) {
+        assert(fields.instance > 0 && fields.originalSequence <= fields.version.sequence, "`decode` would refuse it")
         var recent = 0..<0
         // The capacity is an estimate. If it is too small, encoding only takes a second pass.
         let bytes = Coder.encode(capacity: fields.payload.count + 256) { recent = fields.code(&$0) }

@@ -201,6 +201,7 @@ package struct RecentEvents: Equatable, Sendable {
     package mutating func append(
         id: [UInt8], content: UInt16 = 0, sequence: UInt64, instance: UInt32, isEntry: Bool = false
     ) {
+        defer { assert(count <= Self.storedMax, "too many recent events") }
         var item = Item(
             mark: EventID.mark(of: id), sequence: sequence, instance: instance, code: EventOutcome.accepted.code,
             content: content)

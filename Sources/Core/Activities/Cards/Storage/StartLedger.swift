@@ -123,6 +123,7 @@ struct StartLedger: RandomAccessCollection {
         let code = code(status)
         count(entries[ordinal].code, -1)
         count(code, 1)
+        assert(counts.reduce(0) { $0 + $1.count } == count, "the totals do not cover every record once")
         entries[ordinal].code = code
         entries[ordinal].since = status.since
     }

@@ -130,6 +130,7 @@ package final class DeviceTable {
             entries[device].firstToken = Int32(slot)
         }
         let token = DeviceTokenRow(row.bytes).token(app: app, type: [])
+        assert(owner(of: token.destination) == nil, "a token belongs to two devices")
         byToken.insert(hash: Self.hash(token.destination), position: slot)
         holdings.add(producer)
         if token.destination.provider == .fcm { android.insert(device) }

@@ -123,6 +123,7 @@ package final class TokenTable {
         let entry = TokenEntry(destination, instance: row.instance, of: keyState, notes: notes(of: row.producer))
         entry.setServed(false)
         keyState.add(entry, to: row.instance)
+        assert(find(destination)?.keyState.hasLeft != false, "a destination has two entries")
         if let hidden = find(destination) { drop(hidden) }
         entries.updateValue((), forKey: ByDestination(token: entry))
         if !row.device.isEmpty, !row.isReplaced {

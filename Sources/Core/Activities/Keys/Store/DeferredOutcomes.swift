@@ -42,6 +42,7 @@ struct DeferredOutcomes {
     mutating func takeDue(now: Int64, takesAll: Bool) -> KeyState? {
         while let (keyState, dueAt) = queue.first, takesAll || dueAt <= now {
             queue.removeFirst()
+            assert(keyState.writeState.contains(.queued), "a key is queued twice")
             keyState.writeState.remove(.queued)
             guard keyState.writeState.contains(.deferredOutcome), let acceptedAt = keyState.newest?.acceptedHereAt
             else { continue }

@@ -46,6 +46,7 @@ package final class KeyTable {
 
     func remove(_ keyState: KeyState) {
         let slot = keyState.slot
+        assert(slots[slot] === keyState && index.count + freeSlots.count == slots.count, "a slot is listed wrongly")
         slots[slot] = nil
         freeSlots.append(slot)
         index.remove(hash: Self.hash(keyState.stem.bytes), position: slot)

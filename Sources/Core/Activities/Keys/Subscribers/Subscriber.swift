@@ -130,6 +130,9 @@ package class Subscriber {
     /// The event of the subscriber's latest offer; nil once its lane has given the final report.
     package final var underWay: StoredEvent? { flight?.storedEvent }
 
+    /// Whether an event is in the subscriber's lane, or waits to be offered to it.
+    package final var isBusy: Bool { flight != nil || isPending }
+
     package final func hasUnderWay(_ event: StoredEvent) -> Bool { flight?.storedEvent === event }
 
     /// Whether the subscriber's lane has `event` and newer offers may have to wait for it, because one could replace it
@@ -149,6 +152,7 @@ package class Subscriber {
     /// Records an offer to this subscriber. Pass the same `shared` for all subscribers of one offer, so that they can
     /// reuse one `Flight`.
     package final func noteOffer(of event: StoredEvent, number: UInt64, sharing shared: inout Flight?) {
+        assert(event.originalSequence >= sent, "an offer would take a phone back to an older state")
         giveWay()
         if shared?.sentBefore != sent { shared = Flight(storedEvent: event, number: number, sentBefore: sent) }
         flight = shared
@@ -161,6 +165,7 @@ package class Subscriber {
     package final func giveWay() {
         guard holds else { return }
         holds = false
+        assert(flight?.storedEvent.heldSubscribers ?? 0 > 0, "a holding subscriber was not counted")
         flight?.storedEvent.heldSubscribers -= 1
     }
 

@@ -88,6 +88,7 @@ package struct Subscribers {
 
     mutating func remove(_ token: Subscriber) {
         guard let group = token.instance.flatMap(group(of:)) else { return }
+        assert(groups[group].tokens[Int(token.position)] === token, "a token is not at its position")
         setBehind(token, false)
         if token.destination.provider == .fcm { groups[group].fcmCount -= 1 }
         let last = groups[group].tokens.removeLast()
@@ -95,7 +96,9 @@ package struct Subscribers {
             groups[group].tokens[Int(token.position)] = last
             last.position = token.position
         }
-        if groups[group].tokens.isEmpty { groups.remove(at: group) }
+        guard groups[group].tokens.isEmpty else { return }
+        assert(groups[group].fcmCount == 0 && groups[group].behindCount == 0, "a group has miscounted its tokens")
+        groups.remove(at: group)
     }
 
     mutating func setBehind(_ token: Subscriber, _ isBehind: Bool) {

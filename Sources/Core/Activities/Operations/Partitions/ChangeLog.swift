@@ -41,6 +41,7 @@ struct ChangeLog {
         let last: Version = progress.position
         change.position = Version(
             epoch: max(last.epoch, context.shards[keyState.shard].epoch), sequence: last.sequence + 1)
+        assert(changes.last?.position ?? .zero < change.position, "the changes are not sorted")
         progress.position = change.position
         changes.append(change)
         context.buffer.write(.change, at: change.position, of: keyState) { change.code(&$0) }

@@ -161,6 +161,7 @@ final class PartitionFeed {
             guard let confirmed, response.position <= confirmed else {
                 return response.deadline <= context.now.bootMilliseconds
             }
+            assert(links.allSatisfy { $0.position >= response.position }, "a partition lacks an acknowledged change")
             context.buffer.respondAfterWrites(keyState.shard, response.origin, response.reply)
             return true
         }

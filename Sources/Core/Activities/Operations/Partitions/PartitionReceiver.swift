@@ -136,6 +136,7 @@ final class PartitionReceiver {
     /// Applies the changes in `feed` after position `start`, in order, until one has to wait because an earlier event
     /// is still being sent. Returns the position that the partition has reached.
     private func apply(_ feed: PartitionMessage.Feed, to keyState: KeyState, after start: Version) -> Version {
+        assert(zip(feed.changes, feed.changes.dropFirst()).allSatisfy { $0.position < $1.position }, "not in order")
         var position: Version = start
         for (index, change) in feed.changes.enumerated() where change.position > position {
             let isReplaced: Bool = feed.changes[(index + 1)...].contains { $0.record?.hasAudience == false }

@@ -128,6 +128,7 @@ final class SummedEvents {
         }
         let entry = Entry(reference, position: position, partitionCount: keyState.share?.split.shards.count ?? 0)
         entries.append(entry)
+        assert(entries.count <= PartitionMessage.questionsMax, "more entries than a message can ask about")
         return entry
     }
 

@@ -88,6 +88,7 @@ struct Gate: Sendable {
         queues[number].count += change
         count += change
         if queues[number].isStuck { stuckCount += change }
+        assert((0...count).contains(stuckCount), "the stuck effects are miscounted")
     }
 
     /// Holds an effect until the shard has committed `batch`. It never overtakes effects that are already held for the
@@ -198,6 +199,7 @@ struct Gate: Sendable {
         queues[number].last = -1
         let position = queues[number].position
         guard position >= 0 else { return }
+        assert(waiting[position] == number && queues[number].count == 0, "a queue is listed or counted wrongly")
         queues[number].position = -1
         let last = waiting.removeLast()
         guard Int(last) != number else { return }

@@ -92,7 +92,10 @@ package final class OwnedShards {
 
     package func noteWrite(to shard: UInt16, batch: UInt64) { states[Int(shard)].written = batch }
 
-    func noteCommit(of shard: UInt16, upTo batch: UInt64) { states[Int(shard)].committed = batch }
+    func noteCommit(of shard: UInt16, upTo batch: UInt64) {
+        assert(owns(shard) && batch >= states[Int(shard)].committed, "a commit is taken back")
+        states[Int(shard)].committed = batch
+    }
 
     package func notePutBack(in shard: UInt16, batch: UInt64) { states[Int(shard)].putBack = batch }
 

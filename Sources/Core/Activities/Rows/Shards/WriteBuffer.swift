@@ -118,6 +118,7 @@ package final class WriteBuffer {
         guard hasWrites else { return }
         // `raiseBatchNumber` may have changed the batch's number since these rows were added.
         for write in writes { shards.noteWrite(to: write.shard, batch: batchNumber) }
+        assert(writes.allSatisfy { shards[$0.shard].committed < batchNumber }, "a batch number is used again")
         outbox.emit(.write(writes, batch: batchNumber))
         (batchNumber, writes) = (batchNumber + 1, [])
     }

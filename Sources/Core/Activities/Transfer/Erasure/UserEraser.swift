@@ -120,6 +120,7 @@ package final class UserEraser {
     /// Forgets the whole activity if it involves only erased users, and otherwise runs `removal`.
     private func erase(from keyState: KeyState, removal: () -> Void) {
         guard keyState.isUsed, mayChange(keyState.shard) else { return }
+        assert(context.shards.releases(keyState.shard), "the shard is loading or moving")
         if scope.coversWhole(keyState) { retention.forget(keyState, unoffered: .superseded) } else { removal() }
     }
 

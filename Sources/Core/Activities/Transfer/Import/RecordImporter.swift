@@ -116,6 +116,7 @@ struct RecordImporter {
         cards.noteCreator(keyState, state.newest.producer)
         events.writer.touchRecord(keyState)
         events.timelines.set(timeline, of: keyState)
+        assert(!options.isDryRun, "a dry run changes nothing")
         events.writer.write(Openings(state.openings), of: keyState)
         if imported.count > 1 {
             keyState.restoreProtected(EventRecord(imported[0].fields))
