@@ -8,7 +8,7 @@ import Wire
 @Suite struct FallbackTests {
     let tokenless = CardRules.withoutCard.with { $0.wanted.startToken = nil }
 
-    func events(_ usual: CardRules) -> Table<Bool> { Table(usual: usual) { $0.decide().getsFallback } }
+    func events(_ usual: CardRules) -> Table<Bool> { Table(usual: usual) { $0.getsFallback } }
 
     @Test func anEventForAPhoneWithoutACard() {
         let row = events(tokenless)
@@ -24,8 +24,11 @@ import Wire
         row("not after a producer's end", false) { ($0.wanted.isUserRevoked, $0.phase) = (true, .sent(.overdue)) }
 
         let other = events(.withoutCard)
-        other("not while it is being started", false)
-        other("not at the hourly limit", false) { $0.wanted.isLimited = true }
+        other("while it is being started", true)
+        other("at the hourly limit", true) { $0.wanted.isLimited = true }
+        other("not before the start is due", false) { $0.wanted.stage = .scheduled }
+        other("not after a sign-out", false) { ($0.phase, $0.wanted.startToken) = (.signedOut, nil) }
+        other("nor if another partition serves it", false) { $0.wanted.audience = .elsewhere }
         other("refused", true) { $0.wanted.startToken?.fault = .dead }
         other("too late", true) { $0.wanted.isClosed = true }
         other("switched off", true) { $0.wanted.activitiesEnabled = false }
@@ -33,7 +36,13 @@ import Wire
 
     @Test func anEventForAPhoneThatWasStarted() {
         let row = events(.started)
-        row("not while its token may come", false)
+        row("while its token may come", true)
+        row("which then came too late for the alert", true) { ($0.seen.tokenSince, $0.seen.hasLateToken) = (now, true) }
+        row("unless an older card may have had it", false) {
+            ($0.seen.tokenSince, $0.seen.hasLateToken, $0.card.generation) = (now, true, 2)
+        }
+        row("while the end for a restart is deferred", true) { $0.apply(.endedForSuccessor) }
+        row("not once the phone has listed it as swiped", false) { $0.list([1: .dismissed]) }
         row("once that is overdue", true) { $0.phase = .sent(.overdue) }
         row("and eight hours later", true) { ($0.phase, $0.now) = (.sent(.overdue), now + 8 * hour) }
         row("if the start is lost", true) { $0.list([:]) }
@@ -67,6 +76,7 @@ import Wire
         row("only once", false) { $0.apply(.fallbackSent) }
         #expect(!usual.decideFallback(for: .refused(wasRecalled: true)))
         #expect(!usual.with { $0.seen.hadFallbackBefore = true }.decideFallback(for: .blocked))
+        #expect(!usual.with { $0.card = Card(generation: 1).retired(as: .withdrawn) }.decideFallback(for: .blocked))
         #expect(!usual.with { $0.seen.tokenSince = now }.decideFallback(for: .blocked))
     }
 }

@@ -25,7 +25,7 @@ import Wire
 
     @Test(arguments: [false, true]) func anAlertFallsBackOnceThePredecessorIsGone(isOnChannel: Bool) {
         let usual = replacing(isOnChannel ? .onChannel : .showing)
-        let row = Table(usual: usual) { "\($0.decide().reason.rawValue) \($0.decide().getsFallback)" }
+        let row = Table(usual: usual) { "\($0.decide().reason.rawValue) \($0.getsFallback)" }
         row("no list", "replacing false")
         row("both run", "replacing false") { $0.list([1: .running, 2: .running]) }
         row("the list has crossed the start", "start-lost false") { $0.list([1: .running]) }

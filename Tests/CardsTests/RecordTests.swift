@@ -106,9 +106,9 @@ import Wire
         let (channel, refused): (CardMarks, CardPhase) = ([.sent, .onChannel], .failed(.refused(reason: "why")))
         let rows: [(CardPhase, CardMarks, StartAnswer, CardPhase, CardMarks, CardEffects)] = [
             (.sending, .sent, .accepted, .sent(.accepted), [.sent, .accepted], []),
-            (.sending, channel, .accepted, .showing(.channel), [channel, .accepted], .checkBroadcast),
+            (.sending, channel, .accepted, .showing(.channel), [channel, .accepted], []),
             (.sending, .sent, .unknown, .sent(.unknown), .sent, []),
-            (.sending, channel, .unknown, .sent(.unknown), channel, .checkBroadcast),
+            (.sending, channel, .unknown, .sent(.unknown), channel, []),
             (.sending, channel, .refused(reason: "why"), refused, channel, .considerFallback),
             (.sending, channel, .expired(reason: "why"), refused, [], []),
             (.sending, channel, .givenBack(former: nil, reason: "why"), refused, [], []),
@@ -152,11 +152,11 @@ import Wire
 
         let broadcast = CardRecord(.sent(.unknown), card: Card(generation: 2, attempts: 1, isOnChannel: true))
         let arrived = Card(expiresAt: now, generation: 2, confirmed: 2, isOnChannel: true)
-        row(broadcast, answered(.unknown), broadcast, .checkBroadcast)
+        row(broadcast, answered(.unknown), broadcast, [])
         row(
             broadcast, answered(.accepted),
             .init(.showing(.channel), marks: [.accepted, .onChannel], since: now, card: arrived),
-            [.store, .storeCard, .checkBroadcast])
+            [.store, .storeCard])
 
         let (back, restored): (CardEffects, CardPhase) = ([.storeCard, .flush], .showing(.token))
         row(token, answered(.givenBack(former: first, reason: nil)), .init(restored, card: first), back)

@@ -56,7 +56,7 @@ import Wire
     }
 
     @Test func alertsFallBackOnlyWithoutACard() {
-        let row = Table(usual: full(.withoutCard)) { $0.decide().getsFallback }
+        let row = Table(usual: full(.withoutCard)) { $0.getsFallback }
         row("room, but over the hourly limit", true) {
             ($0.phase, $0.seen.isFull, $0.wanted.isLimited) = (.failed(.phoneFull), false, true)
         }
@@ -69,7 +69,7 @@ import Wire
 
     @Test func theAlertOfADroppedStartFallsBackWhileItIsNews() {
         let row = Table(usual: .started.with { ($0.wanted.hasFallback, $0.wanted.dueAt) = (true, now - minute) }) {
-            $0.owesAlertOfDroppedStart
+            $0.decideFallback(for: .dropped)
         }
         row("recent", true)
         row("old", false) { $0.now += minute }
@@ -78,10 +78,26 @@ import Wire
         row("heard", false) { $0.apply(.fallbackSent) }
     }
 
-    @Test func aTokenCardIsEndedForItsSuccessor() {
+    @Test func aRenewalWaitsUntilTheCardHasRunOut() {
         let row = decisions(old(.showing))
-        row("due", .record(.endedForSuccessor, .renewing))
+        row("due", waits)
+        row("its dropped successor is not repeated", waits) {
+            $0.apply(.offered(Card(sentAt: now - 2 * minute, generation: 2), .renewal(attempt: 1)))
+        }
+        row("the time limit has made room", .start(.renewal(attempt: 1), .renewing)) {
+            $0.list([1: nil])
+            ($0.seen.isFull, $0.seen.tokenSince, $0.now) = (false, nil, now + 2 * hour + minute)
+        }
+        for usual in [CardRules.showing, .onChannel] {
+            #expect(old(usual).decideRemoval(ofCard: 1, isForeign: false) == nil && !old(usual).getsFallback)
+        }
+    }
+
+    @Test func aTokenCardIsEndedForItsRestart() {
+        let row = decisions(old(.showing).with { $0.apply(.restarted) })
+        row("restarted", .record(.endedForSuccessor, .renewing))
         row("over the hourly limit", .wait(.limited, until: now + 5 * minute)) { $0.wanted.isLimited = true }
+        row("no successor can be sent", .wait(.renewing, until: now + 5 * minute)) { $0.wanted.mayStartAgain = false }
         row("not among the five", waits) { $0.list([1: nil]) }
 
         let ended = decisions(
@@ -114,20 +130,24 @@ import Wire
             $0.list([1: .removed])
             $0.seen.isFull = false
         }
-        #expect(restarted.decide().getsFallback)
+        #expect(restarted.getsFallback)
         #expect(restarted.decideRemoval(ofCard: 1, isForeign: false) == .replaced)
         let ended = restarted.with { $0.apply(.revoked(.device)) }
-        #expect(!CardRules.hasStopped(1, listedAt: ended.since, ended.sent, now: now))
+        let listed = RunningCard(generation: 1, listedAt: ended.since, hasSuccessor: false)
+        #expect(!CardRules.hasStopped(listed, ended.sent, beganAt: now - hour, now: now))
     }
 
     @Test func onlyTheAppRemovesAChannelCard() {
         decisions(old(.onChannel))("due", waits)
-        let row = Table(usual: old(.onChannel)) { $0.decideRemoval(ofCard: 1, isForeign: false) }
-        row("due", .replaced)
-        row("not due", nil) { $0.card.sentAt = now - hour }
+        let restarted = old(.onChannel).with { $0.apply(.restarted) }
+        let row = Table(usual: restarted) { $0.decideRemoval(ofCard: 1, isForeign: false) }
+        row("restarted", .replaced)
+        row("to be muted", .replaced) {
+            $0 = old(.onChannel).with { ($0.wanted.isMuted, $0.wanted.choosesChannel) = (true, true) }
+        }
         row("with room", nil) { $0.seen.isFull = false }
         row("over the hourly limit", nil) { $0.wanted.isLimited = true }
-        row("no successor can be sent", nil) { $0.wanted.stage = .paused }
+        row("no successor can be sent", nil) { $0.wanted.mayStartAgain = false }
         row("after the end", nil) { $0.wanted.stage = .ended }
         row("it has come since the list", nil) { $0.list([:]) }
     }
@@ -142,11 +162,25 @@ import Wire
         row("the list is older than the start", nil) { $0.seen.reportedAt = now - minute }
         row("with room", nil) { $0.seen.isFull = false }
         row("over the hourly limit", nil) { $0.wanted.isLimited = true }
+        row("the successor was a renewal", nil) { ($0.wanted.policy, $0.wanted.dueAt) = (.renewing, now - 6 * hour) }
         row("the repeat has to pause", nil) { ($0.card.generation, $0.card.repeats) = (5, 3) }
     }
 
+    @Test func aMissingCardKeepsItsPlaceInTheLine() {
+        let row = Table(usual: .started.with { $0.list([:], ago: second) }) { $0.missingSince(after: $0.decide()) }
+        row("from the first list that lacks it", now - second)
+        row("not from a later one", now - 3 * second) { $0.seen.missingSince = now - 3 * second }
+        row("while only room is lacking", now - minute) {
+            $0 = full(.onChannel, [1: .running]).with { ($0.card.generation, $0.seen.missingSince) = (2, now - minute) }
+        }
+        row("not once it is listed", nil) { $0.list([1: .running]) }
+    }
+
     @Test func aListedCardStopsCounting() {
-        let row = Table(usual: .showing) { CardRules.hasStopped(1, listedAt: $0.seen.reportedAt, $0.sent, now: $0.now) }
+        let row = Table(usual: .showing) {
+            let listed = RunningCard(generation: 1, listedAt: $0.seen.reportedAt, hasSuccessor: $0.seen.cards.count > 1)
+            return CardRules.hasStopped(listed, $0.sent, beganAt: now - hour, now: $0.now)
+        }
         row("running", false)
         row("at eight hours", false) { $0.now += 7 * hour }
         row("a minute later", true) { $0.now += 7 * hour + minute }
@@ -154,8 +188,16 @@ import Wire
         row("five minutes after that list", true) {
             ($0.now, $0.seen.reportedAt) = (now + 8 * hour + 5 * minute, now + 8 * hour)
         }
-        row("listed after its successor's start", true) {
+        row("listed beside its successor", true) {
+            $0.list([1: .running, 2: .running])
             ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute)
+        }
+        row("its successor was dropped", false) { ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute) }
+        row("and it can be eight hours old", true) {
+            ($0.card.generation, $0.seen.reportedAt, $0.now) = (2, now - 5 * minute, now + 7 * hour)
+        }
+        row("it came after its start was repeated", false) {
+            ($0.card.generation, $0.card.repeats, $0.seen.reportedAt, $0.now) = (2, 1, now - 5 * minute, now + 7 * hour)
         }
         row("listed before it", false) { ($0.card.generation, $0.seen.reportedAt) = (2, now - 2 * hour) }
         row("ended", true) { $0.apply(.revoked(.device)) }

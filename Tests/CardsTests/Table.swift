@@ -22,10 +22,7 @@ struct Table<Answer: Equatable> {
     }
 }
 
-/// The usual cases' decision, without its fallback.
-func decisions(_ usual: CardRules) -> Table<CardDecision> {
-    Table(usual: usual) { CardDecision($0.decide().action, $0.decide().reason) }
-}
+func decisions(_ usual: CardRules) -> Table<CardDecision> { Table(usual: usual) { $0.decide() } }
 
 extension CardDecision {
     static func start(_ purpose: StartPurpose, _ reason: CardReason) -> CardDecision {

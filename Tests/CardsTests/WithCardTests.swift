@@ -113,7 +113,7 @@ import Wire
             $0.list([:], ago: 9 * second)
         }
         decisions(raced)("while the start may still arrive", .wait(.phoneFull, until: now + 5 * second))
-        #expect(raced.decide().getsFallback)
+        #expect(raced.getsFallback)
     }
 
     @Test func aNewOwnerDoesNotCallAStartLostByAnOldList() {

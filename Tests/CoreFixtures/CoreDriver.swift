@@ -188,11 +188,15 @@ package struct CoreDriver {
         send(.unregister(input, end: end))
     }
 
-    package mutating func makeChannel(_ key: Key = channel(), id: String = "CH1", policy: StoragePolicy = .mostRecent) {
+    /// Without `isSeen`, the core learns of the channel only at its next start.
+    package mutating func makeChannel(
+        _ key: Key = channel(), id: String = "CH1", policy: StoragePolicy = .mostRecent, createdAt: Int64 = 0,
+        isSeen: Bool = true
+    ) {
         var entry = ChannelEntry(app: 0, policy: policy, state: .live)
-        entry.channelID = Array(id.utf8)
+        (entry.channelID, entry.createdAt) = (Array(id.utf8), createdAt)
         channels[key] = entry
-        send(.channelChanged(key: key, entry))
+        if isSeen { send(.channelChanged(key: key, entry)) }
     }
 
     @discardableResult package mutating func report(

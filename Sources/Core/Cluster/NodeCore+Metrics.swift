@@ -51,9 +51,23 @@ extension NodeCore {
     /// is a copy of one that another process is using.
     package var isKeptWaiting: Bool { run?.directory.isKeptWaiting ?? false }
 
-    /// Whether callers should be sent to this node. The result does not depend on whether peers are up, so that their
-    /// failure does not take this node out of service too.
-    package var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting && !isLeftBehind }
+    /// Whether callers should be sent to this node. The failure of peers does not take it out of service too.
+    package var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting && !isLeftBehind && !leavesCallersToPeers }
+
+    /// A node that cannot store the Raft log stops learning where shards are, so one with a working disk does better.
+    private var leavesCallersToPeers: Bool {
+        diskProblem != nil
+            && members.contains { $0.member.id != id && $0.state == .alive && $0.member.disk == .well }
+    }
+
+    /// Whether peers have confirmed that the data directory is the newest that the cluster has seen of this node.
+    package var isDirectoryConfirmed: Bool { run?.directory.isConfirmed ?? false }
+
+    /// Whether this node could send, but its copy of the device registry has been behind for longer than a failover.
+    package func isRegistryBehind(now: Moment) -> Bool {
+        guard let since = run?.links.registryWaitsSince, hasLease(now: now) else { return false }
+        return now.bootMilliseconds - since > 15_000
+    }
 
     /// Extra processes that use the name of a running member.
     package var duplicates: [DuplicateNode] { membership?.provenDuplicates ?? [] }

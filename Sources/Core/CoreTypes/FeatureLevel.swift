@@ -45,6 +45,8 @@ extension FeatureLevel {
         /// names.
         case cardControl
         case channelAdoption
+        /// Telling a channel from an earlier one of its name by when it was created.
+        case channelOrigins
         /// Device profiles, the topics that devices follow, sign-outs and the erasure of users.
         case deviceProfiles
         /// Reloading a node's configuration through another node.
@@ -54,6 +56,8 @@ extension FeatureLevel {
         case fullPhones
         /// Erasing a user also erases the names under which that user's phones were registered as guests.
         case guestErasure
+        /// Storing a former instance's end with its channel, and a fallback's mark in a record's own row.
+        case keptFacts
         case lifecycleFields
         /// Event IDs of over 64 bytes, and timelines of over 16 entries.
         case longEvents
@@ -90,7 +94,7 @@ extension FeatureLevel {
                 .release03
             case .android, .cardControl, .partitions: .release04
             case .overtakingEnds, .signOutSearch: .release05
-            case .longEvents, .openings, .timelineOptions: .release06
+            case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }

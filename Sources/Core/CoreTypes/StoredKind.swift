@@ -38,6 +38,8 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case timeline = 18
     /// The events that began a key's latest instances (`InstanceOpening`). Row key: `Key.nameBytes`.
     case openings = 19
+    /// The `ChannelEntry.createdAt` of the channel that a key's events were published to. Row key: `Key.nameBytes`.
+    case channelOrigin = 20
 
     // Rows of the node itself, not of a shard.
 

@@ -63,6 +63,13 @@ extension Code {
         109, "node-stranded",
         "A node cannot replicate because its data connections are down. Its shards move to other nodes if possible.",
         linkAdvice)
+    /// A node's copy of the device registry is behind, so it starts no cards.
+    public static let registryBehind = condition(
+        179, "registry-behind",
+        "A node's copy of the device registry is behind. Its starts, renewals and fallback notifications wait, and its "
+            + "updates and ends are still sent.",
+        "Restore the data connection between this node and the owner of shard 4096, or drain this node.",
+        isWarning: true)
     /// A node seems to be running (its peers reach it, or it refused the request), but reported no status.
     public static let nodeUnasked = condition(
         118, "node-unasked", "A node appears to be running, but did not respond to the status request.",
@@ -474,7 +481,7 @@ extension Code {
     public static let troubles: [Code] = [
         nodeDoubled, namesUnknown, nodeSilent, nodeStopping, nodeRemoved, nodeForgotten, nodeFlapping, nodeUnlisted,
         linkMissing, nodeUnheard,
-        nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, historiesDiffer, voteDamaged,
+        nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, registryBehind, historiesDiffer, voteDamaged,
         nodeLeftBehind, nodeOutdated,
         clusterUnmade, clustersDiffer, quorumLost, coordinatorMissing,
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,

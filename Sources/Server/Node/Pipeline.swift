@@ -145,6 +145,7 @@ extension CoreLoop {
                 handle.requestRestart(keepsDirectory: false)
             case .runIsOver:
                 notices.noteSuperseded()
+                if !core.isDirectoryConfirmed { handle.didEndUnconfirmed() }
                 handle.requestRestart(keepsDirectory: true)
             }
         }

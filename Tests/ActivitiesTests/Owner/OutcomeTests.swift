@@ -33,6 +33,20 @@ import Wire
         #expect(driver.commit().receipts.map(\.outcome) == [.unknown, .failed(reason: "channel-deleted")])
     }
 
+    /// The owner sees no deletion if it was down, or catches up from a snapshot. A catalog that lags has an older time.
+    @Test(arguments: [false, true], [(3_000, 0), (2_000, 1), (1_000, 1)] as [(Int64, Int)])
+    func aChannelThatWasCreatedAgainHasNoState(wasDown: Bool, channel: (createdAt: Int64, keyCount: Int)) {
+        var driver = CoreDriver()
+        driver.makeChannel(createdAt: 2_000)
+        driver.publishDurably(CoreDriver.event("e", CoreDriver.channel(), .end))
+        driver.makeChannel(id: "CH2", createdAt: channel.createdAt, isSeen: !wasDown)
+        if wasDown { driver.restart() }
+        driver.commit()
+        #expect(driver.core.status.keyCount == channel.keyCount)
+        driver.restart()
+        #expect(driver.core.status.keyCount == channel.keyCount)
+    }
+
     @Test func anEventThatNoTokenCameForFailsWhenItsKeyIsForgotten() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))

@@ -3,6 +3,7 @@ import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonOwner
+import CarillonPrimitives
 import CarillonTransfer
 import LiveActivity
 import Testing
@@ -35,11 +36,23 @@ import Wire
         driver.core.knowsDevices = true
         let offers = driver.wait(milliseconds: 1_200).offers + driver.commit().offers
         #expect(offers.map(\.destinations) == [[phone]])
-        // Where the registry is out of reach it does not hold up the name for ever.
-        var other = CoreDriver()
-        other.core.knowsDevices = false
-        other.publishDurably(CoreDriver.start("s"))
-        #expect(other.wait(milliseconds: 31_000).outcomes == ["s failed"])
+    }
+
+    /// The copy may still have a user who was erased, however long that takes to find out.
+    @Test(arguments: [false, true]) func noStartLeavesWhileTheRegistryLags(isLoaded: Bool) {
+        var driver = CoreDriver()
+        let phone = driver.registerStart("phone", "s1")
+        let time = driver.now.wallMilliseconds
+        driver.core.devicesKnownUntil = time - 6_000
+        #expect(driver.publishDurably(CoreDriver.start("s")).offers.isEmpty)
+        if isLoaded {
+            driver.restart()
+            driver.core.devicesKnownUntil = time
+        }
+        let out = driver.wait(milliseconds: 120_000) + driver.commit()
+        #expect(out.offers.isEmpty && out.outcomes.isEmpty)
+        driver.core.devicesKnownUntil = driver.now.wallMilliseconds
+        #expect((driver.wait(milliseconds: 1_200) + driver.commit()).offers.map(\.destinations) == [[phone]])
     }
 
     @Test func onlyTheNamedDeviceIsStarted() {

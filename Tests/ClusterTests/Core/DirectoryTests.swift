@@ -239,6 +239,19 @@ import Wire
         #expect(net.until(10_000) { $0.begunAnew == 1 })
     }
 
+    @Test(arguments: [3_600_000, 400 * 86_400_000] as [Int64], [false, true])
+    func aBackupFromBeforeARunWithItsClockAheadRejoins(lead: Int64, isRestored: Bool) throws {
+        var net = NodeNet(["n1", "n2", "n3"], markMilliseconds: 1_000, placedOnly: [0, Shard.registry])
+        #expect(net.until(20_000) { $0.up.allSatisfy($0.maySend) })
+        let old = net.nodes["n2"]!.disk
+        net.clocksSet["n2"] = lead
+        net.start("n2")
+        net.advance(4_000)
+        (net.clocksSet["n2"], net.restored) = (nil, isRestored ? ["n2"] : [])
+        net.start("n2", from: old)
+        #expect(net.until(60_000) { $0.maySend("n2") })
+    }
+
     @Test func aDistrustedDirectoryGivesWayOnlyToAClusterThatRuns() {
         let ids = ConsensusDriver.names
         var check = DirectoryCheck(

@@ -133,8 +133,10 @@ struct NodeNet {
             name: names[name] ?? name, weight: weightless.contains(name) ? 0 : 100, control: Self.control(name),
             data: "tcp://\(name):2", producers: "tcp://\(name):3")
         if let minor = olderMinors[name] { description.minor = minor }
+        var settings = settings(name)
+        settings.isRestored = restored.contains(name)
         let core = NodeCore(
-            settings: settings(name), description: description,
+            settings: settings, description: description,
             random: number &+ UInt64(bitPattern: now.bootMilliseconds))
         let disk = copy ?? nodes[name]?.disk ?? [:]
         for row in disk.values.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
@@ -322,7 +324,7 @@ struct NodeNet {
 
     private static func isLarge(_ message: ReplicationMessage) -> Bool {
         switch message {
-        case .linkAsked(_, let padding), .linkHeard(_, let padding): padding.count > 1_000
+        case .linkAsked(_, let padding), .linkHeard(_, let padding, _): padding.count > 1_000
         default: false
         }
     }

@@ -40,13 +40,14 @@ import Wire
         #expect(net.until(15_000) { owned($0, victim) == 0 }, "\(owned(net, victim)) left")
         #expect(disk(victim, seenBy: lead, net) == cause)
         #expect(net.until(5_000) { $0.isWhole })
+        #expect(net.up.filter { !net.nodes[$0]!.core.isReadyForCallers } == [victim])
         net.advance(20_000)
         #expect(net.nodes[victim]!.core.heldBackCount < 2_000, "what waits does not grow with time")
         net.cure(victim)
         net.advance(4_000)
         #expect(owned(net, victim) == 0, "what is well has to stay so")
         #expect(net.until(60_000) { owned($0, victim) > 1_000 && $0.isWhole })
-        #expect(disk(victim, seenBy: lead, net) == .well)
+        #expect(disk(victim, seenBy: lead, net) == .well && net.nodes[victim]!.core.isReadyForCallers)
     }
 
     @Test func aCoordinatorHandsOffTheLeadToo() throws {

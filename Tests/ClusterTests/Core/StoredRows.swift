@@ -147,6 +147,7 @@ enum StoredRows {
             ("device-profile", .deviceProfile, profile.key, profile.value),
             ("sign-out", .signOut, signOut.key, signOut.value), ("erasure", .erasure, signOut.key, signOut.value),
             ("timeline", .timeline, name, timeline.stored), ("tombstone", .record, name + [0], nil),
+            ("channel-origin", .channelOrigin, name, SmallRows.encodeOrigin(1_000)),
             ("openings", .openings, name, Openings([InstanceOpening()]).stored),
         ]
         var table = ShardTable()

@@ -79,7 +79,8 @@ enum NodeCommand {
 
     /// Starts the simulator as a child that prints what its phones show, so that trying Carillon takes one command.
     /// Returns nil if a simulator is already running and still is after 2 s; one left by a killed node ends sooner.
-    private static func startSimulator(_ settings: Settings) throws(Fault) -> ChildProcess? {
+    private static func startSimulator(_ settings: Settings, variables: [String: String]) throws(Fault) -> ChildProcess?
+    {
         let deadline = Clock.bootMilliseconds() + 2_000
         while (try? SimulatorControl(path: settings.simulator.controlSocket)) != nil {
             guard Clock.bootMilliseconds() < deadline else { return nil }
@@ -89,7 +90,8 @@ enum NodeCommand {
         let arguments = ["apns-simulator", "--config", settings.file, "--watch", "--end-with-parent"]
         let child: ChildProcess
         do throws(ChildProcess.StartFailure) {
-            child = try ChildProcess(program: program, arguments: arguments)
+            child = try ChildProcess(
+                program: program, arguments: arguments, environment: variables.map { "\($0)=\($1)" })
         } catch {
             throw Fault(.inputUnreadable, "\(error)", at: program)
         }
@@ -124,14 +126,15 @@ enum NodeCommand {
         let name = try name(invocation, settings)
         if isTrial { return check(program, settings, name, isRestored: invocation.flag("restored")) }
         if invocation.flag("restored"), let node = settings.node(name) { try NodeCheck.requireBackup(of: node) }
-        let simulator = settings.simulator.startsWithNode ? try startSimulator(settings) : nil
+        let simulator =
+            settings.simulator.startsWithNode ? try startSimulator(settings, variables: program.environment) : nil
         defer { simulator?.end() }
         var signals = Signals(SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2)
         if invocation.flag("end-with-parent") { ParentWatch.start() }
         CarillonNode.hideMemory()
         let (log, writer) = program.log(settings.log)
         defer { writer.stop() }
-        // Only the first start finds the backup.
+        // Only the first run that takes part finds the backup.
         var isRestored = invocation.flag("restored")
         var hasBegunAnew = false
         while true {
@@ -159,7 +162,7 @@ enum NodeCommand {
                 return hasEnded ? .success : .internalError
             }
             guard node.abandon() else { return .internalError }
-            isRestored = false
+            isRestored = isRestored && node.endedUnconfirmed
             if keepsDirectory.withLock({ $0 }) == false {
                 try CarillonNode.putAside(settings, name: name)
                 hasBegunAnew = true

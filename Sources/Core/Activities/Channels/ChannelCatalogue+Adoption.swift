@@ -29,10 +29,11 @@ extension ChannelCatalogue {
         switch response {
         case .policy(let policy):
             guard accepts(request, policy) else { return }
+            let createdAt: Int64 = entries[request.key]?.createdAt ?? (datesNames ? wallMilliseconds : 0)
             forget(request.key)
             reviewScope(app: app)
             var entry = ChannelEntry(app: app, policy: policy, state: .live)
-            entry.channelID = request.channelID
+            (entry.channelID, entry.createdAt) = (request.channelID, createdAt)
             restore(request.key, entry)
             lines[app]?.comparison = nil
             effects.append(.write(request.key, entry.row))

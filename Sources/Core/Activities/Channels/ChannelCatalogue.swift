@@ -90,6 +90,8 @@ package final class ChannelCatalogue {
     private(set) var settings: OwnerSettings
     /// The cluster's time at the latest request, in milliseconds since 1970.
     package var wallMilliseconds: Int64 = 0
+    /// Whether all nodes can read `ChannelEntry.createdAt`.
+    package var datesNames: Bool = false
     var entries: [Key: ChannelEntry] = [:]
     /// The channels that each name had before its current one.
     var formers: [Key: FormerChannels] = [:]
@@ -221,6 +223,7 @@ package final class ChannelCatalogue {
 
     /// Takes one input and starts what is due. `now` is in milliseconds since boot.
     package func handle(_ input: ChannelInput, now: Int64) {
+        assert(made.values.reduce(0, +) <= entries.count, "`made` counts a name that has no entry")
         guard !holdsForScope(input) else { return advance(now: now) }
         switch input {
         case .create(let origin, let app, let key, let policy, let producer):
@@ -298,6 +301,7 @@ package final class ChannelCatalogue {
         var entry = ChannelEntry(app: app, policy: policy, state: .intended)
         entry.producer = producer.name
         entry.revision = known?.revision ?? 0
+        entry.createdAt = known?.createdAt ?? (datesNames ? wallMilliseconds : 0)
         entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? 0
         entry.waiters = [ChannelEntry.Waiter(origin: origin)]
         entries[key] = entry

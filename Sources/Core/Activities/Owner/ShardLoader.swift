@@ -69,6 +69,11 @@ package final class ShardLoader {
         for adoption in adoptions where context.shards.owns(adoption.shard) {
             retention.forgetDeletedChannels(of: adoption.shard)
         }
+        for (shard, key, _) in staged.events.origins {
+            if let keyState = events.keys.keyState(stored: key, in: shard) {
+                retention.forgetIfOfFormerChannel(keyState)
+            }
+        }
         return summary
     }
 
@@ -92,7 +97,7 @@ package final class ShardLoader {
         var value: [UInt8] { stored.value ?? [] }
         switch kind {
         case .record: return restoreRecord(shard, stored) ? nil : Fault.unreadable(kind, value)
-        case .beside, .intent, .settlement, .timeline, .openings, .token, .behind:
+        case .beside, .intent, .settlement, .timeline, .openings, .channelOrigin, .token, .behind:
             return staged.events.add(stored, kind, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)
         case .start, .startTimes, .startPlan, .activityChannel:
             return staged.cards.addStartRow(kind, key, value, in: shard, apps: context.appIndex)
@@ -223,7 +228,7 @@ package final class ShardLoader {
     private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let name: [UInt8]?
         switch StoredKind(rawValue: kind) {
-        case .beside?, .intent?, .settlement?, .timeline?, .openings?: name = key
+        case .beside?, .intent?, .settlement?, .timeline?, .openings?, .channelOrigin?: name = key
         case let other: name = other.flatMap { StagedCards.activity(of: $0, key, value) }
         }
         guard let name, let app = Key(nameBytes: name)?.app else { return false }

@@ -18,9 +18,12 @@ package final class OwnerContext {
     package var maySend = true
     /// Whether this node has received the device registry. Starts wait until it has.
     package var knowsDevices = true
-    /// All device registrations before this time (milliseconds since 1970) have reached this node. A start that is
-    /// later than this and finds no token waits until this time has advanced.
+    /// All changes of the device registry that were acknowledged before this time (milliseconds since 1970) have
+    /// reached this node. A start that is later than this and finds no token waits until this time has advanced.
     package var devicesKnownUntil = Int64.max
+    /// Whether this node's copy of the device registry is at most five seconds behind. Otherwise it may still have
+    /// users who were erased, so starts and fallback notifications wait.
+    package var hasCurrentDevices: Bool { knowsDevices && devicesKnownUntil >= now.wallMilliseconds - 5_000 }
     /// Whether earlier offers still wait for room in the lanes' mailboxes. No key is released meanwhile, so further
     /// events conflate in the owner.
     package var lanesAreFull = false

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonChannels
+import CarillonCoreTypes
 import CarillonPrimitives
 import Codes
 import Wire
@@ -95,8 +96,9 @@ struct ChannelDesk {
 
     /// Passes a request about channels, or APNs' response to one, to the catalogue. Returns false if there is no
     /// catalogue, because this node does not coordinate or has paused it.
-    func handle(_ input: ChannelInput, now: Moment) -> Bool {
+    func handle(_ input: ChannelInput, level: FeatureLevel = .newest, now: Moment) -> Bool {
         guard catalogue != nil else { return false }
+        catalogue?.datesNames = level.supports(.channelOrigins)
         catalogue?.wallMilliseconds = now.wallMilliseconds
         catalogue?.handle(input, now: now.bootMilliseconds)
         return true

@@ -56,7 +56,7 @@ final class ChannelService {
     }
 
     func channel(_ request: ChannelInput, now: Moment) {
-        guard isLeading, desk.handle(request, now: now) else {
+        guard isLeading, desk.handle(request, level: log.featureLevel, now: now) else {
             if let origin = request.origin { outbox.emit(ChannelDesk.moved(origin)) }
             return
         }

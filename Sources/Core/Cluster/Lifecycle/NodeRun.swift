@@ -44,7 +44,7 @@ final class NodeRun {
         lease = LeaseKeeper(
             settings, me, membership, log, outbox, peers, removal, backup, random: random.next(), now: now)
         directory = DataDirectory(settings, membership, log, outbox, peers, trust, backup, identity: identity)
-        duplicates = DuplicateNodeDetector(settings, membership, log, outbox, directory, lease)
+        duplicates = DuplicateNodeDetector(membership, log, outbox, directory, lease)
         links = LinkProber(settings, me, membership, shards, log, outbox, peers, lease, now: now.bootMilliseconds)
         let post = PartitionPost(me, owner, membership, log, peers)
         let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers, post)

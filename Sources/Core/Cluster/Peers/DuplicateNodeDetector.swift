@@ -4,7 +4,6 @@ import Wire
 
 /// Handles duplicates: two processes with one node's identity, as when a cloned disk or a second container is started.
 final class DuplicateNodeDetector {
-    private let settings: NodeCoreSettings
     private let membership: Membership
     private let log: ClusterLog
     private let outbox: Outbox
@@ -19,10 +18,8 @@ final class DuplicateNodeDetector {
     private var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: Int64)?
 
     init(
-        _ settings: NodeCoreSettings, _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox,
-        _ directory: DataDirectory, _ lease: LeaseKeeper
+        _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox, _ directory: DataDirectory, _ lease: LeaseKeeper
     ) {
-        self.settings = settings
         self.membership = membership
         self.log = log
         self.outbox = outbox
@@ -54,18 +51,17 @@ final class DuplicateNodeDetector {
     /// started or the number is forged. The highest generation wins, so the number is stored and the next run starts
     /// above it. If this run has no lease, it ends as soon as that is durable.
     func noteLaterRun(_ generation: UInt64, now: Moment) {
-        guard generation > directory.identity.generation, membership.canHaveBegun(generation, now: now)
-        else {
-            return
-        }
+        // A backup may predate a run whose clock was far ahead. The bound leaves room for every later start.
+        let mayBeOwn: Bool = !directory.isConfirmed && generation < Incarnation.generationMax / 2
+        guard generation > directory.identity.generation, mayBeOwn || membership.canHaveBegun(generation, now: now)
+        else { return }
         if generation > directory.laterRun {
             laterRunBatch = outbox.disk.openBatch
             directory.store(laterRun: generation)
         }
         // A run whose directory check is pending ends too, since peers ignore it and would never respond. A duplicate
-        // first gives the real member time to come back. A node started with `--restored` is left to its operator,
-        // because the flag applies only to the first run of a process.
-        let isAsking = !directory.isConfirmed && !settings.isRestored && (!directory.isKeptWaiting || isAmongMembers)
+        // first gives the real member time to come back.
+        let isAsking = !directory.isConfirmed && (!directory.isKeptWaiting || isAmongMembers)
         guard outbox.disk.durableBatch >= laterRunBatch, directory.takesPart || isAsking, log.bootstrapConfig != nil,
             isShutOut(now: now)
         else {

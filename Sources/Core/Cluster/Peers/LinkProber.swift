@@ -16,11 +16,13 @@ final class LinkProber {
     private let outbox: Outbox
     private let peers: PeerSender
     private let lease: LeaseKeeper
+    private let startedAt: Int64
 
     /// The padding of a large probe, in bytes. It exceeds any MTU, so the probe needs full-sized packets.
     private static let largeBytes = 10_000
     private var linkWatch: LinkWatch = LinkWatch()
     private var messageAges: MessageAges
+    private var registryWatch: RegistryWatch = RegistryWatch()
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog,
@@ -34,11 +36,14 @@ final class LinkProber {
         self.outbox = outbox
         self.peers = peers
         self.lease = lease
+        startedAt = now
         messageAges = MessageAges(startedAt: now)
     }
 
     var nextDeadline: Int64? { linkWatch.nextDeadline }
     var isStranded: Bool { linkWatch.isStranded }
+    /// Since when the copy of the device registry may lack changes, in milliseconds since boot; nil on its owner.
+    var registryWaitsSince: Int64? { shards.isActive(Shard.registry) ? nil : registryWatch.completeUntil ?? startedAt }
 
     /// Makes the next round of probes due at once.
     func hurry() { linkWatch.hurry() }
@@ -52,17 +57,15 @@ final class LinkProber {
         settings.mutant != .outdatedRequestTaken && messageAges.mayBeOutdated(header, now: now.bootMilliseconds)
     }
 
-    /// The time before which all changes of the device registry have arrived here, in milliseconds since 1970. It is
-    /// `.max` on the registry's owner, and `.min` if unknown. The owner sends each change before acknowledging it, in
-    /// the same stream as its probe responses, so the last response shows how current the local replica is.
-    func registryHeardUntil(now: Moment) -> Int64 {
-        guard !shards.isActive(Shard.registry) else { return .max }
-        let entry = log.state.placement[Shard.registry]
-        // A new owner of the registry responds to probes even before it has caught this replica up.
-        guard shards.watermark(Shard.registry).epoch >= entry.epoch,
-            let heard = entry.owner.flatMap(messageAges.heardUntil)
-        else { return .min }
-        return now.wallMilliseconds - (now.bootMilliseconds - heard)
+    /// The time before which all acknowledged changes of the device registry have arrived here, in milliseconds since
+    /// 1970. It is `.max` on the registry's owner, and `.min` if unknown.
+    func registryKnownUntil(now: Moment) -> Int64 {
+        guard !shards.isActive(Shard.registry) else {
+            registryWatch.noteServed(now: now.bootMilliseconds)
+            return .max
+        }
+        if shards.isValid(Shard.registry) { registryWatch.noteCopy(at: shards.watermark(Shard.registry)) }
+        return registryWatch.completeUntil.map { now.wallMilliseconds - (now.bootMilliseconds - $0) } ?? .min
     }
 
     /// Probes the other members' data ports, and announces when this node becomes or stops being stranded (unable to
@@ -74,6 +77,10 @@ final class LinkProber {
         let rows = members.compactMap { membership.row($0) }.filter { $0.state == .alive }
         let living = rows.map(\.member.id).sorted()
         messageAges.keep(members, now: now.bootMilliseconds)
+        let registry: ShardEntry = log.state.placement[Shard.registry]
+        if registry.replicas.count(where: { $0 == me || living.contains($0) }) < registry.replicasNeeded {
+            registryWatch.noteNoQuorum(now: now.bootMilliseconds)
+        }
         for question in linkWatch.ask(living, of: members, now: now.bootMilliseconds) {
             let padding = [UInt8](repeating: 0, count: question.isLarge ? Self.largeBytes : 0)
             peers.replicate(
@@ -93,21 +100,33 @@ final class LinkProber {
     func hearLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
         switch message {
         case .linkAsked(let number, let padding):
+            // Without a lease, this node may not know that another has taken the registry over.
+            let servesRegistry: Bool = shards.isActive(Shard.registry) && lease.maySend(now: now)
+            let version: ShardVersion = servesRegistry ? shards.watermark(Shard.registry) : .zero
             peers.replicate(
-                .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false)
+                .linkHeard(number: number, padding: padding, registry: version), to: header.sender,
+                isAfterStored: false)
             // Probe back only after a large probe, which a new run sends first. Doing so after small ones would keep
             // both nodes probing each other on a slow link.
             if !padding.isEmpty { probeIfOutdated(header, now: now) }
             return true
-        case .linkHeard(let number, let padding):
+        case .linkHeard(let number, let padding, let version):
             linkWatch.answered(number, isLarge: !padding.isEmpty, by: header.sender, now: now.bootMilliseconds)
             if log.isPresent(header.sender) { messageAges.answered(number, header, now: now.bootMilliseconds) }
+            if number <= now.bootMilliseconds { hearRegistry(at: version, header, askedAt: Int64(number)) }
             return true
         case .copied, .promised, .rowsTaken: linkWatch.heard(header.sender)
         case .partition, .copies, .promise, .rows, .rowsWanted, .digests: break
         }
         probeIfOutdated(header, now: now)
         return false
+    }
+
+    /// An owner that runs 0.5 names no version, so its response counts once the copy is in that owner's epoch.
+    private func hearRegistry(at version: ShardVersion, _ header: MeshHeader, askedAt: Int64) {
+        let entry: ShardEntry = log.state.placement[Shard.registry]
+        let newest: ShardVersion = header.minor >= 6 ? version : ShardVersion(epoch: entry.epoch, count: 0)
+        if header.sender == entry.owner, newest.epoch >= entry.epoch { registryWatch.hear(newest, askedAt: askedAt) }
     }
 
     /// Whether failing links leave a shard of which this node is a replica with too few reachable replicas to commit.

@@ -34,7 +34,7 @@ struct MessageAges: Sendable {
 
     /// A time such that all messages which `node` sent before it have arrived or are lost; nil until `node` has
     /// responded to a probe.
-    func heardUntil(_ node: NodeID) -> Int64? { peers[node].flatMap { $0.generation > 0 ? $0.sentAfter : nil } }
+    private func heardUntil(_ node: NodeID) -> Int64? { peers[node].flatMap { $0.generation > 0 ? $0.sentAfter : nil } }
 
     mutating func answered(_ number: UInt64, _ header: MeshHeader, now: Int64) {
         guard number <= now else { return }

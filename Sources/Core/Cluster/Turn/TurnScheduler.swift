@@ -73,7 +73,7 @@ final class TurnScheduler {
     private func serve(now: Moment) {
         owner.maySend = lease.maySend(now: now)
         owner.knowsDevices = owner.owns(Shard.registry) || shards.isValid(Shard.registry)
-        owner.devicesKnownUntil = links.registryHeardUntil(now: now)
+        owner.devicesKnownUntil = links.registryKnownUntil(now: now)
         owner.endTurn(now: now)
         bridge.translateOwner(now: now)
         watchHandoffs(now: now)

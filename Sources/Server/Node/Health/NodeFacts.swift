@@ -143,6 +143,7 @@ struct NodeFacts {
     var directoryIsGone = false
     /// Whether the last attempt to write to the disk failed.
     var diskIsFailing = false
+    var isRegistryBehind: Bool = false
     /// How long the fastest of the recent database commits took, in milliseconds.
     var commitMilliseconds: Int64 = 0
     /// How many stored rows were corrupt and left out when the node started.

@@ -189,6 +189,9 @@ package final class CarillonNode: Sendable {
     /// Whether the node has left the cluster for good, through a `stop` with `isFinal` whose handoff finished in time.
     package var hasLeft: Bool { loop.handle.hasLeft }
 
+    /// Whether the run asked for a restart before peers had confirmed its data directory, so that it took no part.
+    package var endedUnconfirmed: Bool { loop.handle.endedUnconfirmed }
+
     /// Reads certificates and configuration again, as on SIGHUP, and logs the result.
     @discardableResult
     package func reload() -> ReloadReport {

@@ -17,6 +17,7 @@ final class LoopHandle: Sendable {
     private let wasRemoved = Lock(false)
     /// The settings of the latest successful reload.
     private let reloaded = Lock<Settings?>(nil)
+    private let wasUnconfirmed: Lock<Bool> = Lock(false)
     /// Signalled when the loop has ended.
     private let ended = Wakeup()
 
@@ -25,6 +26,8 @@ final class LoopHandle: Sendable {
         self.whenOver = whenOver
     }
 
+    /// Whether the run ended before peers had confirmed its data directory.
+    var endedUnconfirmed: Bool { wasUnconfirmed.withLock { $0 } }
     var hasLeft: Bool { wasRemoved.withLock { $0 } }
     var reloadedSettings: Settings? { reloaded.withLock { $0 } }
 
@@ -45,6 +48,8 @@ final class LoopHandle: Sendable {
         wasRemoved.withLock { $0 = hasLeft }
         handedOff.signal()
     }
+
+    func didEndUnconfirmed() { wasUnconfirmed.withLock { $0 = true } }
 
     func didEnd() { ended.signal() }
 

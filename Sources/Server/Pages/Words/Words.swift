@@ -8,7 +8,7 @@ enum Words {
         case "app-budget": "the app has reached its rate limit"
         case "not-before": "it is scheduled for later"
         case "withheld": "its producer no longer has permission to publish it"
-        case "start-tokens": "push-to-start tokens are being loaded, or retried after a rejection"
+        case "start-tokens": "its node's copy of the device registry is behind, or rejected tokens are being retried"
         case "turn": "it is next in the queue"
         case "no-token": platform == .android ? "no device is subscribed" : "there is no active update token"
         case "no-lease": "its owner has no lease and cannot send"

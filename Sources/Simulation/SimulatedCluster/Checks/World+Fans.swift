@@ -33,6 +33,13 @@ extension World {
         fail(.audienceIsStarted, node, "ends an activity on a device that has not signed out")
     }
 
+    /// The repeat of an end is quiet, and goes only to the channel of the instance that it ends.
+    mutating func checkRepeatedEnd(_ node: SimulatedNode, _ place: Destination, _ item: PushItem) {
+        guard let mark = EventMark(in: item.payload), item.quiet, place.kind == .channel,
+            audience[place]?.allSatisfy({ ($0.producer, $0.instance) == (mark.producer, mark.instance) }) != false
+        else { return fail(.audienceIsStarted, node, "repeats an end with its alert, or for another instance") }
+    }
+
     mutating func noteAcceptedForFans(_ push: PushUnderWay, _ mark: EventMark) {
         if push.destination.kind == .channel { scheme.lastBroadcasts[push.destination.address] = time }
         fan(at: push.destination)?.acceptedAt[mark.instance] = time
@@ -52,10 +59,9 @@ extension World {
         }
         phone.isRegistered = true
         add(phone, at: place)
-        // No sender can know that APNs delivered the start after a broadcast which it accepted later.
-        if let last = scheme.lastBroadcasts[channel], last >= fan.acceptedAt[phone.instance] ?? .max {
-            phone.missBroadcast()
-        }
+        // Broadcasts are repeated for starts that take up to five seconds. A slower one misses an update for good.
+        let acceptedAt: Int64 = fan.acceptedAt[phone.instance] ?? time
+        if time - acceptedAt > 5_000, scheme.lastBroadcasts[channel] ?? .min >= acceptedAt { phone.missBroadcast() }
     }
 
     // MARK: At rest
@@ -99,4 +105,5 @@ extension World {
 
 extension PushItem {
     var isSignOutEnd: Bool { offer.subject == .dismissal }
+    var isRepeatedEnd: Bool { offer.subject == .reminder && event == .end }
 }

@@ -77,8 +77,6 @@ extension World {
             let id = node.id, lostIdentities[id] == nil, let kept = Self.mark(on: backup.disk),
             let known = node.core.state.members[id]?.mark, known > kept
         else { return }
-        // No node believes in a run that began more than a day ahead (Docs/Guarantees.md).
-        guard node.core.generation < SimulatedClock.start + 24 * 3_600_000 else { return }
         nemesis.disksToLose -= 1
         node.backup = nil
         trace(node, "gets a backup of its directory that is \(time - backup.madeAt) ms old")

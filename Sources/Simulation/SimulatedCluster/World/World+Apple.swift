@@ -110,7 +110,7 @@ extension World {
         guard !push.item.isSignOutEnd, let mark = EventMark(of: push.item) else { return }
         if scheme.plan == .audiences { noteAcceptedForFans(push, mark) }
         let own = half(mark, isChannel: push.destination.kind == .channel)
-        checks.receipts.accepted(own, push)
+        if !push.item.isRepeatedEnd { checks.receipts.accepted(own, push) }
         if let problem = checks.receipts.contradiction(of: own) { fail(problem.0, nodes[push.node], problem.1) }
         noteReached(push.destination, own)
         for phone in audience[push.destination] ?? [] { phone.take(mark.number) }

@@ -80,6 +80,9 @@ extension World {
         } else if item.isSignOutEnd {
             checkLease(node)
             checkSignOutEnd(node, place)
+        } else if item.isRepeatedEnd {
+            checkLease(node)
+            checkRepeatedEnd(node, place, item)
         } else {
             checkWrite(node, place, item)
         }

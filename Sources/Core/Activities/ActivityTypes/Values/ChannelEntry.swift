@@ -3,8 +3,7 @@ package import Wire
 
 /// What the coordinator's `ChannelCatalogue` knows about one channel name.
 package struct ChannelEntry: Hashable, Sendable {
-    /// The layout version of a row without `keptUntil`. A row that has that field is written with this version plus
-    /// one.
+    /// The layout version of a row without `keptUntil` and `createdAt`. The next two versions add these in turn.
     static let layoutVersion: UInt8 = 3
     /// The longest channel ID that is accepted from APNs or from a stored row, in bytes.
     package static let channelIDBytesMax = ProducerProtocol.channelIDBytesMax
@@ -38,6 +37,8 @@ package struct ChannelEntry: Hashable, Sendable {
     /// `create` request extends it, because the caller may still use the ID. 0 if the last `create` was not recorded,
     /// as when the app has no `delete_channels_after_ms`.
     package var keptUntil: Int64 = 0
+    /// When the name was created, in milliseconds since 1970; 0 if that was before all nodes ran 0.6.
+    package var createdAt: Int64 = 0
     /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     package var alsoServed: [[UInt8]] = []
     /// Whether APNs may already have a channel for this name, because a create got no response. An app in
@@ -73,9 +74,9 @@ package struct ChannelEntry: Hashable, Sendable {
     }
 
     private mutating func code(_ coder: inout Coder) {
-        var version = keptUntil == 0 ? Self.layoutVersion : Self.layoutVersion + 1
+        var version: UInt8 = Self.layoutVersion + (createdAt != 0 ? 2 : keptUntil != 0 ? 1 : 0)
         coder.field(&version)
-        coder.require(version == Self.layoutVersion || version == Self.layoutVersion + 1)
+        coder.require((Self.layoutVersion...Self.layoutVersion + 2).contains(version))
         coder.choice(&policy)
         coder.choice(&state)
         var id = channelID ?? []
@@ -87,7 +88,9 @@ package struct ChannelEntry: Hashable, Sendable {
         coder.bytes(&producer, limit: Self.producerBytesMax)
         guard version > Self.layoutVersion else { return }
         coder.field(&keptUntil)
-        coder.require(keptUntil > 0)
+        guard version > Self.layoutVersion + 1 else { return coder.require(keptUntil > 0) }
+        coder.field(&createdAt)
+        coder.require(keptUntil >= 0 && createdAt > 0)
     }
 
     package init(app: UInt16, policy: StoragePolicy, state: ChannelState) {

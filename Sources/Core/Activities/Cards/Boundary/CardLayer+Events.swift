@@ -154,6 +154,14 @@ extension CardLayer {
         if plan.hasEnded(now: context.now) { reconciler.close(plan) }
     }
 
+    /// Plans the repeats of an event on its instance's channels. Call it when the event is released for the first time.
+    package func noteBroadcast(of event: StoredEvent, _ keyState: KeyState) {
+        guard !keyState.isChannel, !keyState.subscribers.channels.isEmpty, event === keyState.current, !event.isStart,
+            let plan = records[keyState]
+        else { return }
+        repeater.noteBroadcast(in: plan, isEnd: event.isEnd)
+    }
+
     /// Settles an end that was just released, if it came before the start and so will find no card.
     package func settleIfEarly(_ end: StoredEvent, _ keyState: KeyState) {
         guard let outcome = records[keyState]?.outcome(ofEarlyEnd: end) else { return }

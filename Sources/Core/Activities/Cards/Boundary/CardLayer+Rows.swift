@@ -14,7 +14,13 @@ extension CardLayer {
     package func load(_ rows: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
         let orphans: [CardRemains] = loader.load(rows, &summary)
         for row in rows.startTimes { limits.load(row.times, of: row.name) }
-        for (shard, key, row) in rows.channels { channels.load(row, of: key, in: shard) }
+        for (shard, key, row) in rows.channels {
+            channels.load(row, of: key, in: shard)
+            guard let end = row.end, let keyState = events.keys.keyState(stored: row.activity, in: shard) else {
+                continue
+            }
+            repeater.resume(end, of: keyState, instance: row.instance)
+        }
         return orphans
     }
 
@@ -93,6 +99,7 @@ extension CardLayer {
     package func forget(_ keyState: KeyState, before instance: UInt32) -> CardRemains? {
         guard let plan = records[keyState], plan.instance != instance else { return nil }
         reconciler.close(plan)
+        repeater.keepEnd(of: plan)
         channels.noteEnd(of: keyState, at: context.now.wallMilliseconds)
         return delete(plan)
     }

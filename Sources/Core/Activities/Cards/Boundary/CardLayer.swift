@@ -27,6 +27,7 @@ package final class CardLayer {
     let fallbacks: FallbackSender
     let eventFallbacks: EventFallbacks
     let channels: ActivityChannels
+    let repeater: BroadcastRepeater
     let selector: StartSelector
     let sender: StartSender
     let audiences: Audiences
@@ -43,8 +44,13 @@ package final class CardLayer {
         limits = StartLimits(context: context, records: records, index: index, registry: registry)
         audiences = Audiences(
             open: index, context: context, registry: registry, events: events, schedule: records.schedule)
+        channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
+        repeater = BroadcastRepeater(context: context, channels: channels, scheduler: events.scheduler)
+        let timetable: Timetable = Timetable(context: context, events: events)
+        let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
         let collector = FactCollector(
-            context: context, registry: registry, tokens: tokens, audiences: audiences, limits: limits)
+            context: context, registry: registry, tokens: tokens, audiences: audiences, limits: limits,
+            conditions: conditions)
         let editor = CardEditor(context: context, registry: registry, events: events, records: records)
         overdue = OverdueStarts(context: context, tokens: tokens, records: records, editor: editor)
         fallbacks = FallbackSender(
@@ -52,17 +58,14 @@ package final class CardLayer {
         eventFallbacks = EventFallbacks(
             context: context, registry: registry, events: events, records: records, sender: fallbacks,
             collector: collector)
-        channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
         let subscriptions = StartSubscriptions(
             context: context, registry: registry, events: events, records: records, editor: editor)
         sender = StartSender(
             context: context, registry: registry, records: records, limits: limits, collector: collector,
-            editor: editor, fallbacks: fallbacks, subscriptions: subscriptions)
+            editor: editor, fallbacks: fallbacks, subscriptions: subscriptions, repeater: repeater)
         selector = StartSelector(
             context: context, registry: registry, records: records, collector: collector, editor: editor, index: index,
             limits: limits, fallbacks: fallbacks)
-        let timetable: Timetable = Timetable(context: context, events: events)
-        let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
         let queue: StartQueue = StartQueue(context: context, scheduler: events.scheduler)
         let outcomes: StartOutcomes = StartOutcomes(events: events, records: records)
         reconciler = StartReconciler(
@@ -78,10 +81,10 @@ package final class CardLayer {
         resender = StateResender(context: context, registry: registry, events: events)
         requests = CardRequests(
             context: context, registry: registry, events: events, records: records, collector: collector,
-            editor: editor, limits: limits, conditions: conditions)
+            editor: editor, limits: limits)
         loader = StartLoader(
             context: context, registry: registry, keys: events.keys, records: records, editor: editor,
-            reconciler: reconciler, channels: channels)
+            reconciler: reconciler, repeater: repeater)
         reports = AppReports(
             context: context, registry: registry, tokens: tokens, records: records, limits: limits, editor: editor)
         succession = CardSuccession(tokens: tokens, records: records, collector: collector, editor: editor)
@@ -105,7 +108,7 @@ package final class CardLayer {
     /// When this layer next has work, in milliseconds since boot. Without `mayRelease`, only pending writes count.
     package func deadline(mayRelease: Bool) -> Int64 {
         guard mayRelease else { return records.flushAt }
-        let starts: Int64 = min(reconciler.deadline, reviewer.deadline, channels.deadline)
+        let starts: Int64 = min(reconciler.deadline, reviewer.deadline, repeater.deadline)
         return min(min(records.flushAt, starts), eventFallbacks.deadline, resender.deadline)
     }
 
@@ -155,7 +158,7 @@ package final class CardLayer {
         if mayRelease {
             fallbacks.retry()
             channels.deleteDue()
-            channels.repeatDue()
+            repeater.repeatDue()
         }
         overdue.reportDue()
         limits.dropOldTimes()
@@ -170,7 +173,7 @@ package final class CardLayer {
     /// Applies a lane's report about a start or a fallback notification.
     package func settle(_ report: LaneReport) {
         guard report.destination.kind == .startToken else { return fallbacks.settle(report) }
-        if let plan = reconciler.settle(report), plan.hasMissedBroadcast { channels.repeatBroadcast(for: plan) }
+        reconciler.settle(report)
     }
 
     /// Records the app's report that the activity is over on a device, which a dead token alone would not prove.

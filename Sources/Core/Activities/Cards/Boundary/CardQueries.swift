@@ -72,13 +72,10 @@ package struct CardQueries {
         return result
     }
 
-    /// Whether the device's `CardRecord` shows that a card which its phone listed as running at `listedAt` has since
-    /// stopped.
-    package func hasStopped(_ generation: UInt16, on device: DeviceName, in key: KeyState, listedAt: Int64, now: Int64)
-        -> Bool
-    {
+    /// Whether the device's `CardRecord` shows that a card which its phone listed as running has since stopped.
+    package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: Int64) -> Bool {
         guard let plan = records[key], let ordinal = plan.ledger.ordinal(of: device) else { return false }
-        return CardRules.hasStopped(generation, listedAt: listedAt, plan.ledger.record(at: ordinal), now: now)
+        return CardRules.hasStopped(card, plan.ledger.record(at: ordinal), beganAt: plan.anchor?.dueAt ?? 0, now: now)
     }
 
     package func funnel(of keyState: KeyState) -> StartFunnel? { records[keyState]?.funnel }

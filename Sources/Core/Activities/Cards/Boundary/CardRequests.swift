@@ -16,7 +16,6 @@ package struct CardRequests {
     let collector: FactCollector
     let editor: CardEditor
     let limits: StartLimits
-    let conditions: StartConditions
 
     package func serve(_ input: CardInput) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
@@ -112,7 +111,8 @@ package struct CardRequests {
 
     private func restart(_ facts: CardFacts, _ input: CardInput, _ plan: StartPlan) -> Bool {
         let isRevoked: Bool = facts.rules.isRevoked
-        let isReachable: Bool = facts.request != nil && facts.device != nil && isServed(facts, plan)
+        let isIncluded: Bool = facts.request != nil && facts.wanted.audience != .left
+        let isReachable: Bool = isIncluded && facts.device != nil && isServed(facts, plan)
         // A restart for a whole user also lifts the producer's end for devices without a record, so do not add one.
         let needsRecord: Bool = isRevoked && (input.name.isNamed || plan.ledger.ordinal(of: facts.name) != nil)
         // Restart a card that was closed on the phone even if the device is outside the audience now, so that it
@@ -133,13 +133,7 @@ package struct CardRequests {
         }
         let instance: UInt32 = input.instance ?? keyState.instance
         if let plan = records[keyState], plan.instance == instance {
-            let facts: CardFacts = collector.facts(of: input.name, in: plan)
-            var rules: CardRules = facts.rules
-            // On a full phone, a card is removed to make room only if its successor can be sent.
-            if facts.seen.isFull {
-                rules.wanted.isLimited = collector.decision(on: facts).reason == .limited
-                if facts.request.map(conditions.mayStartAgain) != true { rules.wanted.stage = .paused }
-            }
+            let rules: CardRules = collector.facts(of: input.name, in: plan).rules
             let isForeign: Bool = collector.isForeign(to: input.name, plan)
             if let reason = rules.decideRemoval(ofCard: generation, isForeign: isForeign) { return .remove(reason) }
         }

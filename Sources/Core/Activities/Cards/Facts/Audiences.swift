@@ -9,6 +9,8 @@ import CarillonRows
 final class Audiences {
     private let index: AudienceIndex = AudienceIndex()
     private let open: AudienceIndex
+    /// The activities whose cards a device has kept after leaving their topics, by the hash of its name.
+    private var keptCards: LargeMap<Int, [StartPlan]> = LargeMap()
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer
@@ -48,6 +50,27 @@ final class Audiences {
         index.remove(request)
         events.envelopes.remove(request.storedEvent, in: request.keyState)
         request.isWatched = false
+        let plan: StartPlan = request.plan
+        guard !plan.leavers.isEmpty, !plan.requests.all.contains(where: \.value.isWatched) else { return }
+        for hash in plan.leavers {
+            keptCards.change(hash, from: []) { $0.removeAll { $0 === plan } }
+            if keptCards[hash]?.isEmpty == true { keptCards.removeValue(forKey: hash) }
+        }
+        plan.leavers = []
+    }
+
+    /// Notes that a device keeps its card although no start includes it any more.
+    func noteKeptCard(of name: DeviceName, in plan: StartPlan) {
+        guard plan.requests.all.contains(where: \.value.isWatched), plan.leavers.insert(name.hashValue).inserted
+        else { return }
+        keptCards.change(name.hashValue, from: []) { $0.append(plan) }
+    }
+
+    /// The activities with a start that includes the device, or with a card that it has kept.
+    func plans(concerning name: DeviceName) -> [StartPlan] {
+        let including: [StartPlan] = plans(including: name)
+        guard !keptCards.isEmpty, let kept = keptCards[name.hashValue] else { return including }
+        return including + kept.filter { plan in !including.contains { $0 === plan } }
     }
 
     /// Removes a published start from the index, and from `StartPlan.topics` the topics that no other start of its

@@ -4,7 +4,7 @@ import CarillonPrimitives
 
 /// What is known about one device and activity in this turn.
 struct CardFacts {
-    var rules: CardRules
+    let rules: CardRules
     let name: DeviceName
     /// Nil if the registry does not know the device.
     let device: StartCandidate?

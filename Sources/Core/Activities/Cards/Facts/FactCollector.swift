@@ -10,6 +10,16 @@ import Wire
 
 /// Collects the facts about a device and an activity, for `CardRules`. It decides and changes nothing.
 final class FactCollector {
+    /// The facts while they are being collected. Once they are `CardFacts`, nothing can change them.
+    private struct Draft {
+        var wanted: Wanted
+        var seen: Seen
+        let device: StartCandidate?
+        let formerNames: [StartTargets.Recipient]
+        let provider: PushProvider
+        var token: Destination?
+    }
+
     /// An update token that was registered less than this many milliseconds before a start shows that the device has
     /// the card already. An older one does not, because few apps report that a user has closed a card.
     private static let runningMilliseconds: Int64 = 600_000
@@ -22,11 +32,15 @@ final class FactCollector {
     private let tokens: UpdateTokens
     private let audiences: Audiences
     private let limits: StartLimits
+    private let conditions: StartConditions
     let projects: ProjectRetests
 
     init(
-        context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, audiences: Audiences, limits: StartLimits
+        context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, audiences: Audiences,
+        limits: StartLimits,
+        conditions: StartConditions
     ) {
+        self.conditions = conditions
         (self.context, self.registry, self.tokens, self.audiences, self.limits) = (
             context, registry, tokens, audiences, limits
         )
@@ -37,14 +51,15 @@ final class FactCollector {
     /// is done only for a device that may need a start.
     func decision(on facts: CardFacts) -> CardDecision {
         let decision: CardDecision = facts.rules.decide()
-        let mayNeedStart: Bool = if case .start = decision.action { true } else { facts.seen.isFull }
-        guard mayNeedStart, let request = facts.request, !facts.isCounted,
+        guard case .start = decision.action, let request = facts.request, !facts.isCounted,
             limits.isLimited(facts.name, request.producer)
         else { return decision }
         var rules: CardRules = facts.rules
         rules.wanted.isLimited = true
         return rules.decide()
     }
+
+    private var now: Int64 { context.now.wallMilliseconds }
 
     /// The part of `Wanted` that is the same for all devices in a published start's audience. Pass nil for a device
     /// that no start includes.
@@ -62,42 +77,80 @@ final class FactCollector {
     }
 
     /// Collects everything that `CardRules` needs to know about a device and an activity. `stranger` is the
-    /// `Wanted.Audience` to assume if the device has no `CardRecord` and no start includes it.
-    func facts(of name: DeviceName, in plan: StartPlan, stranger: Wanted.Audience = .never) -> CardFacts {
+    /// `Wanted.Audience` to assume if the device has no `CardRecord` and no start includes it. `event` is the update or
+    /// end whose fallback is to be decided, if any.
+    func facts(
+        of name: DeviceName, in plan: StartPlan, stranger: Wanted.Audience = .never,
+        fallbackOf event: StoredEvent? = nil
+    ) -> CardFacts {
         let ordinal: Int? = plan.ledger.ordinal(of: name)
         let sent: CardRecord = ordinal.map(plan.ledger.record) ?? CardRecord()
-        let request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
+        var request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
+        let audience: Wanted.Audience =
+            request != nil ? .member : ordinal == nil ? stranger : departure(of: name, sent, from: plan)
+        // A card on a channel is muted by starting it again, also after its topic was left.
+        if audience == .left, let card = sent.card, card.isOnChannel, sent.phase.mayHaveCard {
+            request = plan.requests[card.request]
+        }
         var wanted: Wanted = wanted(by: request, in: plan)
-        if request == nil { wanted.audience = ordinal == nil ? stranger : departure(of: name, sent, from: plan) }
+        wanted.audience = audience
         // A device that has left a topic and asked to end its cards loses this one, even if a later start includes it.
         if wanted.stage == .scheduled, sent.phase.mayHaveCard, departure(of: name, sent, from: plan) == .dropped {
             wanted.audience = .dropped
         }
         if plan.hasEnded(now: context.now) { wanted.stage = .ended }
-        var facts: CardFacts = facts(of: name, wanted, sent, request, in: plan)
-        facts.rules.seen.missingSince = ordinal.flatMap { plan.missingSince[$0] }
-        if facts.device == nil, let signOut = registry.signOuts.covering(name),
-            signOut.endsUpTo >= (sent.card?.sentAt ?? wanted.dueAt) - Self.lagMilliseconds, signOut.endsUpTo > 0
+        var draft: Draft = draft(of: name, wanted, sent, request, in: plan)
+        draft.seen.missingSince = ordinal.flatMap { plan.missingSince[$0] }
+        if let event, let token = draft.token.flatMap({ tokens.active[$0] }) {
+            draft.seen.hasLateToken =
+                !event.counts(token) && token.followsSinceMilliseconds >= event.record.dueAtMilliseconds
+        }
+        if hasSignedOut(name, sent, draft) { draft.wanted.audience = .signedOut }
+        if ordinal != nil, sent.phase.isVacant, let device = draft.device, !draft.seen.hasToken,
+            plan.keyState.share?.includes(device.home ?? registry.table.home(of: name)) == false
         {
-            facts.rules.wanted.audience = .signedOut
+            draft.wanted.audience = .elsewhere
         }
-        // If a device signs out while outside the audience, its record is not updated until it returns, so check now.
-        if sent.phase.mayHaveCard, !facts.seen.hasToken, registry.hasEndedCards(of: name, since: sent.since) {
-            facts.rules.wanted.audience = .signedOut
-        }
-        if ordinal != nil, sent.phase.isVacant, hasMovedOn(facts, from: plan) {
-            facts.rules.wanted.audience = .signedOut
-        }
-        if !plan.attempts.isEmpty, let token = facts.device?.token {
-            facts.rules.isStartInLane = plan.attempts.contains(StartPlan.Token(token.destination))
-        }
-        return facts
+        let startToken: Destination? = plan.attempts.isEmpty ? nil : draft.device?.token?.destination
+        let isStartInLane: Bool = startToken.map { plan.attempts.contains(StartPlan.Token($0)) } ?? false
+        return facts(draft, of: name, sent, request, isStartInLane: isStartInLane)
     }
 
-    /// Completes the shared facts in `common` with the device's own, from the registry and the update tokens.
-    func facts(of name: DeviceName, _ common: Wanted, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan)
-        -> CardFacts
-    {
+    /// Completes the shared facts in `common` with the device's own. `isHeir` means that `sent` was just inherited, so
+    /// that the records of the phone's former names no longer count.
+    func facts(
+        of name: DeviceName, _ common: Wanted, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan,
+        isHeir: Bool = false
+    ) -> CardFacts {
+        var draft: Draft = draft(of: name, common, sent, request, in: plan)
+        if isHeir { draft.seen.hadFallbackBefore = false }
+        return facts(draft, of: name, sent, request, isStartInLane: false)
+    }
+
+    private func facts(
+        _ draft: consuming Draft, of name: DeviceName, _ sent: CardRecord, _ request: StartRequest?, isStartInLane: Bool
+    ) -> CardFacts {
+        CardFacts(
+            rules: CardRules(
+                wanted: draft.wanted, sent: sent, seen: draft.seen, isStartInLane: isStartInLane, now: now),
+            name: name, device: draft.device, formerNames: draft.formerNames, provider: draft.provider, request: request
+        )
+    }
+
+    /// Whether a sign-out has taken the card away. If a device signs out while it is outside the audience, its record
+    /// is not updated until it returns.
+    private func hasSignedOut(_ name: DeviceName, _ sent: CardRecord, _ draft: Draft) -> Bool {
+        if sent.phase.mayHaveCard, !draft.seen.hasToken, registry.hasEndedCards(of: name, since: sent.since) {
+            return true
+        }
+        guard draft.device == nil, let time = registry.signOuts.covering(name)?.endsUpTo, time > 0 else { return false }
+        return time >= (sent.card?.sentAt ?? draft.wanted.dueAt) - Self.lagMilliseconds
+    }
+
+    /// Adds the device's own facts to `common`, from the registry and the update tokens.
+    private func draft(
+        of name: DeviceName, _ common: Wanted, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan
+    ) -> Draft {
         let table: DeviceTable = registry.table
         let device: StartCandidate? = table.candidate(
             name, attributesType: (request ?? plan.anchor)?.options.attributesType ?? [])
@@ -121,49 +174,65 @@ final class FactCollector {
             seen.hadFallbackBefore =
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }
-        if device != nil, !plan.routineLists.isEmpty { applyRoutineList(of: name, in: plan, to: &seen) }
+        if seen.isFull, let request {
+            wanted.isLimited = limits.isLimited(name, request.producer)
+            wanted.mayStartAgain = sent.card == nil || conditions.mayStartAgain(request)
+        }
+        if device != nil, !plan.routineLists.isEmpty { applyRoutineList(of: name, sent, in: plan, to: &seen) }
         seen.highestGeneration = seen.cards.reduce(seen.highestGeneration) { max($0, $1.generation) }
         let provider: PushProvider =
             device?.token?.destination.provider ?? (sent.marks.contains(.subscribedByStart) ? .fcm : .apns)
         seen.phone = Seen.Capabilities(provider)
-        let token: Destination? =
-            plan.keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, plan.keyState) : nil
-        let wasSubscribed: Bool = token?.provider.subscribesAtStart ?? sent.marks.contains(.subscribedByStart)
-        seen.wasMisdirected = wasSubscribed && device?.token != nil && !provider.subscribesAtStart
-        if provider.subscribesAtStart, let own = device?.token {
-            wanted.hasUpdate = plan.keyState.current?.isStart == false
-            wanted.hasGainedKey = projects.mayHaveGainedKey(since: sent, for: own, request)
+        var draft: Draft = Draft(
+            wanted: wanted, seen: seen, device: device, formerNames: profile?.formerNames ?? [], provider: provider)
+        addToken(of: name, sent, request, in: plan, to: &draft)
+        return draft
+    }
+
+    /// Adds what follows from the device's update token, or from its subscriber on Android.
+    private func addToken(
+        of name: DeviceName, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan, to draft: inout Draft
+    ) {
+        let (keyState, provider, own): (KeyState, PushProvider, DeviceToken?) = (
+            plan.keyState, draft.provider, draft.device?.token
+        )
+        draft.token = keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, keyState) : nil
+        let wasSubscribed: Bool = draft.token?.provider.subscribesAtStart ?? sent.marks.contains(.subscribedByStart)
+        draft.seen.wasMisdirected = wasSubscribed && own != nil && !provider.subscribesAtStart
+        if provider.subscribesAtStart, let own {
+            draft.wanted.hasUpdate = keyState.current?.isStart == false
+            draft.wanted.hasGainedKey = projects.mayHaveGainedKey(since: sent, for: own, request)
             if own.isOfOtherProject {
-                wanted.mayTryToken = wanted.hasGainedKey || sent.phase.isVacant && registry.isWorthATrial(own)
+                let isWorthATrial: Bool = sent.phase.isVacant && registry.isWorthATrial(own)
+                draft.wanted.mayTryToken = draft.wanted.hasGainedKey || isWorthATrial
             }
-            if token == nil {
-                wanted.reachedLimit = tokens.reachedLimit(for: own.destination, plan.keyState, plan.instance)
+            if draft.token == nil {
+                draft.wanted.reachedLimit = tokens.reachedLimit(for: own.destination, keyState, plan.instance)
             }
         }
-        if let token {
+        if let token = draft.token {
             // An Android subscriber counts only while it has the device's current FCM token.
-            if token.deviceToken.map({ $0 == device?.token?.destination ?? $0 }) != false {
-                seen.tokenSince = tokens.active[token]?.followsSinceMilliseconds
+            if token.deviceToken.map({ $0 == own?.destination ?? $0 }) != false {
+                draft.seen.tokenSince = tokens.active[token]?.followsSinceMilliseconds
             }
-            if let request, seen.hasToken, sent.phase.isVacant {
-                seen.startedItself = runsAlready(on: name, request, wanted.isFirstPass)
+            if let request, draft.seen.hasToken, sent.phase.isVacant {
+                draft.seen.startedItself = runsAlready(on: name, request, draft.wanted.isFirstPass)
             }
         }
-        if !seen.hasToken, let token = tokens.suspendedToken(of: name, instance: plan.instance, plan.keyState) {
-            seen.tokenSince = tokens.quarantine[token]?.row.registeredAtMilliseconds
+        if !draft.seen.hasToken, let token = tokens.suspendedToken(of: name, instance: plan.instance, keyState) {
+            draft.seen.tokenSince = tokens.quarantine[token]?.row.registeredAtMilliseconds
         }
-        return CardFacts(
-            rules: CardRules(wanted: wanted, sent: sent, seen: seen, now: context.now.wallMilliseconds), name: name,
-            device: device, formerNames: profile?.formerNames ?? [], provider: provider, request: request)
     }
 
     /// Replaces the stored list in `seen` with the device's routine list, if that is newer.
-    private func applyRoutineList(of name: DeviceName, in plan: StartPlan, to seen: inout Seen) {
+    private func applyRoutineList(of name: DeviceName, _ sent: CardRecord, in plan: StartPlan, to seen: inout Seen) {
         guard let entry = plan.ledger.ordinal(of: name).flatMap({ plan.routineLists[$0] }),
             entry.reportedAt > seen.reportedAt
         else { return }
         let card: ReportedCard = ReportedCard(
             instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
+        seen.contradictsStoredList =
+            seen.reportedAt >= sent.since && !seen.cards.contains { $0.generation == entry.generation }
         (seen.reportedAt, seen.cards, seen.isComplete, seen.mayLackLaterList) = (
             entry.reportedAt, entry.generation > 0 ? [card] : [], true, false
         )
@@ -200,9 +269,10 @@ final class FactCollector {
 
     /// The audience status of a device that has a record, and that no known start includes.
     private func departure(of name: DeviceName, _ sent: CardRecord, from plan: StartPlan) -> Wanted.Audience {
-        // The start of a single user may have been forgotten.
         guard sent.marks.contains(.ofTopic) || sent.card.flatMap({ plan.requests[$0.request] }) != nil else {
-            return .member
+            // The start of a single user may have been forgotten. A producer's restart alone creates a record too.
+            let isOnlyRestart: Bool = sent.phase == .withdrawn && sent.card?.generation == 0 && sent.card?.request == 0
+            return isOnlyRestart && context.settings.cardPolicies[name.app] != nil ? .never : .member
         }
         let since: Int64 = (sent.card?.sentAt ?? plan.anchor?.dueAt ?? 0) - Self.lagMilliseconds
         let ended: [DeviceProfile.EndedTopic] = registry.table.profileWithoutTopics(of: name)?.endedTopics ?? []
@@ -224,7 +294,8 @@ final class FactCollector {
             reportedAt: identifies ? profile.cardsReportedAt : 0,
             cards: isCurrent ? cards : cards.filter { $0.generation == 0 },
             highestGeneration: cards.reduce(0) { max($0, $1.generation) },
-            isComplete: profile.cards.count < ReportedCard.countMax)
+            isComplete: profile.cards.count < ReportedCard.countMax,
+            isCrowded: profile.cards.count(where: \.isCurrent) >= 3)
     }
 
     /// Whether an update token shows that the app has started this instance on the device itself.

@@ -16,9 +16,12 @@ final class EventFallbacks {
         let event: FallbackEvent
         let plan: StartPlan
         let payload: FallbackPayload
+        /// In milliseconds since boot.
+        let beganAt: Int64
         var walk: FallbackWalk
 
-        init(_ event: FallbackEvent, _ plan: StartPlan, _ payload: FallbackPayload) {
+        init(_ event: FallbackEvent, _ plan: StartPlan, _ payload: FallbackPayload, now: Int64) {
+            beganAt = now
             self.event = event
             self.plan = plan
             self.payload = payload
@@ -33,6 +36,8 @@ final class EventFallbacks {
     /// The search for an event's devices without a card pauses while the lanes have this many of its notifications.
     private static let windowMax: Int = 4_096
     private static let pauseMilliseconds: Int64 = 20
+    /// How long the search waits at most for APNs to answer the event's broadcast.
+    private static let broadcastMilliseconds: Int64 = 60_000
 
     /// The searches for devices without a card, by when each continues, in milliseconds since boot.
     private var waiting: TimeLine<Pass> = TimeLine()
@@ -86,7 +91,7 @@ final class EventFallbacks {
             events.writer.writeIntent(for: event, of: keyState)
             keyState.queueOffer(after: context.buffer.batchNumber)
         }
-        let pass = Pass(FallbackEvent(event, of: keyState), plan, payload)
+        let pass = Pass(FallbackEvent(event, of: keyState), plan, payload, now: now.bootMilliseconds)
         // Count the search itself as an open notification, so that the event is not settled before it is over.
         pass.event.open()
         passCounts[keyState, default: 0] += 1
@@ -136,7 +141,7 @@ final class EventFallbacks {
             }
             return 0
         }
-        guard context.knowsDevices, pass.event.openCount < Self.windowMax else {
+        guard context.hasCurrentDevices, pass.event.openCount < Self.windowMax, !awaitsBroadcast(pass) else {
             resume(pass, after: Self.pauseMilliseconds)
             return 0
         }
@@ -153,6 +158,13 @@ final class EventFallbacks {
         return checked.count
     }
 
+    /// Whether the event has yet to reach its channel. A card that starts until then shows its alert.
+    private func awaitsBroadcast(_ pass: Pass) -> Bool {
+        let channel: ChannelSubscriber? = pass.event.keyState.channel(of: pass.plan.instance, isMuted: false)
+        guard let channel, now.bootMilliseconds < pass.beganAt + Self.broadcastMilliseconds else { return false }
+        return channel.isBusy && channel.lacks(pass.event.storedEvent)
+    }
+
     private func resume(_ pass: Pass, after milliseconds: Int64 = 0) {
         waiting.append(TimeLine.Entry(item: pass, milliseconds: now.bootMilliseconds + milliseconds))
     }
@@ -162,7 +174,8 @@ final class EventFallbacks {
     private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
         // A device has no record only if an end's walk found it in the audience of a cancelled start.
-        let facts: CardFacts = collector.facts(of: device, in: pass.plan, stranger: .cancelled)
-        return collector.decision(on: facts).getsFallback && !collector.hasMovedOn(facts, from: pass.plan) ? token : nil
+        let facts: CardFacts = collector.facts(
+            of: device, in: pass.plan, stranger: .cancelled, fallbackOf: pass.event.storedEvent)
+        return facts.rules.getsFallback && !collector.hasMovedOn(facts, from: pass.plan) ? token : nil
     }
 }

@@ -18,8 +18,6 @@ struct CardDecision: Equatable {
 
     let action: Action
     let reason: CardReason
-    /// Whether the alert of an update or end with `fallback` goes to the device as an ordinary notification.
-    var getsFallback: Bool = false
 
     init(_ action: Action, _ reason: CardReason) { (self.action, self.reason) = (action, reason) }
 

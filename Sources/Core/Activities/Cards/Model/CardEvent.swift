@@ -102,13 +102,9 @@ struct CardEffects: OptionSet, Hashable {
     static let flush: CardEffects = CardEffects(rawValue: 1 << 8)
     static let reportDismissal: CardEffects = CardEffects(rawValue: 1 << 9)
 
-    // `StartSender` carries out the next two effects instead of `CardEditor`, because they need the start.
-
-    /// The first start has failed, so its alert may be sent as an ordinary notification instead.
+    /// The first start has failed, so its alert may be sent as an ordinary notification instead. `StartSender` does
+    /// that instead of `CardEditor`, because it needs the start.
     static let considerFallback: CardEffects = CardEffects(rawValue: 1 << 10)
-    /// Checks whether the state must be sent again: the phone may have joined the channel after a broadcast that its
-    /// start did not include.
-    static let checkBroadcast: CardEffects = CardEffects(rawValue: 1 << 11)
 
     func when(_ condition: Bool) -> CardEffects { condition ? self : [] }
 }

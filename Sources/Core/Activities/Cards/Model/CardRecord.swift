@@ -30,7 +30,12 @@ struct CardRecord: Hashable {
 
     /// Applies an event and returns the effects to carry out. An event that does not fit the phase changes nothing.
     mutating func apply(_ event: CardEvent, now: Int64) -> CardEffects {
-        defer { withdrawIfRetired() }
+        let wasRevoked: Bool = phase.isRevoked
+        defer {
+            withdrawIfRetired()
+            assert(keepsInvariants, "\(event) has led to \(self)")
+            assert(!wasRevoked || phase.isRevoked || [.restarted, .movedAway, .erased].contains(event), "\(event)")
+        }
         switch event {
         case .chosen where phase.isVacant: return [begin(.sending, now), .endRetiredToken.when(isRetired)]
         case .blocked(let failure) where phase.isVacant: return begin(.failed(failure), now)
@@ -87,6 +92,13 @@ struct CardRecord: Hashable {
             .endedForSuccessor, .signedOut, .tokenSignedOut, .clockCorrected:
             return []
         }
+    }
+
+    private var keepsInvariants: Bool {
+        guard let card else { return phase != .withdrawn && !phase.isRevoked }
+        let mustBeRetired: Bool = phase == .withdrawn || phase.isRevoked
+        return card.confirmed <= card.generation && (card.isRetired || !mustBeRetired)
+            && card.isRetired == (card.floor > card.generation)
     }
 
     // MARK: Steps
@@ -170,9 +182,8 @@ struct CardRecord: Hashable {
         switch answer {
         case .accepted:
             marks.insert(.accepted)
-            (next, effects) =
-                marks.contains(.onChannel) ? (.showing(.channel), .checkBroadcast) : (.sent(.accepted), [])
-        case .unknown: (next, effects) = (.sent(.unknown), .checkBroadcast.when(marks.contains(.onChannel)))
+            (next, effects) = (marks.contains(.onChannel) ? .showing(.channel) : .sent(.accepted), [])
+        case .unknown: (next, effects) = (.sent(.unknown), [])
         case .refused(let reason):
             (next, effects) = (.failed(.refused(reason: reason)), .considerFallback.when(phase == .sending))
         case .expired(let reason), .givenBack(_, let reason?):
@@ -191,14 +202,12 @@ struct CardRecord: Hashable {
     private mutating func settleReplacement(_ answer: StartAnswer, _ subscribes: Bool, _ now: Int64) -> CardEffects {
         if case .givenBack = answer { return .flush }
         let isOnChannel: Bool = card?.isOnChannel == true
-        guard answer == .accepted, phase.isSent || isOnChannel && phase == .showing(.channel) else {
-            return .checkBroadcast.when(isOnChannel)
-        }
+        guard answer == .accepted, phase.isSent || isOnChannel && phase == .showing(.channel) else { return [] }
         marks.remove(.onChannel)
         guard isOnChannel else {
             return [enter(.sent(.accepted), adding: .accepted, now), .awaitToken.when(!subscribes)]
         }
-        return [enter(.showing(.channel), adding: [.accepted, .onChannel], now), .checkBroadcast]
+        return enter(.showing(.channel), adding: [.accepted, .onChannel], now)
     }
 
     // MARK: Signs of the card
@@ -246,10 +255,13 @@ struct CardRecord: Hashable {
     private mutating func inherit(_ former: CardRecord, _ keepsCard: Bool, _ now: Int64) -> CardEffects {
         var (next, inherited): (CardPhase, Card?) = (former.phase, former.card)
         let isLive: Bool = next == .sending || next.mayHaveCard
-        if next.isVacant || isLive && !keepsCard {
+        let wasRestarted: Bool = next.isClosed && card?.fate == .restarted && since >= former.since
+        if next.isVacant || isLive && !keepsCard || wasRestarted {
             // The next start must exceed the generations of both names.
             inherited?.generation = max(former.card?.generation ?? 0, card?.generation ?? 0)
             (next, inherited) = (.closed(.ended), inherited?.retired(as: .withdrawn))
+        } else if isLive, card?.fate == .restarted, let kept = inherited, kept.sentAt <= max(since, card?.sentAt ?? 0) {
+            (next, inherited) = (next == .sending ? .sent(.unknown) : next, kept.retired(as: .restarted))
         } else if isLive, inherited == nil, next != .showing(.channel) {
             next = .showing(.token)
         } else if next == .sending {

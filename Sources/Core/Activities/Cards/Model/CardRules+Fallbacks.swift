@@ -1,7 +1,9 @@
 import CarillonActivityTypes
+import Wire
 
 /// The rules for sending an alert as an ordinary notification.
 extension CardRules {
+    /// For how long the alert of a dropped start is still worth a notification.
     private static let alertMilliseconds: Int64 = 120_000
 
     enum FailedStart {
@@ -9,45 +11,61 @@ extension CardRules {
         case blocked
         /// The provider has refused the start. `wasRecalled` means that it was no longer wanted by then.
         case refused(wasRecalled: Bool)
+        /// A full phone has dropped the start.
+        case dropped
     }
 
     /// Whether the alert of a failed start is sent as an ordinary notification instead. A phone gets one for each
     /// instance at most.
     func decideFallback(for start: FailedStart) -> Bool {
-        guard wanted.hasFallback, wanted.isFirstPass, !wanted.isMuted else { return false }
+        guard wanted.hasFallback, !wanted.isMuted else { return false }
         switch start {
-        case .blocked: return !hasHeardFallback && decide().getsFallback
-        case .refused(let wasRecalled): return !wasRecalled && !sent.marks.contains(.hadFallback)
+        case .blocked: return wanted.isFirstPass && !hasHeardFallback && !hasHeardAlert && getsFallback
+        case .refused(let wasRecalled): return wanted.isFirstPass && !wasRecalled && !sent.marks.contains(.hadFallback)
+        // Only generation 1 has an alert.
+        case .dropped:
+            return !hasHeardFallback && sent.card?.generation == 1 && now - wanted.dueAt < Self.alertMilliseconds
         }
-    }
-
-    /// Whether the alert of a start that a full phone has dropped is to be sent as a fallback notification. The start
-    /// must be less than two minutes old, and of generation 1, since only that has an alert.
-    var owesAlertOfDroppedStart: Bool {
-        let isRecent: Bool = now - wanted.dueAt < Self.alertMilliseconds
-        return wanted.hasFallback && !wanted.isMuted && !hasHeardFallback && sent.card?.generation == 1 && isRecent
     }
 
     var hasHeardFallback: Bool { sent.marks.contains(.hadFallback) || seen.hadFallbackBefore }
 
-    /// Whether the device gets alerts as ordinary notifications, given the reason of the rules' decision about its
-    /// card.
-    func getsFallback(_ reason: CardReason) -> Bool { wanted.audience.isMember && !wanted.isMuted && lacksCard(reason) }
+    /// Whether the alert of an update or end with `fallback` goes to the device as an ordinary notification: its user
+    /// wants the activity's alerts, and the event reaches no card that could show this one.
+    var getsFallback: Bool {
+        let isDue: Bool = wanted.stage != .scheduled || sent.phase.mayHaveCard
+        return wanted.audience.isMember && isDue && !wanted.isMuted && !isCardUnwanted && !reachesCard
+    }
 
-    /// Whether the phone certainly has no working card to show an alert on, and not because the user has closed it.
-    private func lacksCard(_ reason: CardReason) -> Bool {
-        if reason == .activitiesOff || reason == .noUpdateToken { return true }
-        if sent.phase.isVacant {
-            let getsNoStart: Bool =
-                reason == .noStartToken || reason == .refused || reason == .tooLate || reason == .phoneFull
-            let hasOwnCard: Bool = seen.hasToken || seen.cards.contains(where: \.isCurrent)
-            return (getsNoStart || reason == .limited && keepsWaitingForRoom) && !hasOwnCard
+    /// Whether a producer, the app or the user has taken the card away on purpose.
+    private var isCardUnwanted: Bool {
+        if isRevoked || sent.phase == .signedOut && !hasSignedInAgain { return true }
+        switch (sent.phase, sighting) {
+        case (.closed(.ended), .gone): return false
+        case (.closed(.ended), _): return !hasActivitiesOff
+        case (.closed, _): return true
+        case (_, .closed): return sent.phase.mayHaveCard
+        default: return false
         }
-        let isOnChannel: Bool = sent.phase == .showing(.channel) || sent.card?.isOnChannel == true
-        if sent.phase.isClosed || isOnChannel { return reason == .timeLimit }
-        guard let since = seen.tokenSince else {
-            return sent.phase == .sent(.overdue) || reason == .renewing || reason == .startLost || reason == .phoneFull
-        }
-        return identifiesCards && now >= since + seen.lifetime
+    }
+
+    /// Whether the event goes to a token or channel that a running card of the device follows.
+    private var reachesCard: Bool {
+        if hasActivitiesOff || sent.phase.isClosed { return false }
+        if sent.phase.isVacant { return hasLiveToken || seen.cards.contains(where: mayFollowChannel) }
+        if sighting == .running, hasLostPredecessor { return false }
+        return hasLiveToken || followsChannel && !isPastTimeLimit
+    }
+
+    /// Whether the device has a token that got the event with its alert, of a card that iOS has not ended yet. The
+    /// token of a later generation may have replaced one that got it.
+    private var hasLiveToken: Bool {
+        guard let since = seen.tokenSince, !seen.hasLateToken || sent.card?.generation ?? 0 > 1 else { return false }
+        return !identifiesCards || now < since + seen.lifetime
+    }
+
+    /// An app can put a card that it starts itself on any channel, and a withdrawn card stays on its own.
+    private func mayFollowChannel(_ listed: ReportedCard) -> Bool {
+        listed.isCurrent && (listed.generation == 0 || sent.card?.isOnChannel != false)
     }
 }

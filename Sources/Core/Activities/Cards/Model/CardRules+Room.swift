@@ -1,5 +1,18 @@
 import CarillonActivityTypes
 
+/// An entry of a phone's list of cards that has the status `running`.
+package struct RunningCard {
+    let generation: UInt16
+    /// In milliseconds since 1970.
+    let listedAt: Int64
+    /// Whether the list also has a later generation.
+    let hasSuccessor: Bool
+
+    package init(generation: UInt16, listedAt: Int64, hasSuccessor: Bool) {
+        (self.generation, self.listedAt, self.hasSuccessor) = (generation, listedAt, hasSuccessor)
+    }
+}
+
 /// The rules for replacing a card on a full phone, which has room for the successor only once that card has stopped.
 extension CardRules {
     /// How long after ending a card on a full phone its successor's start is sent, because APNs does not preserve
@@ -7,6 +20,7 @@ extension CardRules {
     private static let endLeadMilliseconds: Int64 = 3_000
     /// The delay that is allowed for a start to reach the phone, which counts the card's eight hours from that arrival.
     private static let lateArrivalMilliseconds: Int64 = 60_000
+    private static let lastStretchMilliseconds: Int64 = 1_800_000
     /// A card that a phone still lists as running after its time limit, or after its successor's start, is assumed to
     /// have stopped this long after that list. The phone may not report that it has.
     private static let overdueMilliseconds: Int64 = 300_000
@@ -15,35 +29,74 @@ extension CardRules {
 
     /// On a full phone, the step that must precede the start of a card's successor: ending the old card, or waiting.
     /// Nil if the start can be sent now.
+    ///
+    /// Only a retired card is ended, as after a restart. One that is merely due for renewal works until its time limit,
+    /// whereas its end and the next start could arrive in either order, or displace each other.
     func freeingOwnRoom(_ reason: CardReason) -> CardDecision? {
         // Only the app can remove a card without a token, and its next check tells it to.
-        guard let card = sent.card, !card.isOnChannel else { return .wait(.phoneFull) }
-        if seen.hasToken, sent.phase.mayHaveCard { return .record(.endedForSuccessor, reason) }
+        guard let card = sent.card, !card.isOnChannel, seen.runningGenerations.allSatisfy({ $0 < card.floor }) else {
+            return .wait(.phoneFull)
+        }
+        if seen.hasToken, sent.phase.mayHaveCard {
+            return wanted.mayStartAgain ? .record(.endedForSuccessor, reason) : .wait(reason, until: retryTime)
+        }
         let hasMissedEnd: Bool = !card.isRetired && Sighting(sent, seen) == .missing
-        guard seen.runningGenerations.allSatisfy({ $0 < card.floor }), !hasMissedEnd else { return .wait(.phoneFull) }
-        if card.isRetired, Self.neverHadToken(sent) { return .wait(.phoneFull) }
+        if hasMissedEnd || card.isRetired && Self.neverHadToken(sent) { return .wait(.phoneFull) }
         let isEndUnderWay: Bool = card.isRetired && abs(now - sent.since) < Self.endLeadMilliseconds
         return isEndUnderWay ? .wait(reason, until: sent.since + Self.endLeadMilliseconds) : nil
+    }
+
+    /// Until when a running card that has missed its renewal goes on waiting; nil if it is renewed now. On a crowded
+    /// phone, a place that becomes free in its last half hour is left to the card whose time has run out. Otherwise all
+    /// five would be started for each place, and use up the phone's budget of starts.
+    func timeLimit(awaitedBy card: Card, _ sighting: Sighting, renewalTime: Int64) -> Int64? {
+        guard seen.isCrowded, !seen.isFull, sighting == .running, !card.isRenewing else { return nil }
+        let limit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds
+        let window: Range<Int64> = limit - Self.lastStretchMilliseconds..<limit + Self.lateArrivalMilliseconds
+        return window.contains(now) && now > renewalTime + Self.lateArrivalMilliseconds ? window.upperBound : nil
+    }
+
+    /// Whether the app is to remove its running card of this generation, to make room for the successor.
+    func givesWay(_ generation: UInt16, _ reason: CardReason) -> Bool {
+        guard wanted.stage == .running, wanted.mayStartAgain, seen.runningGenerations.contains(generation) else {
+            return false
+        }
+        return !isOnlyDueForRenewal(generation) && successorLacksRoom(reason)
+    }
+
+    /// Whether the card of this generation gets its updates as it should, so that only its age calls for a successor.
+    private func isOnlyDueForRenewal(_ generation: UInt16) -> Bool {
+        guard let card = sent.card, generation >= card.floor, !needsOtherChannel(card) else { return false }
+        guard card.isOnChannel, generation < card.generation else { return seen.hasToken || followsChannel }
+        // The successor was dropped. The record does not say whether it was to renew the card, or to mute or unmute it.
+        return !card.isMuted && renews && card.sentAt - wanted.dueAt >= wanted.policy?.renewAfterMilliseconds ?? 0
     }
 
     /// Whether the phone is full, so that the card's next generation cannot start until the old card is removed. It
     /// looks ahead to the next repeat, because the app checks its cards right after each list, when the repeat of a
     /// dropped start is not due yet.
-    func successorLacksRoom(_ reason: CardReason) -> Bool {
+    private func successorLacksRoom(_ reason: CardReason) -> Bool {
         guard reason == .startLost, seen.isFull else { return reason == .phoneFull }
         var later: CardRules = self
         later.now += Self.repeatMilliseconds
         return later.decideApartFromEnd().reason == .phoneFull
     }
 
-    /// Whether the card of this generation, which its phone listed as running at `listedAt`, has since stopped.
-    static func hasStopped(_ generation: UInt16, listedAt: Int64, _ sent: CardRecord, now: Int64) -> Bool {
+    /// Whether a card that its phone listed as running has since stopped. `beganAt` is when its activity's first start
+    /// was due.
+    static func hasStopped(_ listed: RunningCard, _ sent: CardRecord, beganAt: Int64, now: Int64) -> Bool {
+        let (generation, listedAt): (UInt16, Int64) = (listed.generation, listed.listedAt)
         guard let card = sent.card, generation <= card.generation else { return false }
         let timeLimit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
-        let wasOverdue: Bool = listedAt >= (generation < card.generation ? card.sentAt : timeLimit)
-        if wasOverdue, listedAt + overdueMilliseconds <= now { return true }
+        // A start that was taken for lost, and repeated, may have arrived after all. Its card is not an old one.
+        let isPredecessor: Bool = Int(generation) < Int(card.generation) - Int(card.repeats)
+        let wasOverdue: Bool = listedAt >= (isPredecessor ? card.sentAt : timeLimit)
+        // If the phone has dropped its successor, a card goes on until its own time limit.
+        let mustGo: Bool =
+            listed.hasSuccessor || card.hasRetired(generation) || beganAt + Sighting.lifetimeMilliseconds <= now
+        if wasOverdue, mustGo, listedAt + overdueMilliseconds <= now { return true }
+        if !isPredecessor, listedAt < timeLimit, timeLimit <= now { return true }
         guard generation == card.generation else { return false }
-        if listedAt < timeLimit, timeLimit <= now { return true }
         let wasEnded: Bool = !sent.phase.mayHaveCard && sent.phase != .sending && !card.isOnChannel
         guard wasEnded, sent.phase.isClosed || !neverHadToken(sent) else { return false }
         return listedAt <= sent.since && sent.since + endLeadMilliseconds <= now

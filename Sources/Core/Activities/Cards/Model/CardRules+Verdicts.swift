@@ -60,11 +60,9 @@ extension CardRules {
         let isStartedByApp: Bool = generation == 0
         if isStartedByApp { return nil }
         if wanted.audience == .never { return isForeign ? .notInAudience : nil }
-        if wanted.audience == .dropped || wanted.audience == .signedOut { return reason }
+        if [.dropped, .signedOut, .elsewhere].contains(wanted.audience) { return reason }
         if reason == .dismissed || reason == .endedByApp { return reason }
-        if wanted.stage == .running, seen.runningGenerations.contains(generation), successorLacksRoom(reason) {
-            return .replaced
-        }
+        if givesWay(generation, reason) { return .replaced }
         guard let card = sent.card else { return nil }
         let awaitsSuccessor: Bool = sent.phase.mayHaveCard && (card.fate == .restarted || card.isReplacing)
         let isDuplicate: Bool = generation < card.confirmed && !card.isOnChannel && !seen.phone.deduplicates
@@ -136,7 +134,8 @@ extension CardRules {
     /// Whether a phone that changes its user or device ID should inherit this `CardRecord`, because it tells of a card
     /// that is running, withdrawn or closed.
     static func isWorthInheriting(_ former: CardRecord) -> Bool {
-        if former.phase.isVacant { return former.phase == .withdrawn }
+        let wasDropped: Bool = former.phase.failure != nil && former.isRetired
+        if former.phase.isVacant { return former.phase == .withdrawn || wasDropped }
         return former.card != nil || former.phase != .closed(.ended)
     }
 

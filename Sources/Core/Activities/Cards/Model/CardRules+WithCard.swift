@@ -7,7 +7,7 @@ extension CardRules {
     /// may still get the start that APNs has stored.
     static let graceMilliseconds: Int64 = 5_000
     /// For how long a phone counts as online after it has listed its cards.
-    static let freshMilliseconds: Int64 = 600_000
+    private static let freshMilliseconds: Int64 = 600_000
     /// The least time between sending a start and repeating it because the phone's list lacks its card.
     private static let arrivalMilliseconds: Int64 = 15_000
     /// How many times a lost start is repeated quickly. Further repeats wait for `repeatPauseMilliseconds`, because iOS
@@ -17,8 +17,29 @@ extension CardRules {
     /// For how long after its start a card still appears in the phone's lists, even if it has stopped.
     private static let memoryMilliseconds: Int64 = 24 * 3_600_000
 
+    var sighting: Sighting { Sighting(sent, seen, lead: renews ? wanted.policy?.renewAfterMilliseconds : nil) }
+
+    /// Whether broadcasts reach a card of the device, if it has one.
+    var followsChannel: Bool {
+        sent.phase == .showing(.channel) || sent.card?.isOnChannel ?? sent.marks.contains(.onChannel)
+    }
+
+    /// Whether iOS has ended the card, even if it arrived as late as it can have.
+    var isPastTimeLimit: Bool {
+        sent.card.map { now >= max($0.sentAt, seen.tokenSince ?? $0.expiresAt) + seen.lifetime } ?? false
+    }
+
+    /// The `Seen.missingSince` to remember after a decision to wait; nil if no repeat is near. A repeat that only lacks
+    /// room keeps it too, or its grace period would begin anew while other cards take the room.
+    func missingSince(after decision: CardDecision) -> Int64? {
+        guard case .wait(let time) = decision.action, sent.phase.mayHaveCard else { return nil }
+        let isMissing: Bool = decision.reason == .startLost || obstacle == .phoneFull
+        if isMissing, time ?? .max < now + Self.freshMilliseconds { return seen.missingSince ?? seen.reportedAt }
+        return decision.reason == .phoneFull ? seen.missingSince : nil
+    }
+
     func decideWithCard() -> CardDecision {
-        let sighting: Sighting = Sighting(sent, seen, lead: renews ? wanted.policy?.renewAfterMilliseconds : nil)
+        let sighting: Sighting = sighting
         return correction(for: sighting) ?? upkeep(for: sighting)
     }
 
@@ -77,7 +98,7 @@ extension CardRules {
     /// token, the list is the only evidence of the card, and most lists are not stored.
     private func awaitsListing(_ card: Card) -> Bool {
         if card.isRenewing || card.repeats > 0 { return true }
-        if card.isOnChannel { return sent.phase != .showing(.channel) }
+        if card.isOnChannel { return sent.phase != .showing(.channel) || seen.contradictsStoredList }
         return !seen.hasToken && !card.wasSeen && sent.phase != .showing(.token)
     }
 
@@ -100,7 +121,7 @@ extension CardRules {
         if lacksSubscriber, wanted.hasUpdate || wanted.audience == .left || sighting == .running {
             return CardDecision(.subscribe, .tokenLost)
         }
-        guard wanted.audience.isMember else { return .wait(wanted.audience.reason) }
+        guard wanted.audience.isMember else { return upkeepAfterLeaving(sighting) }
         let present: CardReason = condition(sighting)
         guard let policy = wanted.policy, let card = sent.card, card.generation < .max - 1 else {
             return .wait(present)
@@ -116,7 +137,18 @@ extension CardRules {
         if needsOtherChannel(card) { return start(.replacement, .replacing) }
         guard let time = renewalTime else { return .wait(present) }
         guard time <= now else { return .wait(present, until: time) }
-        return hasSign(of: card) ? start(.renewal(attempt: card.attempts + 1), .renewing) : .wait(present)
+        if let limit = timeLimit(awaitedBy: card, sighting, renewalTime: time) { return .wait(present, until: limit) }
+        return hasSign(of: card, sighting) ? start(.renewal(attempt: card.attempts + 1), .renewing) : .wait(present)
+    }
+
+    /// A card whose topic was left is neither renewed nor repeated, but still moves to and from the muted channel.
+    private func upkeepAfterLeaving(_ sighting: Sighting) -> CardDecision {
+        guard wanted.audience == .left, let card = sent.card, card.isOnChannel, wanted.choosesChannel,
+            seen.cards.contains(where: \.isCurrent), card.generation < .max - 1
+        else { return .wait(wanted.audience.reason) }
+        if needsOtherChannel(card) { return start(.replacement, .replacing) }
+        guard sighting == .missing, let time = repeatTime(ofMissing: card) else { return .wait(.unfollowed) }
+        return time <= now ? start(.repeated, .startLost) : .wait(.startLost, until: time)
     }
 
     /// When to repeat the start for an Android device that has no subscriber; nil if there is no need. Until an update
@@ -133,7 +165,9 @@ extension CardRules {
         let hasHadCard: Bool = card.generation > UInt16(card.repeats) + 1
         let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
         guard !wanted.isClosed || hasHadCard, renews || wouldRemember else { return nil }
-        if seen.mayLackLaterList, wasListedWithoutToken { return nil }
+        // FCM delivers to a phone that has just been online, and an Android app sends no list when the card appears.
+        if sent.marks.contains([.accepted, .subscribedByStart]), seen.hasToken, mayHaveCrossedList { return nil }
+        if seen.mayLackLaterList, wasListedWithoutToken || wasSeenOnChannelSinceList { return nil }
         let isQuick: Bool = card.repeats < Self.quickRepeatsMax || obstacle == .phoneFull
         let pause: Int64 = isQuick ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
@@ -143,13 +177,16 @@ extension CardRules {
     }
 
     /// Whether the card must move to or from the muted channel. Only an app that lists its cards removes the old one.
-    private func needsOtherChannel(_ card: Card) -> Bool {
+    func needsOtherChannel(_ card: Card) -> Bool {
         card.isOnChannel && wanted.choosesChannel && card.isMuted != wanted.isMuted && seen.listsCards
     }
 
     /// Whether there is evidence of the card. Without any, the user has probably removed it or never had it.
-    private func hasSign(of card: Card) -> Bool {
-        card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.phase != .showing(.token)
+    private func hasSign(of card: Card, _ sighting: Sighting) -> Bool {
+        if card.isOnChannel || seen.hasToken || card.isRenewing { return true }
+        // The card has waited on a full phone until iOS ended it, and APNs has refused its token since.
+        let hasRunOut: Bool = sighting == .arrived && now >= card.sentAt + seen.lifetime
+        return hasRunOut || card.wasSeen && sent.phase != .showing(.token)
     }
 
     /// Whether the token or channel that gets the updates is still that of an older card.
@@ -157,28 +194,32 @@ extension CardRules {
         sent.card.map { $0.isReplacing && !$0.isOnChannel && !seen.phone.subscribesAtStart } ?? false
     }
 
-    private var hasLostPredecessor: Bool {
+    var hasLostPredecessor: Bool {
         guard awaitsSuccessorToken, seen.isComplete, let card = sent.card else { return false }
         return !seen.cards.contains { $0.isCurrent && $0.generation < card.generation }
     }
 
     /// The `CardReason` that describes the present state of a card for which no start is due, such as `shown`.
     private func condition(_ sighting: Sighting) -> CardReason {
-        if sighting == .missing {
-            // The list may predate the start's arrival, and an Android app sends no new list when the card appears.
-            let mayHaveCrossed: Bool = seen.reportedAt < (sent.card?.sentAt ?? 0) + Self.arrivalMilliseconds
-            if mayHaveCrossed, seen.phone.subscribesAtStart, seen.hasToken { return condition(.unknown) }
-            let mayHaveComeSince: Bool =
-                seen.hasToken ? seen.phone.subscribesAtStart || awaitsSuccessorToken : sent.phase != .showing(.token)
-            return seen.mayLackLaterList && mayHaveComeSince ? condition(.unknown) : .startLost
-        }
+        if sighting == .missing { return mayHaveComeSinceList ? condition(.unknown) : .startLost }
         if sighting == .running, hasLostPredecessor { return .noUpdateToken }
         if sent.card?.isRenewing == true { return .renewing }
-        if let card = sent.card, now >= max(card.sentAt, seen.tokenSince ?? card.expiresAt) + seen.lifetime {
-            return .timeLimit
-        }
+        if isPastTimeLimit { return .timeLimit }
         if awaitsSuccessorToken, seen.hasToken || sent.phase == .showing(.channel) { return .replacing }
-        if seen.hasToken { return .shown }
+        return seen.hasToken ? .shown : conditionWithoutToken(sighting)
+    }
+
+    /// Whether a card that the known list lacks may have arrived after it, without a list that this owner has seen.
+    private var mayHaveComeSinceList: Bool {
+        guard seen.hasToken else { return seen.mayLackLaterList && sent.phase != .showing(.token) }
+        guard seen.phone.subscribesAtStart else { return seen.mayLackLaterList && awaitsSuccessorToken }
+        return seen.mayLackLaterList || mayHaveCrossedList
+    }
+
+    /// Whether the phone may have sent its list before the latest start had arrived.
+    private var mayHaveCrossedList: Bool { seen.reportedAt < (sent.card?.sentAt ?? 0) + Self.arrivalMilliseconds }
+
+    private func conditionWithoutToken(_ sighting: Sighting) -> CardReason {
         switch sent.phase {
         case .showing(.channel): return seen.listsCards && sighting == .unknown ? .awaitingPhone : .shown
         case .showing(.token): return sighting == .running ? .noUpdateToken : .tokenLost
@@ -186,6 +227,8 @@ extension CardRules {
         default: return sighting == .running || wasListedWithoutToken ? .noUpdateToken : .awaitingPhone
         }
     }
+
+    private var wasSeenOnChannelSinceList: Bool { sent.phase == .showing(.channel) && sent.since > seen.reportedAt }
 
     /// Whether a list has confirmed a card that has no token. The record keeps this even if a failover loses the list.
     private var wasListedWithoutToken: Bool {

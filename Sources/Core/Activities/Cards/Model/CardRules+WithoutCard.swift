@@ -7,7 +7,9 @@ extension CardRules {
     private static let registryLagMilliseconds: Int64 = 2_000
 
     func decideWithoutCard() -> CardDecision {
-        if sent.phase == .signedOut, !hasSignedInAgain { return .wait(.signedOut) }
+        if sent.phase == .signedOut, !hasSignedInAgain {
+            return .wait(hasActivitiesOff && wanted.audience.isMember ? .activitiesOff : .signedOut)
+        }
         guard wanted.audience.isMember else { return .wait(wanted.audience.reason) }
         if wanted.stage == .scheduled { return .wait(.scheduled, until: wanted.dueAt) }
         // A withdrawn or restarted card is started again even after `late_start_ms`, or if its start takes no new
@@ -33,8 +35,8 @@ extension CardRules {
     }
 
     /// Whether a device that was waiting for room on its phone is now held back by its hourly limit of starts. Its
-    /// record then stays `failed(.phoneFull)`, so that it still gets fallback notifications.
-    var keepsWaitingForRoom: Bool { awaitsRoom && obstacle == .limited }
+    /// record then stays `failed(.phoneFull)`, so that it is started however late the limit allows that.
+    private var keepsWaitingForRoom: Bool { awaitsRoom && obstacle == .limited }
 
     /// Whether the phone's list lacks the card that the app started itself and registered an update token for.
     private var lacksOwnCard: Bool {
@@ -46,7 +48,7 @@ extension CardRules {
 
     /// Whether the user has signed in again since a sign-out removed the card. Having a start token does not prove it:
     /// a new owner's registry may lag, and a device whose update token has passed to another user stays registered.
-    private var hasSignedInAgain: Bool {
+    var hasSignedInAgain: Bool {
         guard let time = wanted.startToken?.registeredAt, time >= sent.card?.sentAt ?? 0 else { return false }
         return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt) >= sent.since
     }
@@ -91,7 +93,7 @@ extension CardRules {
 
     /// Whether the device may have had the start's alert already: an earlier start has not failed, or an earlier card
     /// was retired.
-    private var hasHeardAlert: Bool {
+    var hasHeardAlert: Bool {
         guard let card = sent.card, card.generation > 0 else { return false }
         return card.floor > 0 || sent.phase.failure == nil
     }

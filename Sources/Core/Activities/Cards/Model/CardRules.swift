@@ -14,12 +14,8 @@ struct CardRules {
     var now: Int64
 
     func decide() -> CardDecision {
-        let usual: CardDecision = decideApartFromEnd()
-        guard wanted.stage == .ended else { return usual }
-        var ended: CardDecision = CardDecision(lacksSubscriber ? .subscribe : .wait(until: nil), .activityEnded)
-        // Whether the end's alert becomes a fallback depends on the card that the device had before the end.
-        ended.getsFallback = usual.getsFallback
-        return ended
+        guard wanted.stage == .ended else { return decideApartFromEnd() }
+        return CardDecision(lacksSubscriber ? .subscribe : .wait(until: nil), .activityEnded)
     }
 
     /// The decision that would apply if the activity had not ended.
@@ -28,14 +24,11 @@ struct CardRules {
         if isRevoked, !sent.phase.isRevoked, sent.card != nil { return .record(.revoked(.user), .endedByProducer) }
         if isRevoked { return .wait(.endedByProducer) }
         if sent.phase == .sending || isStartInLane { return .wait(.starting, until: now + 1_000) }
-        var decision: CardDecision =
-            switch sent.phase {
-            case .sent, .showing: decideWithCard()
-            case .closed(let end): decideAfterClosing(end)
-            default: decideWithoutCard()
-            }
-        decision.getsFallback = getsFallback(decision.reason)
-        return decision
+        return switch sent.phase {
+        case .sent, .showing: decideWithCard()
+        case .closed(let end): decideAfterClosing(end)
+        default: decideWithoutCard()
+        }
     }
 
     /// How a producer has ended the card: for this device, or for its whole user. Nil if no producer has. An end for a
@@ -71,7 +64,7 @@ struct CardRules {
         return wanted.isLimited ? .limited : nil
     }
 
-    private var retryTime: Int64? {
+    var retryTime: Int64? {
         guard let policy = wanted.policy else { return nil }
         return now + min(policy.renews ? policy.timeout(ofAttempt: 1) : .max, Self.retryMilliseconds)
     }

@@ -12,6 +12,8 @@ struct Seen {
     var phone: Capabilities = Capabilities()
     /// When the card's update token was first registered; nil if there is none.
     var tokenSince: Int64?
+    /// Whether that token came only after the event whose fallback is being decided, and so got it without its alert.
+    var hasLateToken: Bool = false
     /// Whether the device's update token shows that the app has started this instance itself.
     var startedItself: Bool = false
     /// Whether the device was started as an Android phone, through FCM, but has since registered an APNs start token.
@@ -35,6 +37,11 @@ struct Seen {
     var isComplete: Bool = true
     /// Whether the list has as many running cards, of any activity, as the phone can show.
     var isFull: Bool = false
+
+    /// Whether the list has three or more cards that run, or have only just stopped.
+    var isCrowded: Bool = false
+    /// Whether the card is known only from a list that is not stored, while the stored one says that it is missing.
+    var contradictsStoredList: Bool = false
 
     /// After how many milliseconds the system ends a card.
     var lifetime: Int64 { phone.limitsCardLifetime ? Sighting.lifetimeMilliseconds : .max / 4 }

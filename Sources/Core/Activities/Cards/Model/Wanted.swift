@@ -12,6 +12,8 @@ struct Wanted {
         /// The device has left the topic, and asked for its cards to be ended.
         case dropped
         case signedOut
+        /// Another part of a split activity serves the device, as can happen when it signs in again.
+        case elsewhere
         case never
 
         var isMember: Bool { self == .member || self == .cancelled }
@@ -21,7 +23,7 @@ struct Wanted {
             switch self {
             case .left, .dropped: .unfollowed
             case .signedOut: .signedOut
-            case .member, .cancelled, .never: .notInAudience
+            case .member, .cancelled, .elsewhere, .never: .notInAudience
             }
         }
     }
@@ -63,8 +65,10 @@ struct Wanted {
     var startToken: StartToken?
     /// Whether a start token that APNs has refused may be tried again.
     var mayTryToken: Bool = false
-    /// Whether the device has reached its hourly limit. It is computed only for a device that may need a start.
+    /// Whether the device has reached its hourly limit. It is computed only if it is full or may need a start.
     var isLimited: Bool = false
+    /// Whether the start may be sent again with the activity's state. It is computed only for a full phone.
+    var mayStartAgain: Bool = true
     /// Whether an update or an end has followed the start.
     var hasUpdate: Bool = false
     /// The limit on tokens that the start would exceed by adding a subscriber, as on Android.

@@ -29,17 +29,12 @@ final class ActivityChannels {
     /// How long APNs stores a channel's last broadcast, such as the end, for offline phones.
     private static let storedMilliseconds: Int64 = 8 * 3_600_000
     private static let retryMilliseconds: Int64 = 60_000
-    private static let repeatMilliseconds: Int64 = 500
 
     private var bindings: [Key: Binding] = [:]
     /// The channels of each activity's latest instance that had one.
     private var latest: [KeyState: [Binding]] = [:]
     /// When each channel is due to be deleted, in milliseconds since 1970.
     private var deletions: TimeLine<Binding> = TimeLine()
-    /// When each key's broadcast is due to be repeated, in milliseconds since boot, with the key's last sequence number
-    /// at the time when that was queued.
-    private var repeats: TimeLine<(KeyState, UInt64)> = TimeLine()
-    private var repeating: Set<KeyState> = []
 
     private let context: OwnerContext
     private let keys: KeyStore
@@ -87,53 +82,29 @@ final class ActivityChannels {
         subscribe(binding, repeats: isRevised)
     }
 
-    /// Broadcasts the newest state again, without its alert, for phones that subscribed just after it.
-    func repeatBroadcast(for plan: StartPlan) {
-        guard plan.attempts.isEmpty || !repeating.contains(plan.keyState) else { return }
-        plan.hasMissedBroadcast = false
-        if plan.attempts.isEmpty { repeatBroadcast(of: plan.keyState) } else { repeatSoon(plan.keyState) }
-    }
-
-    private func repeatBroadcast(of keyState: KeyState) {
-        guard !current(of: keyState).isEmpty, let state = keyState.current else { return }
-        // A broadcast that is still in flight may already have missed those phones.
-        guard !keyState.subscribers.channels.contains(where: { $0.hasUnderWay(state) }) else {
-            return repeatSoon(keyState)
-        }
+    /// Broadcasts the newest state again, without its alert.
+    func repeatState(of keyState: KeyState) {
         for binding in current(of: keyState) { subscribe(binding, repeats: true) }
     }
 
-    /// Repeats the broadcast in a moment, unless a newer state has come by then.
-    func repeatSoon(_ keyState: KeyState) {
-        repeating.insert(keyState)
-        let time: Int64 = now.bootMilliseconds + Self.repeatMilliseconds
-        repeats.append(TimeLine.Entry(item: (keyState, keyState.lastSequence), milliseconds: time))
+    /// Stores the end that is still to be repeated on the channels of a former instance; nil deletes it.
+    func store(_ end: ActivityChannelRow.End?, of keyState: KeyState, instance: UInt32) {
+        let own: [Binding] = keyState.channels(of: instance).compactMap { bindings[$0.key] }
+        guard context.featureLevel.supports(.keptFacts),
+            let binding = own.first(where: { $0.row.end != nil }) ?? own.first,
+            binding.row.end != end
+        else { return }
+        binding.row.end = end
+        write(binding)
     }
 
-    /// When `repeatDue` next has a broadcast to repeat, in milliseconds since boot; `.max` if it has none.
-    var deadline: Int64 { repeats.first?.milliseconds ?? .max }
-
-    func repeatDue() {
-        var done: Set<KeyState> = []
-        while let (keyState, last) = repeats.takeDue(now.bootMilliseconds) {
-            if !done.contains(keyState) { repeating.remove(keyState) }
-            if keyState.isUsed, keyState.current?.originalSequence ?? .max <= last, done.insert(keyState).inserted {
-                repeatBroadcast(of: keyState)
-            }
-        }
-    }
-
-    /// Whether the activity's end may have to be broadcast again, for phones whose start it has overtaken. If the next
-    /// instance began now, it would replace the end, and those phones would keep their card.
+    /// Whether a channel that appeared after the end's release has yet to get it. If the next instance began now, it
+    /// would replace the end.
     func needsEnd(of plan: StartPlan) -> Bool {
-        let keyState = plan.keyState
-        guard let end = keyState.newest, end.isEnd, !end.isExpired(now: now),
+        guard let end = plan.keyState.newest, end.isEnd, end.isReleased, !end.isExpired(now: now),
             now.isWithin(Self.retryMilliseconds, ofStored: end.record.acceptedAtMilliseconds)
         else { return false }
-        return keyState.channels(of: plan.instance).contains { channel in
-            !plan.attempts.isEmpty || repeating.contains(keyState)
-                || end.isReleased && !end.counts(channel) && channel.lacks(end)
-        }
+        return plan.keyState.channels(of: plan.instance).contains { !end.counts($0) && $0.lacks(end) }
     }
 
     /// Schedules the deletion of the latest instance's channels, or brings it forward.
@@ -149,7 +120,7 @@ final class ActivityChannels {
         }
         for binding in subscribed + (latest.removeValue(forKey: keyState) ?? []) {
             // A later activity of the same name must not take the channel for its own.
-            binding.row.instance = 0
+            (binding.row.instance, binding.row.end) = (0, nil)
             let time: Int64 = binding.row.deleteAt ?? now.wallMilliseconds + Self.retryMilliseconds
             delete(binding, at: min(time, now.wallMilliseconds + keepMilliseconds))
         }

@@ -77,7 +77,7 @@ final class CardReviewer {
     /// Notes what a phone's unstored list says about each activity that has started it, and queues those card records
     /// for a check.
     func hear(_ list: CardList) {
-        for plan in audiences.isEmpty ? [] : audiences.plans(including: list.device) {
+        for plan in audiences.isEmpty ? [] : audiences.plans(concerning: list.device) {
             guard let ordinal = plan.ledger.ordinal(of: list.device) else { continue }
             let card: ReportedCard? = list.cards.first {
                 $0.instance == plan.instance && $0.activity[...] == plan.keyState.stem.ownNameBytes
@@ -112,7 +112,7 @@ final class CardReviewer {
         while left - effort.spent > Self.recordsPerTurn / 2, let (device, topics) = changed.removeFirst() {
             left -= 1 + topics.count / Effort.topicsPerDevice
             for plan in topics.isEmpty
-                ? audiences.plans(including: device) : audiences.plans(of: topics, app: device.app)
+                ? audiences.plans(concerning: device) : audiences.plans(of: topics, app: device.app)
             {
                 left -= 1
                 if let ordinal = plan.ledger.ordinal(of: device) { check(ordinal..<ordinal + 1, in: plan) }
@@ -136,8 +136,8 @@ final class CardReviewer {
         guard !ordinals.isEmpty, !hasEnded || plan.isCurrent && registry.table.hasAndroid else { return 0 }
         let isFull: ByProvider<Bool> = ByProvider { plan.attemptCounts[$0] >= Self.inFlightMax }
         let hasRoom: Bool = !isFull[.apns] || registry.table.hasAndroid && !isFull[.fcm]
-        guard context.shards.releases(plan.keyState.shard), context.knowsDevices, context.featureLevel.supports(.cards),
-            hasRoom, plan.anchor.map(conditions.hasStaleRegistry) != true
+        guard context.shards.releases(plan.keyState.shard), context.hasCurrentDevices,
+            context.featureLevel.supports(.cards), hasRoom, plan.anchor.map(conditions.hasStaleRegistry) != true
         else {
             // Spread the retries over a second, so that they do not all compete at once for the `inFlightMax` starts.
             records.schedule.check(ordinals.lowerBound, in: plan, at: now + 100 + Int64(ordinals.lowerBound % 997))
@@ -174,29 +174,25 @@ final class CardReviewer {
         for _ in 0..<Self.stepsMax where name.isNamed {
             let facts: CardFacts = collector.facts(of: name, in: plan)
             let decision: CardDecision = collector.decision(on: facts)
-            plan.missingSince.removeValue(forKey: ordinal)
+            if facts.rules.wanted.audience == .left, facts.sent.phase.mayHaveCard {
+                audiences.noteKeptCard(of: name, in: plan)
+            }
+            if let time = facts.rules.missingSince(after: decision) {
+                plan.missingSince.updateValue(time, forKey: ordinal)
+            } else {
+                plan.missingSince.removeValue(forKey: ordinal)
+            }
             switch decision.action {
             case .wait(let time):
-                let isMissing: Bool = decision.reason == .startLost || facts.rules.obstacle == .phoneFull
-                // Keep `missingSince` for a repeat that only waits for room on the phone. Otherwise its grace period
-                // would begin anew, and other cards could take the room first.
-                let lacksOnlyRoom: Bool = decision.reason == .phoneFull && facts.seen.missingSince != nil
-                let isRepeatNear: Bool = isMissing && time ?? .max < now + CardRules.freshMilliseconds
-                if facts.sent.phase.mayHaveCard, isRepeatNear || lacksOnlyRoom {
-                    plan.missingSince.updateValue(facts.seen.missingSince ?? facts.seen.reportedAt, forKey: ordinal)
-                }
                 if let time { records.schedule.check(ordinal, in: plan, at: max(time, now + 1)) }
                 return nil
             case .subscribe: subscriptions.resume(facts, at: ordinal, in: plan)
-            // Do not end the card for its successor while that start cannot be sent.
-            case .record(.endedForSuccessor) where facts.request.map(conditions.mayStartAgain) != true:
-                return (ordinal, facts, decision)
             case .record(let event):
                 // Until all nodes have `cardControl`, rows cannot say that a card which has gone is to be started
                 // again.
                 guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
                 editor.apply(event, at: ordinal, in: plan)
-                if event == .dropped, facts.rules.owesAlertOfDroppedStart, let request = facts.request {
+                if event == .dropped, facts.rules.decideFallback(for: .dropped), let request = facts.request {
                     fallbacks.add(ordinal, of: request)
                 }
             case .start, .fail, .adopt: return (ordinal, facts, decision)

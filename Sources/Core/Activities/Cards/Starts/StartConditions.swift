@@ -16,14 +16,9 @@ final class StartConditions {
         case close(EventOutcome)
     }
 
-    /// How long a start waits at most for the device registry, in milliseconds.
-    private static let registryMilliseconds: Int64 = 30_000
     /// How long a start for topics or several recipients waits at most for this node's device registry to get the
     /// registrations that were acknowledged just before it.
     private static let catchUpMilliseconds: Int64 = 1_000
-    /// A newly loaded start needs a device registry that is at most this many milliseconds older than the load, and
-    /// waits at most as long for one.
-    private static let reloadMilliseconds: Int64 = 5_000
     /// An activity without events for this long counts as abandoned.
     private static let idleMillisecondsMax: Int64 = 72 * 3_600_000
     private static let keptRequestsMax: Int = 100_000
@@ -65,7 +60,7 @@ final class StartConditions {
         }
         // While the start waited for the budget, trial starts may have begun to test whether APNs accepts refused
         // tokens.
-        if awaitsTrials(request) { return .wait(.devices) }
+        if awaitsTrials(request) || hasStaleRegistry(request) { return .wait(.devices) }
         guard !request.walks[provider].hasBegun else { return .send }
         let hasDevices: Bool = request.keyState.share?.isEmpty != true
         if provider.hasChannels, request.wantsChannel, hasDevices, channels.awaitsChannel(for: request) {
@@ -76,25 +71,20 @@ final class StartConditions {
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
-    /// Whether a newly loaded start must wait for a fresher device registry. A node that was down may still have
-    /// devices that signed out meanwhile.
+    /// Whether this node's device registry may lack changes that the start must respect, such as an erasure. A loaded
+    /// start needs all that were made before the load, because its former owner may have known them.
     func hasStaleRegistry(_ request: StartRequest) -> Bool {
-        guard let loaded = request.loadedAt, now.isWithin(Self.reloadMilliseconds, ofStored: loaded) else {
-            return false
-        }
-        return !context.knowsDevices || context.devicesKnownUntil < loaded - Self.reloadMilliseconds
+        guard context.hasCurrentDevices else { return true }
+        return request.loadedAt.map { now.isWithin(5_000, ofStored: $0) && context.devicesKnownUntil < $0 } ?? false
     }
 
     /// Whether a start should wait for this node's device registry to catch up, because it could otherwise miss a token
     /// that was just registered.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
-        if hasStaleRegistry(request) { return true }
         let waited = now.wallMilliseconds - request.dueAt
-        guard waited < Self.registryMilliseconds, !request.outcome.isFinal else { return false }
-        guard context.knowsDevices else { return true }
-        let mayLag = waited >= 0 && context.devicesKnownUntil <= request.dueAt
-        guard request.isSingle else { return mayLag && waited < Self.catchUpMilliseconds }
-        return mayLag && !startTokens(of: request).contains { $0.fault == nil || registry.isWorthATrial($0) }
+        guard waited >= 0, context.devicesKnownUntil <= request.dueAt, !request.outcome.isFinal else { return false }
+        guard request.isSingle else { return waited < Self.catchUpMilliseconds }
+        return !startTokens(of: request).contains { $0.fault == nil || registry.isWorthATrial($0) }
     }
 
     /// Whether a start for one user or device with a refused token should wait for the trial starts that test whether

@@ -31,6 +31,8 @@ final class StartPlan {
         var formerCard: Card?
         /// The card that the start creates on an Android device, which becomes a subscriber; nil for iOS.
         var card: CardAddress?
+        /// When APNs stops trying to deliver it, in milliseconds since 1970; nil unless its card follows a channel.
+        var channelStartExpiresAt: Int64?
     }
 
     /// A push-to-start token with its hash, which is costly to compute and needed several times.
@@ -66,6 +68,8 @@ final class StartPlan {
     var lostStarts: LostStarts = LostStarts()
     /// The topics of the instance's starts, apart from cancelled ones.
     var topics: Set<[UInt8]> = []
+    /// The keys under which `Audiences` lists the cards that devices have kept after leaving those topics.
+    var leavers: Set<Int> = []
     var attempts: LargeMap<Token, Attempt> = LargeMap()
     /// The number of `attempts` for each provider.
     var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
@@ -74,8 +78,8 @@ final class StartPlan {
     var ticket: UInt64 = 0
     /// False once the next instance has begun, or the activity is forgotten or has moved.
     var isCurrent: Bool = true
-    /// Whether a device subscribed to the activity's channel after a broadcast that its start did not include.
-    var hasMissedBroadcast: Bool = false
+    /// Nil until a start on a channel was sent.
+    var repeats: BroadcastRepeater.Repeats?
     /// When a scheduled start last became due, in milliseconds since 1970.
     var lastScheduledAt: Int64 = 0
     /// The sum of the starts' `StartRequest.unrecordedCount`.

@@ -196,13 +196,12 @@ final class StartReconciler {
         return grown
     }
 
-    /// Applies a lane's report about a start. Returns its instance's `StartPlan`; nil if no such start is in flight.
-    func settle(_ report: LaneReport) -> StartPlan? {
-        guard let request = sender.settle(report) else { return nil }
+    /// Applies a lane's report about a start.
+    func settle(_ report: LaneReport) {
+        guard let request = sender.settle(report) else { return }
         outcomes.note(report, of: request)
         if report.outcome == .overloaded { queue.pause(request, for: 1_000, because: .lanes) }
         review(request)
-        return request.plan
     }
 
     private func maySend(_ request: StartRequest, _ provider: PushProvider) -> Bool {

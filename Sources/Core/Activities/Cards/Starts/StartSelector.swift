@@ -97,9 +97,8 @@ struct StartSelector {
                 of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
             guard collector.isServed(facts, by: plan) else { continue }
             if facts.sent.phase.mayInherit, let heir = inherit(facts, at: known, in: plan) {
-                (known, facts.rules.sent) = (heir, plan.ledger.record(at: heir))
-                // From here on, the inherited record alone decides, not those of the former names.
-                facts.rules.seen.hadFallbackBefore = false
+                known = heir
+                facts = collector.facts(of: name, common, plan.ledger.record(at: heir), request, in: plan, isHeir: true)
             }
             let decision: CardDecision = facts.sent.phase.isVacant ? collector.decision(on: facts) : .wait(.shown)
             if case .wait(let time) = decision.action {

@@ -26,11 +26,14 @@ final class StartSender {
     private let editor: CardEditor
     private let fallbacks: FallbackSender
     private let subscriptions: StartSubscriptions
+    private let repeater: BroadcastRepeater
 
     init(
         context: OwnerContext, registry: DeviceRegistry, records: StartRecords, limits: StartLimits,
-        collector: FactCollector, editor: CardEditor, fallbacks: FallbackSender, subscriptions: StartSubscriptions
+        collector: FactCollector, editor: CardEditor, fallbacks: FallbackSender, subscriptions: StartSubscriptions,
+        repeater: BroadcastRepeater
     ) {
+        self.repeater = repeater
         (self.context, self.registry, self.records, self.limits) = (context, registry, records, limits)
         (self.collector, self.editor, self.fallbacks, self.subscriptions) = (
             collector, editor, fallbacks, subscriptions
@@ -58,9 +61,8 @@ final class StartSender {
             now: now)
         var groups: LargeMap<StartComposer.Variant, [StartChoice]> = LargeMap()
         for choice in choices {
-            // The token has moved to this device while the same phone is being started under its former name.
             guard !plan.attempts.contains(choice.key) else {
-                editor.apply(.answerLost, at: choice.ordinal, in: plan)
+                yieldToFormerName(choice, of: request)
                 continue
             }
             let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
@@ -92,6 +94,20 @@ final class StartSender {
         records.flush(plan)
         if !offers.isEmpty { keyState.queueOffer(after: context.buffer.batchNumber) }
         for offer in offers { context.buffer.afterWrites(keyState.shard, offer) }
+    }
+
+    /// Handles a device whose token has moved to it while the same phone is being started under its former name. That
+    /// start serves it too, unless its generation is retired.
+    private func yieldToFormerName(_ choice: StartChoice, of request: StartRequest) {
+        let plan: StartPlan = request.plan
+        guard let card = plan.ledger.card(at: choice.ordinal), card.isRetired, choice.purpose == .first else {
+            editor.apply(.answerLost, at: choice.ordinal, in: plan)
+            return
+        }
+        editor.apply(
+            .answered(.givenBack(former: card, reason: nil), .first, subscribes: true), at: choice.ordinal, in: plan)
+        limits.uncount(plan.ledger.device(at: choice.ordinal), for: request, after: card)
+        records.schedule.check(choice.ordinal, in: plan, at: now.wallMilliseconds + 1_000)
     }
 
     /// For how many seconds APNs is to store a renewal, or another push of a published start that has expired. Nil for
@@ -158,7 +174,9 @@ final class StartSender {
             let attempt = StartPlan.Attempt(
                 request: request, ordinal: choice.ordinal, offer: item.offer.number, offeredAt: now.bootMilliseconds,
                 state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token),
-                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.ordinal), card: card)
+                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.ordinal), card: card,
+                channelStartExpiresAt: isOnChannel ? item.expirationSeconds * 1_000 : nil)
+            assert(!plan.attempts.contains(choice.key), "a token has two starts in flight")
             plan.attempts.updateValue(attempt, forKey: choice.key)
             request.windows[choice.token.destination.provider].take()
             plan.attemptCounts[choice.token.destination.provider] += 1
@@ -199,11 +217,13 @@ final class StartSender {
             after: now.bootMilliseconds - attempt.offeredAt,
             percent: context.commitDelay.windowPercent(now: now.bootMilliseconds))
         if report.offer.counts { tally(report, attempt) }
+        let mayArrive: Bool = report.outcome == .accepted || report.outcome == .unknown
+        if mayArrive, let time = attempt.channelStartExpiresAt {
+            repeater.noteStart(in: plan, state: attempt.state, expiresAt: time)
+        }
         guard plan.isCurrent else { return attempt.request }
         record(report, attempt)
-        if provider.subscribesAtStart, report.outcome == .accepted || report.outcome == .unknown {
-            subscriptions.subscribe(report.destination, after: attempt)
-        }
+        if mayArrive, provider.subscribesAtStart { subscriptions.subscribe(report.destination, after: attempt) }
         return attempt.request
     }
 
@@ -238,11 +258,6 @@ final class StartSender {
         let effects: CardEffects = editor.apply(
             .answered(answer, attempt.purpose, subscribes: attempt.card != nil), at: ordinal, in: plan,
             attributesType: request.options.attributesType)
-        if effects.contains(.checkBroadcast), let current = plan.keyState.current,
-            current.originalSequence != attempt.state
-        {
-            plan.hasMissedBroadcast = plan.hasMissedBroadcast || current.isReleased
-        }
         if effects.contains(.considerFallback) || context.mutant == .fallbackAfterLostAnswer && answer == .unknown {
             considerFallback(for: attempt, isFirstPass: report.offer.counts)
         }

@@ -11,6 +11,8 @@ struct DeviceStart: Hashable, Sendable {
     var sinceMilliseconds: Int64
     var reason = ""
     var card: StoredCard?
+    /// Whether the start's alert was sent as a fallback notification. Releases before 0.6 cannot read that.
+    var hadFallback: Bool = false
 }
 
 extension UpdateTokens {

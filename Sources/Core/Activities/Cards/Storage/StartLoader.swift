@@ -22,7 +22,7 @@ struct StartLoader {
     let records: StartRecords
     let editor: CardEditor
     let reconciler: StartReconciler
-    let channels: ActivityChannels
+    let repeater: BroadcastRepeater
 
     /// Loads the activities' starts and start records, and returns the rows that a former owner had not finished
     /// deleting.
@@ -116,25 +116,17 @@ struct StartLoader {
             if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
             lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? 0)
         }
-        followStarts(of: plan.keyState, sentUpTo: lastSent)
+        plan.keyState.resumeStarts(sentUpTo: lastSent)
         for (key, value) in parts where key.part == .anchor || key.part == .request {
             isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
         }
+        repeater.resume(plan)
         records.schedule.checkAll(
             of: plan, at: context.now.wallMilliseconds, hasEndedTopics: registry.table.hasEndedTopics)
         guard !isWhole else { return }
         summary.rowsUnreadable += 1
         context.outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))
         recover(plan, from: DataLoss(before: .max, now: .max))
-    }
-
-    /// Restores two guarantees for the phones that the former owner started last: later events get a higher timestamp
-    /// than their start, and a broadcast that may have overtaken the start is repeated.
-    private func followStarts(of keyState: KeyState, sentUpTo time: Int64) {
-        keyState.resumeStarts(sentUpTo: time)
-        for case let event? in [keyState.protected, keyState.newest] where !event.isStart {
-            if event.record.acceptedAtMilliseconds <= time { channels.repeatSoon(keyState) }
-        }
     }
 
     private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {
@@ -186,6 +178,7 @@ struct StartLoader {
     /// from its state.
     private static func status(of start: DeviceStart) -> StoredStatus {
         var marks = CardMarks(rawValue: start.state.impliedMarks)
+        if start.hadFallback { marks.insert(.hadFallback) }
         // Assume that a retired card had an update token, as most did. Otherwise the next start on a full phone would
         // wait for the app to remove the card.
         if let card = start.card?.card, card.isRetired, card.generation > 0, !card.isOnChannel {

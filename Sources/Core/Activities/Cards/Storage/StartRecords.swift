@@ -205,9 +205,12 @@ final class StartRecords {
             let delay = context.shards[keyState.shard].isPaused ? 0 : Self.flushMilliseconds
             return flushAt = min(flushAt, context.now.bootMilliseconds + delay)
         }
-        let start = plan.ledger[ordinal]
+        var start = plan.ledger[ordinal]
         guard start.name.isNamed else { return }
-        let value = start.state == .wanted && start.card?.card.floor ?? 0 == 0 ? nil : DeviceStartRows.startValue(start)
+        start.hadFallback =
+            plan.ledger.status(at: ordinal).marks.contains(.hadFallback) && context.featureLevel.supports(.keptFacts)
+        let isBlank: Bool = start.state == .wanted && start.card?.card.floor ?? 0 == 0 && !start.hadFallback
+        let value = isBlank ? nil : DeviceStartRows.startValue(start)
         context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)
         holdHandoff(keyState.shard)
     }

@@ -66,6 +66,7 @@ package final class Settler {
     package func review(_ keyState: KeyState) {
         guard keyState.isUsed else { return }
         settleWhatIsOver(keyState)
+        assert(keyState.keepsInvariants, "the records of \(keyState.key) are out of order")
         // A later owner could not resend the event, and would wait for a token instead of settling it.
         if keyState.tokenCount == 0 { writer.stopDeferring(keyState) }
         scheduler.requestTurn(keyState)

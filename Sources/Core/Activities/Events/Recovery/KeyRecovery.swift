@@ -54,6 +54,7 @@ package final class KeyRecovery {
         }
         for (shard, row) in rows.timelines { keys.keyState(stored: row.key, in: shard)?.restore(timeline: row) }
         for (shard, row) in rows.openings { keys.keyState(stored: row.key, in: shard)?.restore(openings: row) }
+        for (shard, key, time) in rows.origins { keys.keyState(stored: key, in: shard)?.channelOrigin = time }
     }
 
     /// Works out which events a loaded key's subscribers lack, sets the key's timers, and asks `Admission` to let it

@@ -10,6 +10,8 @@ package struct StagedRows: Sendable {
     var intents: [(shard: UInt16, key: [UInt8], originalSequence: UInt64)] = []
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var timelines: [(shard: UInt16, row: RowContent)] = []
+    /// Pass these to `Retention.forgetIfOfFormerChannel` once their keys are loaded.
+    package private(set) var origins: [(shard: UInt16, key: [UInt8], time: Int64)] = []
     var openings: [(shard: UInt16, row: RowContent)] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
@@ -40,6 +42,9 @@ package struct StagedRows: Sendable {
         case .openings:
             guard Openings(stored: value[...]) != nil else { return false }
             openings.append((shard, stored))
+        case .channelOrigin:
+            guard let time = SmallRows.decodeOrigin(value) else { return false }
+            origins.append((shard, key, time))
         case .token:
             guard let row = TokenRow(stored), let address = TokenRow.destination(key: key, apps: apps)
             else { return false }

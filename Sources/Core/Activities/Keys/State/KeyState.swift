@@ -30,6 +30,7 @@ package final class KeyState {
         var share: AudienceShare?
         var timelineRow: [UInt8]?
         var openingsRow: [UInt8]?
+        var channelOrigin: Int64?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -97,6 +98,14 @@ package final class KeyState {
 
     /// The key's index in `KeyTable.slots`.
     package var slot: Int { Tickets.slot(of: tickets.first) }
+
+    /// Whether those invariants hold that can be checked without going through the subscribers.
+    package var keepsInvariants: Bool {
+        guard let newest else { return protected == nil }
+        return newest.originalSequence <= newest.sequence && newest.sequence <= lastSequence
+            && protected?.originalSequence ?? 0 < newest.originalSequence
+            && pendingSubscribers.last?.isPending != false
+    }
 
     /// Whether outcomes of the key wait for the next batch.
     package var settlementIsDirty: Bool { writeState.contains(.settlement) }
@@ -185,6 +194,12 @@ package final class KeyState {
     var openingsRow: [UInt8]? {
         get { rare?.openingsRow }
         set { (newValue == nil ? rare : madeRare())?.openingsRow = newValue }
+    }
+
+    /// The `ChannelEntry.createdAt` of the channel that the key's events were published to; nil if it is not stored.
+    package var channelOrigin: Int64? {
+        get { rare?.channelOrigin }
+        set { (newValue == nil ? rare : madeRare())?.channelOrigin = newValue }
     }
 
     package internal(set) var deletion: ChannelDeletion {

@@ -53,6 +53,15 @@ package final class KeyWriter {
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: event.originalSequence))
     }
 
+    /// Stores the key's `channelOrigin` if it has changed; nil deletes it.
+    package func write(channelOrigin time: Int64?, of keyState: KeyState) {
+        guard time != keyState.channelOrigin, time == nil || context.featureLevel.supports(.channelOrigins) else {
+            return
+        }
+        keyState.channelOrigin = time
+        context.buffer.writeKeyRow(keyState, .channelOrigin, time.map(SmallRows.encodeOrigin))
+    }
+
     package func write(_ openings: Openings, of keyState: KeyState) {
         if let row = keyState.setOpenings(openings) { context.buffer.write(keyState.shard, row) }
     }

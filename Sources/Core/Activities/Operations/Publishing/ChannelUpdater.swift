@@ -34,6 +34,7 @@ package struct ChannelUpdater {
         guard let keyState = events.keys.states[key] else { return }
         // A channel that is created again under this key will have other subscribers, so the key's state is dropped.
         guard !wasDeleted else { return retention.forget(keyState, unoffered: .failed(reason: "channel-deleted")) }
+        if retention.forgetIfOfFormerChannel(keyState) { return }
         let app = keyState.account.app
         keyState.charge(to: events.keys.channels.account(of: key, app: app))
         let destinations = events.keys.channels.destinations(of: key, app: app)

@@ -232,6 +232,7 @@ package final class Publisher {
     }
 
     private func store(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> StoredEvent {
+        assert(context.shards.serves(keyState.shard), "an event is stored in a shard that is not served")
         var addsAudience: Bool = event.audience != nil && keyState.newest != nil && instance == keyState.instance
         if addsAudience { cards.clearLosses(replacedBy: event, in: keyState) }
         if addsAudience, cards.schedules.makeWay(for: event, in: keyState) { addsAudience = false }
@@ -264,6 +265,9 @@ package final class Publisher {
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }
         cards.noteCreator(keyState, event.producer)
+        if keyState.isChannel {
+            events.writer.write(channelOrigin: events.keys.channels[event.key.base]?.createdAt, of: keyState)
+        }
         let hasHistory: Bool = event.timeline != nil && event.event == .update && !isNext
         let historyEnd: Int64 = hasHistory ? keyState.historyEnd(now: now.wallMilliseconds) : .min
         let stored: StoredEvent = events.recorder.replaceState(with: event, keyState, instance: instance)

@@ -42,11 +42,13 @@ package final class Releaser {
     }
 
     private func takeTurn(_ keyState: KeyState) {
+        assert(context.maySend && !context.buffer.storeIsFailing, "a key gets a turn without a lease or a disk")
         guard let event = events.dispatcher.takeTurn(keyState) else { return }
         defer { events.settler.review(keyState) }
         if event.isEnd, event === keyState.newest { cards.noteEnd(of: keyState) }
         guard !event.isSettled else { return }
         let owesFallbacks: Bool = event.record.flags.contains(.fallback) && !keyState.hasIntent(for: event)
+        if !event.isReleased { cards.noteBroadcast(of: event, keyState) }
         events.dispatcher.release(event, of: keyState, awaitsStart: cards.hasScheduledStart(keyState))
         if owesFallbacks { cards.beginFallbacks(of: event, keyState) }
         if event.isEnd { cards.settleIfEarly(event, keyState) }

@@ -100,6 +100,7 @@ package final class Retention {
                 if isUnused(keyState) { unusedParts.append(keyState) }
             } else if isUnused(keyState) {
                 guard events.keys.isKnownChannel(keyState) else {
+                    assert(!keyState.hasPendingEntry && !cards.hasScheduledStart(keyState), "its future would be lost")
                     forget(keyState, unoffered: .failed(reason: "no-follower"))
                     continue
                 }
@@ -168,6 +169,7 @@ package final class Retention {
         }
         events.timelines.set(nil, of: keyState)
         events.writer.write(Openings(), of: keyState)
+        events.writer.write(channelOrigin: nil, of: keyState)
         events.keys.unlist(keyState)
         var rest = Remains(of: keyState)
         rest.tokens = .all
@@ -224,6 +226,15 @@ package final class Retention {
             events.tokens.quarantine[$0].map { $0.row.instance < keyState.instance } ?? false
         }
         deleter.scheduleDeletion(rest)
+    }
+
+    /// Forgets a key whose channel was deleted and created again while no owner saw that. Returns whether it did.
+    @discardableResult package func forgetIfOfFormerChannel(_ keyState: KeyState) -> Bool {
+        guard let origin = keyState.channelOrigin, let entry = events.keys.channels[keyState.key],
+            origin < entry.createdAt
+        else { return false }
+        forget(keyState, unoffered: .failed(reason: "channel-deleted"))
+        return true
     }
 
     package func forgetDeletedChannels(of shard: UInt16) {

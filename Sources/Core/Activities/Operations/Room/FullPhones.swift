@@ -84,7 +84,9 @@ package final class FullPhones {
             && (now.wallMilliseconds >= listedAt + Self.lifetimeMilliseconds || now.isFarBefore(stored: listedAt))
         var positions: UInt64 = 0
         for (position, card) in profile.cards.enumerated() where card.status == .running {
-            if isOutdated || hasStopped(card, on: name, app: app, listedAt: listedAt) { positions |= 1 << position }
+            if isOutdated || hasStopped(card, of: profile.cards, on: name, listedAt: listedAt) {
+                positions |= 1 << position
+            }
         }
         guard positions != 0 else { return nil }
         return StoppedCards.Entry(
@@ -93,7 +95,9 @@ package final class FullPhones {
 
     /// Whether a card that a phone listed as running at `listedAt` has since stopped. False if another node serves its
     /// activity.
-    private func hasStopped(_ card: ReportedCard, on name: DeviceName, app: String, listedAt: Int64) -> Bool {
+    private func hasStopped(_ card: ReportedCard, of list: [ReportedCard], on name: DeviceName, listedAt: Int64) -> Bool
+    {
+        let app: String = context.settings.apps[Int(name.app)]
         let text: String = String(decoding: card.activity, as: UTF8.self)
         // A card that the app has started itself may be named after a channel, and need not know its instance.
         let isOwn: Bool = card.generation == 0
@@ -112,7 +116,10 @@ package final class FullPhones {
         {
             return timeLimit <= now.wallMilliseconds
         }
-        return cards.hasStopped(card.generation, on: name, in: keyState, listedAt: listedAt, now: now.wallMilliseconds)
+        let hasSuccessor: Bool = list.contains { $0.activity == card.activity && $0.generation > card.generation }
+        let running: RunningCard = RunningCard(
+            generation: card.generation, listedAt: listedAt, hasSuccessor: hasSuccessor)
+        return cards.hasStopped(running, on: name, in: keyState, now: now.wallMilliseconds)
     }
 
     private func served(_ key: Key) -> KeyState? {

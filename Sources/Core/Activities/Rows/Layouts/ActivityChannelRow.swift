@@ -1,8 +1,28 @@
-import CarillonActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
 import Wire
 
 /// The stored form of the link between an instance of an activity and the channel that was created for it.
 package struct ActivityChannelRow: Hashable {
+    /// The end of an instance that a later one has followed, for as long as it is still repeated on the channel.
+    package struct End: Hashable {
+        fileprivate var recordBytes: [UInt8] = []
+        /// When the instance's last start expires, in milliseconds since 1970.
+        package fileprivate(set) var until: Int64 = 0
+
+        fileprivate init() {}
+
+        package init(_ record: EventRecord, until: Int64) {
+            var (record, none): (EventRecord, RecentEvents) = (record, RecentEvents())
+            recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
+            self.until = until
+        }
+
+        package var record: EventRecord? {
+            EventRecord.decode(RowContent(kind: StoredKind.record.rawValue, bytes: recordBytes, keyCount: 0))?.record
+        }
+    }
+
     /// The activity's key, encoded as `Key.nameBytes`.
     package var activity: [UInt8] = []
     /// The instance that the channel was created for; 0 once the activity is forgotten.
@@ -10,6 +30,8 @@ package struct ActivityChannelRow: Hashable {
     /// When the link was created, in milliseconds since 1970.
     package var createdAt: Int64 = 0
     package var deleteAt: Int64?
+    /// Releases before 0.6 cannot read a row that has this.
+    package var end: End?
 
     package init(activity: [UInt8] = [], instance: UInt32 = 0, createdAt: Int64 = 0, deleteAt: Int64? = nil) {
         self.activity = activity
@@ -29,6 +51,12 @@ package struct ActivityChannelRow: Hashable {
         coder.field(&instance)
         coder.time(&createdAt)
         coder.optional(&deleteAt, blank: 0) { $1.time(&$0) }
+        guard coder.isReading ? coder.remaining > 0 : end != nil else { return }
+        var kept: End = end ?? End()
+        coder.time(&kept.until)
+        coder.bytes(&kept.recordBytes, limit: Int(UInt16.max))
+        coder.require(kept.record != nil)
+        end = kept
     }
 }
 

@@ -22,6 +22,11 @@ package enum SmallRows {
         return Coder.decode(bytes) { codeIntent(&originalSequence, &$0) } ? originalSequence : nil
     }
 
+    /// Encodes a row of the kind `channelOrigin`, which like an intent row is one number.
+    package static func encodeOrigin(_ time: Int64) -> [UInt8] { encodeIntent(originalSequence: UInt64(time)) }
+
+    package static func decodeOrigin(_ bytes: [UInt8]) -> Int64? { decodeIntent(bytes).flatMap(Int64.init(exactly:)) }
+
     private static func codeIntent(_ originalSequence: inout UInt64, _ coder: inout Coder) {
         coder.version(layoutVersion)
         coder.field(&originalSequence)

@@ -14,10 +14,10 @@ extension StoredKind {
         case .deviceProfile: 1
         case .deviceToken: 2
         case .signOut, .erasure: 1
-        case .start: 1
+        case .start: 2
         case .startTimes: 2
         case .startPlan: 1
-        case .activityChannel, .split: 1
+        case .activityChannel, .split, .channelOrigin: 1
         case .openings: Openings.layoutVersion
         case .timeline: StoredTimeline.layoutVersion
         case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState: .max

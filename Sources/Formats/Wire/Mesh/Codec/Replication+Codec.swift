@@ -63,8 +63,10 @@ extension ReplicationMessage: MeshMessage {
         case .digests(let digests): self = .digests(coder.coded(digests, limit: Self.sectionsMax, smallest: 30))
         case .linkAsked(let number, let padding):
             self = .linkAsked(number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax))
-        case .linkHeard(let number, let padding):
-            self = .linkHeard(number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax))
+        case .linkHeard(let number, let padding, let registry):
+            self = .linkHeard(
+                number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax),
+                registry: coder.meshMinor >= 6 ? coder.coded(registry) : registry)
         case .partition(var shard, let wantsRelay, let body):
             coder.shard(&shard)
             self = .partition(

@@ -1,0 +1,50 @@
+/// When to broadcast an instance's state again, for cards that joined its channel too late to get it.
+///
+/// A phone subscribes when its start arrives, which is some seconds after APNs has accepted it, or when an offline phone
+/// returns. Nothing tells Carillon of that moment. Times are in milliseconds on one clock that never steps.
+struct BroadcastSchedule: Hashable {
+    /// How long a start may take to reach an online phone: five seconds, and a margin.
+    static let arrivalMilliseconds: Int64 = 6_000
+    /// How long after a broadcast its repeat follows. It also covers the starts that APNs accepts in the next seconds.
+    private static let delayMilliseconds: Int64 = 9_000
+    /// The pause between repeats of an end. A card ends within ten minutes even if one of them is lost.
+    private static let endPauseMilliseconds: Int64 = 240_000
+
+    /// When the next repeat is due; nil if none is needed.
+    private(set) var dueAt: Int64?
+    /// When APNs stops trying to deliver the last of the starts.
+    private(set) var startsExpireAt: Int64 = .min
+    private var lastStartAt: Int64 = .min
+    /// Until when starts that lack the newest state may arrive at online phones.
+    private var outdatedUntil: Int64 = .min
+
+    /// Notes a start on the channel that APNs has accepted, or may have. `isOutdated` means that a newer state than its
+    /// own was already broadcast.
+    mutating func noteStart(expiresAt: Int64, isOutdated: Bool, now: Int64) {
+        (lastStartAt, startsExpireAt) = (now, max(startsExpireAt, expiresAt))
+        guard isOutdated else { return }
+        outdatedUntil = now + Self.arrivalMilliseconds
+        dueAt = min(dueAt ?? .max, now + Self.delayMilliseconds)
+    }
+
+    /// Notes the first broadcast of a new state, which makes a repeat of the previous one needless.
+    mutating func noteBroadcast(isEnd: Bool, now: Int64) {
+        outdatedUntil = lastStartAt + Self.arrivalMilliseconds
+        dueAt = now < outdatedUntil ? now + Self.delayMilliseconds : repeatForOfflinePhones(isEnd: isEnd, now: now)
+    }
+
+    mutating func noteRepeat(isEnd: Bool, now: Int64) {
+        dueAt = now < outdatedUntil ? outdatedUntil : repeatForOfflinePhones(isEnd: isEnd, now: now)
+    }
+
+    mutating func postpone(to time: Int64) { dueAt = dueAt.map { max($0, time) } }
+
+    mutating func stop() { dueAt = nil }
+
+    /// A card that missed an update gets the next one, but nothing follows an end. So an end is repeated for as long as
+    /// APNs may deliver a stored start.
+    private func repeatForOfflinePhones(isEnd: Bool, now: Int64) -> Int64? {
+        guard isEnd, now < startsExpireAt + Self.arrivalMilliseconds else { return nil }
+        return min(now + Self.endPauseMilliseconds, startsExpireAt + Self.arrivalMilliseconds)
+    }
+}

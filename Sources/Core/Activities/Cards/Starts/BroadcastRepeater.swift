@@ -1,0 +1,190 @@
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import LiveActivity
+import Wire
+
+/// Broadcasts states again without their alerts, when `BroadcastSchedule` says so.
+///
+/// An update takes its key's next turn, which keeps it in order with newer ones. An end goes straight to the lanes of
+/// its instance's channels, since nothing follows it there. So it neither delays nor reaches the next instance.
+final class BroadcastRepeater {
+    /// The repeats of one instance, which can outlast its `StartPlan`.
+    final class Repeats {
+        fileprivate let keyState: KeyState
+        fileprivate let instance: UInt32
+        fileprivate var schedule: BroadcastSchedule = BroadcastSchedule()
+        /// When the channels last got a broadcast, in milliseconds since boot.
+        fileprivate var broadcastAt: Int64 = .min
+        /// The instance's end, once the next instance has begun.
+        fileprivate var end: EventRecord?
+
+        fileprivate init(_ keyState: KeyState, instance: UInt32) {
+            self.keyState = keyState
+            self.instance = instance
+        }
+    }
+
+    private static let retryMilliseconds: Int64 = 500
+    private static let repeatsPerTurn: Int = 512
+    /// How long after a former owner sent a start it may still have been on its way to APNs.
+    private static let inFlightMilliseconds: Int64 = 60_000
+
+    /// By `BroadcastSchedule.dueAt`, in milliseconds since boot. An entry whose time has changed is skipped.
+    private var timers: TimeLine<Repeats> = TimeLine()
+    private let context: OwnerContext
+    private let channels: ActivityChannels
+    private let scheduler: SendScheduler
+
+    init(context: OwnerContext, channels: ActivityChannels, scheduler: SendScheduler) {
+        self.context = context
+        self.channels = channels
+        self.scheduler = scheduler
+    }
+
+    private var now: Int64 { context.now.bootMilliseconds }
+    /// The wall clock minus the boot clock.
+    private var wallOffset: Int64 { context.now.wallMilliseconds - now }
+
+    /// When `repeatDue` next has work, in milliseconds since boot; `.max` if it has none.
+    var deadline: Int64 { timers.first.map { max($0.milliseconds, now + 1) } ?? .max }
+
+    /// Notes a start on a channel that APNs has accepted, or may have. `state` is the `originalSequence` of the event
+    /// whose state it carries, and `expiresAt` is in milliseconds since 1970.
+    func noteStart(in plan: StartPlan, state: UInt64, expiresAt: Int64) {
+        let current: StoredEvent? = plan.keyState.current
+        let lacksBroadcast: Bool = current.map { $0.isReleased && !$0.isStart && $0.originalSequence != state } ?? false
+        change(repeats(of: plan)) {
+            $0.noteStart(expiresAt: expiresAt - wallOffset, isOutdated: lacksBroadcast || !plan.isCurrent, now: now)
+        }
+    }
+
+    /// Notes the first release of the instance's newest state.
+    func noteBroadcast(in plan: StartPlan, isEnd: Bool) {
+        guard let repeats = plan.repeats else { return }
+        repeats.broadcastAt = now
+        change(repeats) { $0.noteBroadcast(isEnd: isEnd, now: now) }
+    }
+
+    /// Keeps the end of an instance for further repeats. Call it just before the next instance replaces that end.
+    func keepEnd(of plan: StartPlan) {
+        guard let end = plan.keyState.newest, end.isEnd, !end.isRetired, !plan.keyState.subscribers.channels.isEmpty
+        else { return }
+        let repeats: Repeats = repeats(of: plan)
+        repeats.end = end.record
+        if !end.isReleased { change(repeats) { $0.noteBroadcast(isEnd: true, now: now) } }
+        guard repeats.schedule.dueAt != nil else { return }
+        let until: Int64 = max(repeats.schedule.startsExpireAt, now) + wallOffset
+        channels.store(ActivityChannelRow.End(end.record, until: until), of: plan.keyState, instance: plan.instance)
+    }
+
+    /// Continues the repeats of a loaded instance. Nothing says which of them the former owner has made.
+    func resume(_ plan: StartPlan) {
+        guard plan.ledger.totals.contains(where: { $0.status.marks.contains(.onChannel) }) else { return }
+        let (sentAt, expiresAt): (Int64, Int64) = lastStart(in: plan)
+        let wasBroadcast: (StoredEvent?) -> Bool = { [context] event in
+            guard let event, !event.isStart else { return false }
+            let mayMeetStoredStart: Bool = event.isEnd && context.now.wallMilliseconds < expiresAt + 600_000
+            return mayMeetStoredStart || event.record.acceptedAtMilliseconds <= sentAt + Self.inFlightMilliseconds
+        }
+        let isOutdated: Bool = wasBroadcast(plan.keyState.protected) || wasBroadcast(plan.keyState.newest)
+        change(repeats(of: plan)) { $0.noteStart(expiresAt: expiresAt - wallOffset, isOutdated: isOutdated, now: now) }
+    }
+
+    /// Continues the repeats of an end that `keepEnd` has stored.
+    func resume(_ end: ActivityChannelRow.End, of keyState: KeyState, instance: UInt32) {
+        let repeats: Repeats = Repeats(keyState, instance: instance)
+        repeats.end = end.record
+        change(repeats) { $0.noteStart(expiresAt: end.until - wallOffset, isOutdated: true, now: now) }
+    }
+
+    func repeatDue() {
+        for _ in 0..<Self.repeatsPerTurn {
+            guard let time = timers.first?.milliseconds, let repeats = timers.takeDue(now) else { return }
+            guard repeats.schedule.dueAt == time, repeats.keyState.isUsed else { continue }
+            let readyAt: Int64 = max(budgetAllows(repeats), mustWait(repeats) ? now + Self.retryMilliseconds : .min)
+            if readyAt > now {
+                change(repeats) { $0.postpone(to: readyAt) }
+            } else {
+                send(repeats)
+            }
+        }
+    }
+
+    /// When the channels' budget has gained a broadcast since their last one, in milliseconds since boot.
+    private func budgetAllows(_ repeats: Repeats) -> Int64 {
+        guard let account = repeats.keyState.channels(of: repeats.instance).first?.account,
+            let budget = scheduler.admission.allowance(of: 0, account, now: context.now)?.budget
+        else { return .min }
+        return repeats.broadcastAt + 1_000_000 / Int64(budget.refillMillitokensPerSecond)
+    }
+
+    /// Whether the first broadcast is still to come or in flight. A repeat could replace it, and lose its alert.
+    private func mustWait(_ repeats: Repeats) -> Bool {
+        let keyState: KeyState = repeats.keyState
+        let awaitsRelease: Bool = keyState.protected.map { !$0.isReleased && !$0.isStart } ?? false
+        return !context.shards.releases(keyState.shard) || awaitsRelease
+            || keyState.channels(of: repeats.instance).contains(where: \.isBusy)
+    }
+
+    private func send(_ repeats: Repeats) {
+        let keyState: KeyState = repeats.keyState
+        let own: [ChannelSubscriber] = keyState.channels(of: repeats.instance)
+        let current: StoredEvent? = keyState.current.flatMap { $0.isReleased && !$0.isRetired ? $0 : nil }
+        guard let state = repeats.end ?? current?.record, state.instance == repeats.instance, state.event != .start,
+            state.expiresAtMilliseconds ?? .max > context.now.wallMilliseconds, !own.isEmpty
+        else { return finish(repeats) }
+        if state.event == .end {
+            for channel in own { offer(state, to: channel, of: keyState) }
+        } else {
+            channels.repeatState(of: keyState)
+        }
+        change(repeats) { $0.noteRepeat(isEnd: state.event == .end, now: now) }
+        repeats.broadcastAt = now
+        if repeats.schedule.dueAt == nil { finish(repeats) }
+    }
+
+    private func offer(_ end: EventRecord, to channel: ChannelSubscriber, of keyState: KeyState) {
+        var item: PushItem = PushItem(
+            StoredEvent(loaded: end, ticket: keyState.tickets.current), of: keyState, payload: Array(end.payload),
+            layout: end.layout, timestamp: max(end.timestampSeconds, context.now.wallSeconds),
+            storedSeconds: context.settings.storedSeconds)
+        (item.offer, item.quiet) = (Offer(subject: .reminder), true)
+        if channel.account.scope == .channelUnstored { item.expirationSeconds = 0 }
+        context.buffer.afterWrites(keyState.shard, .offer(item, [channel.destination]))
+    }
+
+    private func finish(_ repeats: Repeats) {
+        repeats.schedule.stop()
+        if repeats.end != nil { channels.store(nil, of: repeats.keyState, instance: repeats.instance) }
+    }
+
+    private func repeats(of plan: StartPlan) -> Repeats {
+        let repeats: Repeats = plan.repeats ?? Repeats(plan.keyState, instance: plan.instance)
+        plan.repeats = repeats
+        return repeats
+    }
+
+    private func change(_ repeats: Repeats, _ body: (inout BroadcastSchedule) -> Void) {
+        let before: Int64? = repeats.schedule.dueAt
+        body(&repeats.schedule)
+        guard let time = repeats.schedule.dueAt, time != before else { return }
+        timers.append(TimeLine.Entry(item: repeats, milliseconds: time))
+    }
+
+    /// When the instance's last start on a channel was sent, and when the last expires, in milliseconds since 1970.
+    private func lastStart(in plan: StartPlan) -> (sentAt: Int64, expiresAt: Int64) {
+        let own: Int64 = Int64(plan.anchor?.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
+        let stored: Int64 = 1_000 * (own > 0 ? own : context.settings.storedSeconds)
+        var (sentAt, expiresAt): (Int64, Int64) = (0, 0)
+        for ordinal in plan.ledger.indices where plan.ledger.status(at: ordinal).marks.contains(.onChannel) {
+            let (since, card): (Int64, Card?) = (plan.ledger.status(at: ordinal).since, plan.ledger.card(at: ordinal))
+            sentAt = max(sentAt, since, card?.sentAt ?? 0)
+            expiresAt = max(expiresAt, card?.expiresAt ?? since + stored)
+        }
+        return (sentAt, expiresAt)
+    }
+}
