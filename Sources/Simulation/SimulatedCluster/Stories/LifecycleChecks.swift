@@ -11,6 +11,7 @@ struct LifecycleChecks {
 
     private let story: Story
     private var fallbacks: Set<Fallback> = []
+    private var soundedOnCards: Set<Fallback> = []
     /// The date that each event was first sent with, by activity and number.
     private(set) var dates: [[Int]: Int64] = [:]
     private(set) var idleEnds: Int = 0
@@ -22,14 +23,33 @@ struct LifecycleChecks {
             return "has two fallbacks for event \(number)"
         }
         // In the other environment, a start whose response is lost counts as refused.
+        if number == 0, phone.heardStarts.contains(activity.index), phone.role != .usesOtherEnvironment {
+            return "has a fallback for a start that has sounded on its card"
+        }
         let sentAt: Int64 = activity.events[number].sentAt
         let hasCard: Bool = phone.cards.contains { card in
             guard card.activity == activity.index, card.startedAt < sentAt else { return false }
-            // A list that crosses the start denies the card, which cannot alert until it has its token.
-            return !phone.listsCards || !card.hasEnded && (card.isOnChannel || card.registeredAt ?? .max < sentAt)
+            return !card.hasEnded && (card.isOnChannel || card.registeredAt ?? .max < sentAt)
         }
         return hasCard && phone.role != .usesOtherEnvironment
             ? "has a fallback for event \(number) beside its card" : nil
+    }
+
+    func problem(withStart push: StoryPush, of activity: StoryActivity, on phone: StoryPhone) -> String? {
+        let hadFallback: Bool = fallbacks.contains(Fallback(user: phone.user, activity: activity.index, number: 0))
+        return push.hasAlert && hadFallback ? "is started with an alert that has sounded as a fallback" : nil
+    }
+
+    /// No alert may sound both on a card and as a fallback notification.
+    mutating func problem(withAlert push: StoryPush, of activity: StoryActivity) -> String? {
+        guard push.hasAlert, let number = push.alertNumber, number > 0 else { return nil }
+        for phone in story.phones where phone.shows(push) || push.isFallback && phone.ordinaryToken == push.address {
+            let alert: Fallback = Fallback(user: phone.user, activity: activity.index, number: number)
+            if !push.isFallback { soundedOnCards.insert(alert) }
+            guard soundedOnCards.contains(alert), push.isFallback || fallbacks.contains(alert) else { continue }
+            return "sounds event \(number) on the card of \(phone.user) and as a fallback"
+        }
+        return nil
     }
 
     mutating func problem(with push: StoryPush, _ number: Int, of activity: StoryActivity) -> String? {

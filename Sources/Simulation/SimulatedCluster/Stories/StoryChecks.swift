@@ -24,11 +24,13 @@ struct StoryChecks {
             if push.isStart {
                 found.append(
                     (.cardsAreRenewed, CardChecks(story: story).problem(withStart: push, of: activity, on: phone)))
+                found.append((.lifecycleIsKept, lifecycle.problem(withStart: push, of: activity, on: phone)))
             } else if push.isFallback {
                 found.append((.lifecycleIsKept, lifecycle.problem(withFallback: number, of: activity, on: phone)))
             }
         }
         if !push.isFallback { found.append((.lifecycleIsKept, lifecycle.problem(with: push, number, of: activity))) }
+        found.append((.lifecycleIsKept, lifecycle.problem(withAlert: push, of: activity)))
         return Self.first(of: found, activity, phone)
     }
 

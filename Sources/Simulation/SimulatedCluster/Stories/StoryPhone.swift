@@ -49,6 +49,8 @@ final class StoryPhone {
     let ordinaryToken: String
     private(set) var cards: [Card] = []
     private(set) var missed: Set<Int> = []
+    /// The activities whose start has sounded its alert on a card.
+    private(set) var heardStarts: Set<Int> = []
     /// By activity: the highest generation that a node has handed to its sender, whether it arrived or not.
     private(set) var offeredGenerations: [Int: UInt16] = [:]
     /// Lets a full phone report although it has had no start, since faults may have lost them all.
@@ -105,12 +107,18 @@ final class StoryPhone {
     func start(_ push: StoryPush, apple: inout AppleSide) {
         guard let activity = push.activity, let number = push.number else { return }
         if role == .missesStarts, missed.insert(activity).inserted { return }
-        if push.hasAlert { alertedAt = client.now }
+        // iOS drops a sixth start. Only a phone with the kit tells Carillon that it is full.
+        if hasKit, Set(cards.filter { !$0.hasEnded }.map(\.activity)).count >= 5 { return }
+        if push.hasAlert { (alertedAt, heardStarts) = (client.now, heardStarts.union([activity])) }
         cards.append(
             Card(
                 activity: activity, generation: push.generation,
                 address: push.channel ?? apple.issueUpdateToken(now: SimulatedClock.start + client.now),
                 isOnChannel: push.channel != nil, startedAt: client.now, number: number, timestamp: push.timestamp))
+    }
+
+    func shows(_ push: StoryPush) -> Bool {
+        cards.contains { !$0.hasEnded && $0.address == push.address && push.timestamp >= $0.timestamp }
     }
 
     func update(_ push: StoryPush) {
