@@ -13,6 +13,8 @@ extension CardStoryTests {
             print("commute \(seed): \(days) days, rows of at most \(early) and then \(late) bytes. \(outcome.tally)")
             try #require(outcome.failure == nil, "seed \(seed), after \(runs) runs")
             #expect(runs >= 5 * days && outcome.tally.checked[.retries] ?? 0 >= days)
+            // Unless their tokens are refused, former installations stay in the registry, up to 64 for each user.
+            guard story.traits.contains(.refusesDeadTokens) else { continue }
             #expect(early > 0 && late <= early * 5 / 4, "the rows keep growing")
         }
     }
