@@ -80,6 +80,7 @@ import Foundation
     }
 
     func list(then: @escaping () -> Void = {}) {
+        let wasEnabled = isEnabled
         post("devices") { [self] in
             let cards = phone.cards(at: timeline.now).map {
                 #"{"activity":"\#($0.activity)","instance":\#($0.instance),"generation":\#($0.generation),"#
@@ -87,7 +88,8 @@ import Foundation
             }
             return #"{"cards":[\#(cards.joined(separator: ","))]}"#
         } then: { [self] _ in
-            onReport()
+            // The registration before it has not told of a switch that was changed since.
+            if isEnabled == wasEnabled { onReport() }
             then()
         }
     }

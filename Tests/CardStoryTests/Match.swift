@@ -32,6 +32,7 @@ final class Match {
     var lastEntryAt: Int64 = 0
     /// The events that the backend has published for it.
     var requests: [Request] = []
+    var lastRequestAt: Int64 = 0
     /// The numbers of the entries that are not due yet, or were withdrawn in time.
     var withheld: Set<Int> = []
     /// The users whose cards the backend has ended, and whether the server surely had a device of theirs to end.

@@ -86,7 +86,7 @@ import Foundation
     private func retryPreviousRun(of name: String) {
         let runs = matches.filter { $0.name == name }.suffix(2)
         guard runs.count == 2, let previous = runs.first, let running = open(name), running.requests.count < 16,
-            timeline.now - previous.changedAt < 11 * Time.hour
+            timeline.now - previous.lastRequestAt < 11 * Time.hour
         else { return }
         let isStartCovered = timeline.now - previous.firstDueAt < 19 * Time.hour
         for request in previous.requests.prefix(isStartCovered ? 1 : 0) + previous.requests.dropFirst().suffix(1) {
@@ -290,7 +290,10 @@ import Foundation
     ) {
         match.changedAt = timeline.now
         let request = Match.Request(path: "activities/\(match.name)/\(path)", body: body, id: "e\(lastEvent)")
-        if path.hasPrefix("events") { match.requests.append(request) }
+        if path.hasPrefix("events") {
+            match.requests.append(request)
+            match.lastRequestAt = timeline.now
+        }
         post(request.path, body, header: ["idempotency-key": request.id], mayConflict: mayConflict, then: then)
     }
 
