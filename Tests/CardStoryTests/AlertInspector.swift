@@ -49,10 +49,7 @@
             referee.fail("sounds \(alert), although it joined later")
         }
         guard let since = person.knownSince, since <= push.acceptedAt, person.user != nil else { return }
-        // No start can move a card to the muted channel once its topic was left.
-        let hasLeft = match.audiences(dueBy: push.acceptedAt).isDisjoint(with: person.audiences)
-        let isStuck = hasLeft && screen.shownCards.contains { $0.address == push.address && $0.link == .channel }
-        if person.isMuted(match, at: push.acceptedAt) == true, !isStuck {
+        if person.isMuted(match, at: push.acceptedAt) == true {
             referee.report(.unwantedAlert, of: match, "sounds \(alert) while it is muted", visible: wrongChannel(match))
         }
         let isForeign = match.starts.allSatisfy { !$0.audience.isTopic && !person.audiences.contains($0.audience) }

@@ -81,7 +81,7 @@ import Testing
         print("stories: \(failures) of \(seeds.count) failed. \(tally)")
         guard seeds.count(where: { !StoryWriter.isMatchDay(seed: $0) }) >= Self.sampleMin else { return }
         for check in Tally.Check.allCases where check != .entries || seeds.contains(where: StoryWriter.hasPlans) {
-            if check == .retries { continue }
+            if check == .retries || check == .lateStarts { continue }
             if check == .silences, !seeds.contains(where: StoryWriter.isMatchDay) { continue }
             #expect(tally.checked[check] ?? 0 > 0, "no \(check.rawValue) were checked")
         }

@@ -20,8 +20,6 @@ import Foundation
         var skippedAt: Int64?
         /// How long its start took from APNs to the phone.
         var delay: Int64 = 0
-        /// Whether it woke the app, which has listed no cards since.
-        var isUnreported = false
 
         init(id: String, _ attributes: Push.Content.Attributes, channel: String?, now: Int64) {
             (self.id, run, label, self.channel, startedAt) = (id, attributes.run, attributes.carillon, channel, now)

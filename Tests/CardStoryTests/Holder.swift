@@ -16,6 +16,7 @@
     private var mergedCards: [Handset.Card] = []
     /// Whether starts still go to the former user of a merged account, until the app runs.
     private var hasFormerName = false
+    private var tunnelCount = 0
 
     init(_ timeline: Timeline, _ story: Story, _ handset: Handset, _ backend: StoryBackend) {
         (self.timeline, self.handset, self.backend) = (timeline, handset, backend)
@@ -25,7 +26,6 @@
         handset.onEvent = { [weak self] in self?.hear($0) }
         app.onReport = { [weak self] in
             self?.inspector.starts.noteList(runningCount: $0)
-            for card in self?.handset.cards ?? [] { card.isUnreported = false }
             self?.noteReport()
         }
     }
@@ -41,6 +41,7 @@
         case .card: break
         case .started(let card):
             inspector.starts.noteArrival(of: card.run)
+            if card.channel != nil { watchLateStart(card) }
             guard card.channel == nil || wakesForChannels else { break }
             wakeApp()
             watchSilence(after: card)
@@ -67,9 +68,18 @@
         timeline.after(15 * Time.second) { [self] in
             guard app.reportCount == count, person.revision == revision, person.user != nil else { return }
             guard card.delay <= 5 * Time.second else { return noteReport() }
-            // An update token is answered with the newest state, so its card has no excuse.
-            card.isUnreported = card.channel != nil
             if person.settledSince != nil { inspector.referee.count(.silences) }
+        }
+    }
+
+    /// A start that arrives after its match is ended within ten minutes, even if the app never runs.
+    private func watchLateStart(_ card: Handset.Card) {
+        guard backend.matches[card.run - 1].isOver else { return }
+        let tunnels = tunnelCount
+        timeline.after(10 * Time.minute) { [self] in
+            guard tunnelCount == tunnels else { return }
+            inspector.referee.count(.lateStarts)
+            if card.state == .running { inspector.referee.fail("still runs a card that began after its match") }
         }
     }
 
@@ -130,6 +140,7 @@
         guard handset.isOnline else { return }
         inspector.disturb(isChoice: false)
         handset.isOnline = false
+        tunnelCount += 1
         timeline.after(duration) { [self] in
             guard !handset.isOnline else { return }
             goOnline()
@@ -171,9 +182,7 @@
         handset.remove(card)
         person.swipe(match.number)
         if !isClear || app.hasNewSession { person.leaveOpen(match.number) }
-        // On a full phone, the server ends a card with a token when its renewal is due, which looks like a swipe too.
-        let isEndedEarly = card.token != nil && inspector.starts.wasListedFull
-        unobserved[match.number] = card.startedAt + (isEndedEarly ? 449 : 470) * Time.minute
+        unobserved[match.number] = card.startedAt + 470 * Time.minute
         // A card that the app has never seen looks like a start that never arrived.
         if card.seenAt == nil { excuseUnobserved(match.number) }
         if app.process?.isAwake == true { noteAppRuns() }

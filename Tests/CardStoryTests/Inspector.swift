@@ -7,8 +7,8 @@
     private let screen: any Screen
     private let person: Person
     private var reasons: ReasonInspector
-    /// The matches whose wanted card was working at the last check, and that nobody has taken away since.
-    private var held: [Int: ShownCard.Link] = [:]
+    /// When iOS will end each wanted card that was working at the last check, and that nobody has taken away since.
+    private var held: [Int: Int64] = [:]
     /// When the phone made the last report that has had time to take effect.
     private var settledReportAt: Int64 = 0
 
@@ -39,6 +39,7 @@
     func noteSignIn(_ user: String) {
         if person.possibleAudiences.filter({ !$0.isTopic && $0 != .user("") }) != [.user(user)] { alerts.forget() }
         starts.forget()
+        if person.user == "", person.sessions.contains(user) { starts.noteReturnOfUser() }
     }
 
     /// The phone must be right a moment later, unless something disturbs it meanwhile.
@@ -106,16 +107,19 @@
 
     private func checkRunning(_ cards: [ShownCard], of match: Match, among matches: [Match]) {
         let expectation = person.isEnabled ? person.expectation(of: match, at: timeline.now) : .noCard
+        if person.isLeftOpen(match.number), expectation == .either, cards.isEmpty { referee.count(.undecided) }
         if cards.count > 1 {
             let text = "shows \(cards.count) cards of \(match.name)"
             referee.report(.surplusCard, of: match, text, visible: excuse(forTwins: cards))
         } else if let card = cards.first, expectation == .noCard {
-            let excuse: Excuse? =
-                card.seenAt == nil ? .asleep : awaitsCheck(match, card) ? .allowPrompt : overtaking(match, card)
+            // A repeat of the end removes a card on a channel, whether or not its app wakes.
+            let needsApp =
+                card.seenAt == nil && (card.link != .channel || match.isOpen(at: timeline.now) || card.wasStored)
+            let excuse: Excuse? = needsApp ? .asleep : awaitsCheck(match, card) ? .allowPrompt : nil
             referee.report(.surplusCard, of: match, "shows an unwanted card of \(match.name)", visible: excuse)
         } else if let card = cards.first {
             referee.count(.cards)
-            if expectation == .card, card.link != .missing { held[match.number] = card.link }
+            if expectation == .card, card.link != .missing { held[match.number] = card.startedAt + Handset.lifetime }
             guard card.number != match.state else { return }
             let text = "shows state \(card.number) of \(match.name), not \(match.state)"
             referee.report(.oldState, of: match, text, visible: hasMissed(match, card))
@@ -126,7 +130,8 @@
 
     private func checkAbsence(of match: Match, among matches: [Match]) {
         guard !starts.hasJustGainedRoom(among: matches) else { return }
-        if held.removeValue(forKey: match.number) != .token, screen.isFull { return referee.count(.waitingCards) }
+        let wasCutShort = held.removeValue(forKey: match.number) ?? 0 > timeline.now
+        if !wasCutShort, screen.isFull { return referee.count(.waitingCards) }
         referee.report(.missingCard, of: match, "has \(screen.isFull ? "lost its" : "no") card of \(match.name)")
     }
 
@@ -148,7 +153,7 @@
                 referee.report(.surplusCard, of: match, text, visible: excuse(forTwins: cards))
             }
         }
-        guard !isOpen, held.removeValue(forKey: match.number) != nil, cards.isEmpty,
+        guard !isOpen, held.removeValue(forKey: match.number) ?? 0 > timeline.now, cards.isEmpty,
             !screen.mayHaveCleared(match.number)
         else { return }
         referee.report(.missingCard, of: match, "does not show the final state of \(match.name)")
@@ -164,13 +169,7 @@
     private func hasMissed(_ match: Match, _ card: ShownCard) -> Excuse? {
         if awaitsCheck(match, card) { return .allowPrompt }
         if let time = card.skippedAt, timeline.now < time + 5 * Time.minute { return .idlePhone }
-        return overtaking(match, card)
-    }
-
-    /// A broadcast that passed the card's start is made up for only by the next one, or by the app's check.
-    private func overtaking(_ match: Match, _ card: ShownCard) -> Excuse? {
-        guard abs(match.lastEventAt - card.startedAt) < 5 * Time.second else { return nil }
-        return card.seenAt == nil ? .asleep : card.isUnreported ? .silence : nil
+        return nil
     }
 
     /// A card without a token learns of a change only from the check that follows a report.

@@ -95,6 +95,8 @@ final class Person {
 
     func restart(_ match: Int) { swiped.remove(match) }
 
+    func isLeftOpen(_ match: Int) -> Bool { open.contains(match) }
+
     func leaveOpen(_ match: Int) { open.insert(match) }
 
     /// A guest's cards and topics go along.

@@ -11,7 +11,9 @@ enum Excuse: String, CaseIterable {
     /// The app did not run between the cause and something else that explains a missing card.
     case unobserved = "a swipe or switch that the app could not observe"
     case asleep = "a start that did not wake the app"
-    case silence = "an event that overtook the start of a silent phone"
+    /// As a swipe while a successor is on its way, or before a new installation.
+    case undecided = "a step whose meaning the story leaves open"
+    case earlierUser = "a guest who signed in as an earlier user"
     case idlePhone = "the wait for a repeat at priority 10"
 
     /// How many flaws it may excuse in 1,000 screens: at least twice the measured rate.
@@ -24,19 +26,20 @@ enum Excuse: String, CaseIterable {
         case .failover: 5
         case .unobserved: 10
         case .asleep: 25
-        case .silence: 20
+        case .undecided: 30
+        case .earlierUser: 2
         case .idlePhone: 10
         }
     }
 
     fileprivate func covers(_ flaw: Flaw) -> Bool {
         switch self {
-        case .failover: flaw == .missingCard
+        case .failover, .earlierUser: flaw == .missingCard
         // The start that is lacking may be the one that mutes or unmutes a channel card.
         case .startBudget, .cardLimit, .rateLimit: [.missingCard, .missedAlert, .unwantedAlert].contains(flaw)
         case .unobserved: flaw != .oldState
         // These hold only as long as a card shows their cause, so they are never granted for a time.
-        case .allowPrompt, .asleep, .silence, .idlePhone: false
+        case .allowPrompt, .asleep, .undecided, .idlePhone: false
         }
     }
 }
@@ -50,6 +53,7 @@ struct Tally: CustomStringConvertible {
         case waitingCards = "cards that wait on full phones"
         case runs, retries, starts, alerts, fallbacks, reasons, erasures
         case silences = "silent phones"
+        case lateStarts = "starts after their match"
         case entries = "timeline entries"
     }
 
@@ -90,6 +94,8 @@ struct Tally: CustomStringConvertible {
 
     func count(_ check: Tally.Check) { tally.checked[check, default: 0] += 1 }
 
+    func count(_ excuse: Excuse) { tally.excused[excuse, default: 0] += 1 }
+
     func grant(_ excuse: Excuse, for match: Int?, until end: End) { grants.append((excuse, match, end)) }
 
     func withdraw(_ excuses: Set<Excuse>, for match: Int? = nil) {
@@ -116,7 +122,7 @@ struct Tally: CustomStringConvertible {
     func report(_ flaw: Flaw, of match: Match, _ text: String, visible: Excuse? = nil) {
         guard let excuse = visible ?? excuse(for: flaw, of: match) else { return fail(text) }
         timeline.trace("phone \(phone) \(text), excused by \(excuse.rawValue)")
-        tally.excused[excuse, default: 0] += 1
+        count(excuse)
     }
 
     func fail(_ text: String) { timeline.fail("phone \(phone) \(text)") }

@@ -43,8 +43,8 @@ struct ShownCard {
     let seenAt: Int64?
     /// When an idle phone last dropped one of its priority-5 updates.
     var skippedAt: Int64?
-    /// Whether the app has stayed silent about it.
-    var isUnreported = false
+    /// Whether its start took over five seconds, because APNs had stored it.
+    var wasStored = false
 }
 
 extension Handset: Screen {
@@ -57,7 +57,8 @@ extension Handset: Screen {
                 stage: $0.state == .running ? .running : $0.hasExpired ? .expired : .ended,
                 link: $0.channel != nil ? .channel : $0.token != nil ? .token : .missing,
                 address: $0.token ?? $0.channel,
-                startedAt: $0.startedAt, seenAt: $0.seenAt, skippedAt: $0.skippedAt, isUnreported: $0.isUnreported)
+                startedAt: $0.startedAt, seenAt: $0.seenAt, skippedAt: $0.skippedAt,
+                wasStored: $0.delay > 5 * Time.second)
         }
     }
 }

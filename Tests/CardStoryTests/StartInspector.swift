@@ -44,6 +44,9 @@
     /// The cards that have filled the phone in its last lists, and when they were first listed together.
     private var fullList: (cards: Set<String>, since: Int64)?
     private var endedAddresses: Set<String> = []
+    private var arrivals: [Int64] = []
+    private var lastFullAt: Int64 = 0
+    private var userReturnedAt: Int64?
 
     init(_ timeline: Timeline, _ screen: any Screen, _ person: Person, _ referee: Referee, nodeCount: Int) {
         (self.timeline, self.screen, self.person, self.referee) = (timeline, screen, person, referee)
@@ -67,14 +70,17 @@
             && cards.allSatisfy { card in
                 person.expectation(of: matches[card.match - 1], at: timeline.now) != .noCard
                     && !endedAddresses.contains(card.address ?? "")
-                    && timeline.now < (latest[card.match]?.at ?? 0) + Self.renewalAge
-                    && timeline.now < card.startedAt + Self.renewalAge
+                    && timeline.now < (latest[card.match]?.at ?? 0) + Handset.lifetime
+                    && timeline.now < card.startedAt + Handset.lifetime
             }
     }
 
     /// Whether the server may be filling a place that has just become free.
     func hasJustGainedRoom(among matches: [Match]) -> Bool {
-        wasListedFull && matches.contains { !$0.isCalm(at: timeline.now) || isStarting($0) }
+        let hasRunOut = arrivals.contains { (0...6 * Time.minute).contains(timeline.now - $0 - Handset.lifetime) }
+        // A card that has missed its renewal on a crowded phone is started a minute after its time limit.
+        if hasRunOut, wasListedFull || timeline.now < lastFullAt + Handset.lifetime { return true }
+        return wasListedFull && matches.contains { !$0.isCalm(at: timeline.now) || isStarting($0) }
     }
 
     /// Whether a start has just left, or a card's age calls for one about now.
@@ -92,6 +98,12 @@
     /// Another name of the phone has its own generations, list and hourly count.
     func forget() { (generations, countedSince, fullList) = ([], nil, nil) }
 
+    /// The user's own records are older than the guest's cards, which are started once more within the hourly limit.
+    func noteReturnOfUser() {
+        userReturnedAt = timeline.now
+        referee.grant(.earlierUser, for: nil, until: .at(timeline.now + Time.hour + Self.limitRetry))
+    }
+
     /// The starts of a topic that was left no longer count towards the hourly limit.
     func noteUnfollow() { countedSince = nil }
 
@@ -102,6 +114,7 @@
         for (match, start) in latest where timeline.now < max(start.at + 4 * Time.second, start.arrivedAt + 500) {
             causes.append(Cause(match: match, at: timeline.now))
         }
+        if wasListedFull { lastFullAt = timeline.now }
         guard screen.isFull, runningCount == cards.count else { return fullList = nil }
         if fullList?.cards != cards { fullList = (cards, timeline.now) }
     }
@@ -109,6 +122,7 @@
     func noteArrival(of match: Int) {
         latest[match]?.lostCount = 0
         latest[match]?.arrivedAt = timeline.now
+        arrivals = arrivals.suffix(30) + [timeline.now]
         referee.withdraw([.failover, .cardLimit, .startBudget], for: match)
     }
 
@@ -163,6 +177,8 @@
         let cause = causes.firstIndex { $0.match ?? match.number == match.number && !$0.usedBy.contains(match.number) }
         if let cause {
             causes[cause].usedBy.insert(match.number)
+        } else if let userReturnedAt, let last, last.at < userReturnedAt {
+            referee.count(.earlierUser)
         } else if last != nil {
             referee.fail("is sent a needless start of \(match.name)")
         }
