@@ -110,16 +110,21 @@ import Wire
         #expect(newest == ["late"] && withToken == ["unknown", "late"])
     }
 
-    @Test mutating func theNextInstanceWaitsForAnEndThatOvertookAStart() {
+    @Test(arguments: [false, true]) mutating func anEndThatOvertookAStartOutlastsItsInstance(crashes: Bool) {
         stadium.publish(Stadium.start())
         stadium.wait(5_000)
         stadium.publish(Stadium.event("over", .end))
-        let early: [String] = stadium.publish(Stadium.start("next"))
+        let refusals: [String] = stadium.publish(Stadium.start("next", user: "old"))
         stadium.inLanes.reverse()
         stadium.run()
-        let last: EventKind? = stadium.arrived.last?.item.event
-        let later: [String] = stadium.publish(Stadium.start("next"))
-        #expect(early.count == 1 && last == .end && later.isEmpty)
+        if crashes { stadium.crash() }
+        stadium.run()
+        stadium.arrived = []
+        stadium.run(after: 9_000)
+        let repeats: [PushItem] = stadium.arrived.filter { $0.destination.kind == .channel }.map(\.item)
+        #expect(refusals.isEmpty)
+        #expect(repeats.map(\.event) == [.end])
+        #expect(repeats.map(\.quiet) == [true])
     }
 
     @Test(arguments: [false, true]) mutating func isDeletedEightHoursAfterTheEnd(isForgotten: Bool) throws {

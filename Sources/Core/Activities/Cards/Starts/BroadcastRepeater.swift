@@ -75,6 +75,10 @@ final class BroadcastRepeater {
         else { return }
         let repeats: Repeats = repeats(of: plan)
         repeats.end = end.record
+        // APNs may yet accept the starts in flight, and the end is stored only now.
+        if let time = plan.attempts.all.compactMap(\.value.channelStartExpiresAt).max() {
+            change(repeats) { $0.noteStart(expiresAt: time - wallOffset, isOutdated: true, now: now) }
+        }
         if !end.isReleased { change(repeats) { $0.noteBroadcast(isEnd: true, now: now) } }
         guard repeats.schedule.dueAt != nil else { return }
         let until: Int64 = max(repeats.schedule.startsExpireAt, now) + wallOffset
