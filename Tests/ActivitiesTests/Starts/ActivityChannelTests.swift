@@ -58,6 +58,7 @@ import Wire
         stadium.publish(Stadium.event("goal"))
         stadium.inLanes.reverse()
         stadium.run()
+        stadium.run(after: 9_000)
         let broadcasts = stadium.arrived.filter { $0.destination.kind == .channel }
         #expect(broadcasts.map(\.item.quiet) == [false, true])
         #expect(
@@ -76,6 +77,7 @@ import Wire
             if fault == "crash" { stadium.crash() } else { stadium.respond(.unknown) }
         }
         stadium.run()
+        stadium.run(after: 9_000)
         let quiet: [Bool] = stadium.arrived.filter { $0.destination.kind == .channel }.map(\.item.quiet)
         #expect(quiet == [false, true])
     }

@@ -41,7 +41,7 @@ import Wire
         }
     }
 
-    @Test(arguments: [EventKind.update, .end]) func onlyDevicesKnownToHaveNoCardAreNotified(kind: EventKind) {
+    @Test(arguments: [EventKind.update, .end]) func onlyDevicesWithNoCardInReachAreNotified(kind: EventKind) {
         let fans: [DeviceUpdate] =
             ["tokenless", "local", "listed", "dismissed", "left"].map { fan($0) }
             + ["pending", "ended", "joined", "off"].map { fan($0, token: true) } + [
@@ -62,8 +62,8 @@ import Wire
         stadium.add([off, listed, Stadium.fan("left", topics: [], token: false)])
         stadium.publish(alert("goal", kind))
         stadium.run()
-        #expect(notified(stadium) == ["off", "refused", "tokenless"])
-        #expect(receipts("goal", stadium) == ["apns_accepted 3"])
+        #expect(notified(stadium) == ["off", "pending", "refused", "tokenless", "unknown"])
+        #expect(receipts("goal", stadium) == ["apns_accepted 5"])
     }
 
     @Test(arguments: [false, true]) func aCrashRepeatsNothingAndKeepsWhatWasNotBegun(isScheduled: Bool) {
@@ -92,8 +92,18 @@ import Wire
         #expect(receipts("goal", stadium) + receipts("final", stadium) == ["failed 0", "apns_accepted 1"])
     }
 
+    @Test func aTokenThatFollowsTheNotificationGetsNoAlert() {
+        var stadium: Stadium = started([fan("a", token: true)])
+        stadium.deliver(alert("goal"))
+        stadium.reportToken(of: "a")
+        stadium.run()
+        let quiet: [Bool] = stadium.arrived.filter { $0.destination.kind == .token }.map(\.item.quiet)
+        #expect(notified(stadium) == ["a"])
+        #expect(quiet == [true])
+    }
+
     @Test func anEventThatNotifiesNobodyWaitsForASubscriber() {
-        var stadium = started([fan("a", token: true)])
+        var stadium = started([Stadium.fan("a", os: "17.4")])
         stadium.publish(alert("goal"))
         stadium.run()
         #expect(receipts("goal", stadium).isEmpty)

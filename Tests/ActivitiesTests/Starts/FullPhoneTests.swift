@@ -200,26 +200,22 @@ import Wire
         #expect(orders.count == 1)
     }
 
-    @Test mutating func aTokenCardIsEndedBeforeItsRenewal() {
+    @Test mutating func aTokenCardWorksUntilItsTimeLimit() {
         open(renewAfter: Stadium.renewalAge)
         stadium.deliver(Stadium.start())
         stadium.report("ann", 1)
         list(cards(4) + order(1))
-        stadium.deliver(event(Stadium.start(), of: "waiting"))
-        stadium.wait(Stadium.renewalAge)
-        stadium.respond()
-        #expect(stadium.receivers(of: "dismissal-date") == ["ann1"] && orders.count == 1)
+        stadium.run(after: Stadium.renewalAge)
         stadium.crash()
-        stadium.report("ann", 1, end: .dismissed)
+        stadium.deliver(withFallback(Stadium.event("0")))
+        #expect(stadium.receivers(of: "dismissal-date").isEmpty && orders.count == 1)
+        #expect(stadium.receivers(of: "state-0") == ["ann1"] && fallbacks == 0)
+        stadium.run(after: 32 * 60_000)
         stadium.run(after: 6_000)
         #expect(orders.map(\.generation) == [1, 2] && reason() == .renewing)
-        stadium.run(after: 15 * 60_000)
-        #expect(orders.map(\.generation) == [1, 2, 3] && stadium.starts.count == 3)
-        stadium.deliver(withFallback(Stadium.event("0")))
-        #expect(fallbacks == 1)
-        stadium.report("ann", 3)
+        stadium.report("ann", 2)
         stadium.deliver(Stadium.event("1"))
-        #expect(stadium.receivers(of: "state-1") == ["ann3"] && reason() == .shown)
+        #expect(stadium.receivers(of: "state-1") == ["ann2"] && reason() == .shown)
     }
 
     @Test mutating func aCardIsNotEndedForARenewalThatTheHourlyLimitForbids() {
@@ -233,7 +229,7 @@ import Wire
         #expect(stadium.receivers(of: "dismissal-date").isEmpty && reason() == .limited)
     }
 
-    @Test mutating func aChannelCardWaitsForTheAppToRemoveIt() {
+    @Test mutating func aChannelCardIsNotRemovedForItsRenewal() {
         open(os: "18.2", renewAfter: Stadium.renewalAge)
         stadium.deliver(Stadium.start())
         list(cards(4) + order(1))
@@ -242,7 +238,8 @@ import Wire
         #expect(orders.count == 1 && fallbacks == 0 && reason() == .phoneFull)
         let check = CardInput(
             origin: 1, .check(generation: 1), key: CoreDriver.activity(), name: Stadium.fan("ann").name)
-        #expect(stadium.send(.cards(check)).contains(.reply(origin: 1, .cards(.remove(.replaced)))))
+        let replies: [OwnerEffect] = stadium.send(.cards(check))
+        #expect(!replies.contains(.reply(origin: 1, .cards(.remove(.replaced)))))
         list(cards(4) + order(1, .removed))
         #expect(orders.map(\.generation) == [1, 2])
     }

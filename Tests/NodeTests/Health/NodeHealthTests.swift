@@ -55,6 +55,7 @@ import Wire
         (.historiesDiffer, "n3", facts { $0.witnesses = ["n3"] }),
         (.nodeLeftBehind, "n1", facts { ($0.isLeftBehind, $0.hasCoordinator) = (true, false) }),
         (.voteDamaged, "n1", facts { $0.isVoteDamaged = true }),
+        (.registryBehind, "n1", facts { $0.isRegistryBehind = true }),
         (.nodeOutdated, "n1", facts { $0.shardsTooNew = 2 }),
         (.nodeOutdated, "n1", facts { $0.rowsTooNew = 1 }),
         (.diskSlow, "n1", facts { $0.commitMilliseconds = 800 }),
