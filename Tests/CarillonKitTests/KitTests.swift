@@ -3,7 +3,7 @@ import Testing
 
 @testable import CarillonKit
 
-/// The kit against a real node and simulated phones. The rule numbers are those of Docs/Kit.md.
+/// The kit against a real node and simulated phones. The rule numbers are those of Docs/Protocol/Phones.md.
 @MainActor @Suite(.serialized) struct KitTests {
     @Test func rule1ABackgroundLaunchReadsWhatTheStreamsHaveMissed() async throws {
         let app = try await TestApp()
