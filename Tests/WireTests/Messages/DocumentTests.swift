@@ -3,12 +3,12 @@ import LiveActivity
 import Testing
 import Wire
 
-/// Docs/Protocol/Producer.md is what other clients are written from, so its bytes and tables are checked.
+/// Other clients are written from the protocol page and the request reference, so their bytes and tables are checked.
 @Suite struct DocumentTests {
-    private func page() throws -> String {
+    private func page(_ path: String = "Docs/Protocol/Producer.md") throws -> String {
         let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent().deletingLastPathComponent()
-        return try String(contentsOf: root.appending(path: "Docs/Protocol/Producer.md"), encoding: .utf8)
+        return try String(contentsOf: root.appending(path: path), encoding: .utf8)
     }
 
     /// The frames of the code block after each `golden: NAME`.
@@ -32,7 +32,7 @@ import Wire
     }
 
     @Test func everyCommandAndMemberIsExplained() throws {
-        let page = try page()
+        let page = try self.page() + self.page("Docs/Reference/Requests.md")
         let frames =
             try Samples.producer().map { $0.message.frames()[1] } + Samples.node().map { $0.message.frames()[1] }
         for frame in frames {
