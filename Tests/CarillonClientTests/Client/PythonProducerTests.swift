@@ -5,38 +5,13 @@ import Wire
 
 /// The example in Docs/Examples runs as it stands, against a node that speaks only this protocol.
 @Suite struct PythonProducerTests {
-    private func python(_ arguments: [String], input: String = "") throws -> (status: Int32, output: String) {
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = ["timeout", "30", "python3"] + arguments
-        let output = Pipe()
-        let given = Pipe()
-        process.standardInput = given
-        process.standardOutput = output
-        process.standardError = output
-        try process.run()
-        given.fileHandleForWriting.write(Data(input.utf8))
-        try given.fileHandleForWriting.close()
-        let data = output.fileHandleForReading.readDataToEndOfFile()
-        process.waitUntilExit()
-        return (process.terminationStatus, String(decoding: data, as: UTF8.self))
-    }
-
-    private func hasPyzmq() throws -> Bool {
-        let found = try python(["-c", "import zmq.auth"]).status == 0
-        if !found && ProcessInfo.processInfo.environment["CI"] == "true" {
-            Issue.record("pyzmq is missing: apt-get install python3-zmq")
-        }
-        return found
-    }
-
     private var script: String {
         URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent().appending(path: "Docs/Examples/producer.py").path()
     }
 
-    @Test func theExampleTalksToANode() throws {
-        guard try hasPyzmq() else { return }
+    @Test(.enabled(if: isPyzmqExpected(), "pyzmq is not installed"))
+    func theExampleTalksToANode() throws {
         let id = try event(1).id
         let node = try FakeNode { message in
             switch message {
@@ -69,4 +44,28 @@ import Wire
             separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.count <= 41)
     }
+}
+
+private func python(_ arguments: [String], input: String = "") throws -> (status: Int32, output: String) {
+    let process = Process()
+    process.executableURL = URL(filePath: "/usr/bin/env")
+    process.arguments = ["timeout", "30", "python3"] + arguments
+    let output = Pipe()
+    let given = Pipe()
+    process.standardInput = given
+    process.standardOutput = output
+    process.standardError = output
+    try process.run()
+    given.fileHandleForWriting.write(Data(input.utf8))
+    try given.fileHandleForWriting.close()
+    let data = output.fileHandleForReading.readDataToEndOfFile()
+    process.waitUntilExit()
+    return (process.terminationStatus, String(decoding: data, as: UTF8.self))
+}
+
+/// In CI, a missing pyzmq fails a test instead of skipping it.
+private func isPyzmqExpected() -> Bool {
+    if ProcessInfo.processInfo.environment["CI"] == "true" { return true }
+    let result = try? python(["-c", "import zmq.auth"])
+    return result?.status == 0
 }

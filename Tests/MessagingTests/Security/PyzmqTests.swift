@@ -3,30 +3,10 @@ import Loops
 import Messaging
 import Testing
 
-/// What Carillon writes, pyzmq loads, and the other way round. Without pyzmq there is nothing to ask, except in CI,
-/// where it must be.
+/// What Carillon writes, pyzmq loads, and the other way round.
 @Suite struct PyzmqTests {
-    private func python(_ script: String, _ arguments: [String] = []) throws -> (status: Int32, output: String) {
-        let directory = try TemporaryDirectory()
-        let output = directory.path + "/output"
-        let child = try ChildProcess(
-            program: "/usr/bin/env", arguments: ["python3", "-c", script] + arguments, output: output, errors: output)
-        let ending = child.wait()
-        let text = try String(contentsOfFile: output, encoding: .utf8)
-        guard case .exited(let status) = ending else { return (-1, text) }
-        return (status, text)
-    }
-
-    private func hasPyzmq() throws -> Bool {
-        let found = try python("import zmq.auth").status == 0
-        if !found && ProcessInfo.processInfo.environment["CI"] == "true" {
-            Issue.record("pyzmq is missing: apt-get install python3-zmq")
-        }
-        return found
-    }
-
-    @Test func pyzmqLoadsWhatCarillonWrites() throws {
-        guard try hasPyzmq() else { return }
+    @Test(.enabled(if: isPyzmqExpected(), "pyzmq is not installed"))
+    func pyzmqLoadsWhatCarillonWrites() throws {
         let directory = try TemporaryDirectory()
         let paths = try Certificate.generate(name: "scores", role: .producer).write(directory: directory.path)
         let script = """
@@ -42,8 +22,8 @@ import Testing
         #expect(result.status == 0 && result.output == "\(key)\n", "\(result.output)")
     }
 
-    @Test func carillonLoadsWhatPyzmqWrites() throws {
-        guard try hasPyzmq() else { return }
+    @Test(.enabled(if: isPyzmqExpected(), "pyzmq is not installed"))
+    func carillonLoadsWhatPyzmqWrites() throws {
         let directory = try TemporaryDirectory()
         let script = """
             import sys, os, zmq.auth
@@ -56,4 +36,22 @@ import Testing
         #expect(certificate.name == "orders" && certificate.role == .admin)
         #expect(result.output == "\(certificate.publicKey)\n", "\(result.output)")
     }
+}
+
+private func python(_ script: String, _ arguments: [String] = []) throws -> (status: Int32, output: String) {
+    let directory = try TemporaryDirectory()
+    let output = directory.path + "/output"
+    let child = try ChildProcess(
+        program: "/usr/bin/env", arguments: ["python3", "-c", script] + arguments, output: output, errors: output)
+    let ending = child.wait()
+    let text = try String(contentsOfFile: output, encoding: .utf8)
+    guard case .exited(let status) = ending else { return (-1, text) }
+    return (status, text)
+}
+
+/// In CI, a missing pyzmq fails a test instead of skipping it.
+private func isPyzmqExpected() -> Bool {
+    if ProcessInfo.processInfo.environment["CI"] == "true" { return true }
+    let result = try? python("import zmq.auth")
+    return result?.status == 0
 }
