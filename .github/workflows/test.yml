@@ -34,6 +34,20 @@ jobs:
           init-shell: none
           generate-run-shell: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@668228422ae6a00e4ad889ee87cd7109ec5666a7 # v5.0.4
+        with:
+          path: |
+            .build/build.db
+            .build/*-linux-gnu
+            .build/optimised
+          key: swift-6.3.1-${{ hashFiles('Package.swift', 'Deploy/install.sh') }}-${{ github.sha }}
+          restore-keys: swift-6.3.1-${{ hashFiles('Package.swift', 'Deploy/install.sh') }}-
+      # Swift recompiles a file whose modification time differs, and a checkout gives every file a new one.
+      - name: Derive each Swift file's modification time from its content
+        run: |
+          git ls-files --stage '*.swift' | while read -r _ hash _ file; do
+            touch --date "@$((1000000000 + 16#${hash:0:7}))" "$file"
+          done
       - run: Deploy/test.sh
       - name: Install the languages of the example clients
         run: bash -c 'source Deploy/install.sh && need_packages "${example_packages[@]}"'
