@@ -1,0 +1,95 @@
+"""The counted operations and their targets. After a change to a workload, earlier counts no longer compare."""
+
+import contextlib
+import hashlib
+import shutil
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from callgrind import CALLGRIND, Cost, read_profile
+from commands import run, wait_for
+from mock_apns import APNS_PORT
+from payloads import compact, token, update
+from producer import Producer
+
+AUDIENCE, DEVICES, ACTIVITIES = 4000, 2000, 2000
+
+
+def audience(cluster):
+    def publish(*scores):
+        for score in scores:
+            cluster.deliver("activities/match/events", update(score), f"goal-{score}", AUDIENCE)
+    cluster.register("activities/match/tokens", lambda n: {"token": token("match", n)}, range(AUDIENCE))
+    publish(1)
+    return cluster.count(lambda: publish(2), lambda: publish(3, 4), 2 * AUDIENCE)
+
+
+def start(cluster):
+    payload = update(0, **{"event": "start", "attributes-type": "M", "attributes": {"match": 7}, "input-push-token": 1,
+                           "alert": {"title": "Kick-off", "body": "Now"}})
+    def publish(topic, devices):
+        cluster.deliver(f"activities/{topic}/events?topic={topic}", payload, topic, devices)
+    for topic, numbers in ("match", range(DEVICES)), ("warm", range(DEVICES, DEVICES + 300)):
+        cluster.register("devices", lambda n, topic=topic: {
+            "os_version": "17.6", "topics": [topic], "attributes_type": "M", "start_token": token("start", n),
+        }, numbers)
+    return cluster.count(lambda: publish("warm", 300), lambda: publish("match", DEVICES), DEVICES)
+
+
+def small(cluster, at_a_time=500, activities=ACTIVITIES):
+    producer = cluster.stack.enter_context(contextlib.closing(Producer(cluster.dir / "data/keys", APNS_PORT + 10)))
+    def each(request, expected, step):
+        for first in range(0, activities, step):
+            goal = cluster.mock.requests + step * (expected == "ack")
+            requests = [request(n, {"app": "a", "activity": f"order/{n}"}) for n in range(first, first + step)]
+            producer.ask(requests, expected)
+            wait_for(lambda goal=goal: cluster.mock.requests >= goal, "pushes")
+    def publish(scores, step=at_a_time):
+        for score in scores:
+            each(lambda n, key, score=score: (key | {"command": "publish", "id": f"e{score}"}, update(score)),
+                 "ack", step)
+    each(lambda n, key: (key | {"command": "register", "token": token("order", n)},),
+         "registered", min(250, activities))
+    publish([1, 2], min(500, activities))
+    return cluster.count(lambda: publish([3]), lambda: publish([4, 5]), 2 * activities)
+
+
+def h2load(home, keep):
+    uris = [f"https://127.0.0.1:{APNS_PORT}/3/device/{token('t', n)}\n" for n in range(1000)]
+    (home / "uris").write_text("".join(uris))
+    (home / "body").write_bytes(compact(update(1, timestamp=1767225600)))
+    headers = ["authorization: bearer " + hashlib.shake_128(b"").hexdigest(92), "apns-push-type: liveactivity",
+               "apns-topic: com.example.a.push-type.liveactivity", "apns-priority: 5", "apns-expiration: 1767225600"]
+    counts = []
+    for requests in 1000, 4000:  # the difference leaves out startup and handshakes
+        text = run(home, *CALLGRIND, "--callgrind-out-file=h2load.out", "h2load", "-n", str(requests), "-c", "4",
+                   "-m", "250", "-i", "uris", "-d", "body", *(word for header in headers for word in ("-H", header)))
+        if f"{requests} succeeded" not in text:
+            sys.exit(text)
+        counts.append(read_profile(home / "h2load.out")[2])
+    if keep:
+        shutil.copy(home / "h2load.out", keep)
+    return Cost("4 connections of 250 streams", 3000, {"h2load": counts[1] - counts[0]})
+
+
+@dataclass
+class Workload:
+    summary: str
+    run: Callable[..., Cost]
+    targets: dict[str, int] = field(default_factory=dict)  # the most that one operation should cost
+    nodes: int = 1
+
+
+WORKLOADS = {
+    "A": Workload("one push of an update to an audience of 4,000 tokens",
+                  audience, {"instructions": 27_000, "atomics": 140}),
+    "B": Workload("the first start for one of a topic's 2,000 devices",
+                  start, {"instructions": 55_000, "atomics": 280}),
+    "C": Workload("one update to one of 2,000 single-token activities: ZeroMQ with CURVE, 500 events at a time",
+                  small, {"instructions": 145_000, "atomics": 720}),
+    "S": Workload("C with 100 activities and 10 events at a time, as at 1,000 events a second",
+                  lambda cluster: small(cluster, 10, 100)),
+    "C3": Workload("C on three nodes, all of them summed",
+                   small, {"instructions": 240_000, "atomics": 1_150}, nodes=3),
+}
