@@ -21,11 +21,10 @@ WORKDIR /build
 # Tests stay out, so that changing one compiles nothing. Without its suites, the package names only this folder of them.
 ENV CARILLON_TESTS=none
 RUN mkdir -p Tests/CoreFixtures && touch Tests/CoreFixtures/Empty.swift
-COPY Package.swift ./
+COPY Package.swift Deploy/release-flags.txt ./
 COPY Sources Sources
 RUN swift build -c release --static-swift-stdlib --product carillon -debug-info-format none \
-        --explicit-target-dependency-import-check error -Xswiftc -cross-module-optimization \
-        -Xswiftc -enforce-exclusivity=unchecked -Xswiftc -disable-dynamic-actor-isolation \
+        --explicit-target-dependency-import-check error $(cat release-flags.txt) \
     && install -D -s "$(swift build -c release --static-swift-stdlib --show-bin-path)/carillon" /out/carillon
 # The names of library packages differ between releases, so they are taken from the binary.
 RUN ldd /out/carillon | awk '$2 == "=>" { print "*/" $1 }' | xargs dpkg-query --search \

@@ -163,12 +163,13 @@ check_benchmarks() { # checks their types against the modules of the debug build
 }
 
 build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need
-    # Debug builds, and so the tests, check at run time that accesses to an object do not overlap, and that an
-    # actor's closures run on its thread.
+    # Deploy/Dockerfile reads these flags too. Only debug builds, and so the tests, check at run time that accesses to
+    # an object do not overlap, and that an actor's closures run on its thread.
+    local release_flags
+    read -ra release_flags < <(paste -s Deploy/release-flags.txt)
     # SwiftPM locks its directory, so this one has its own and can run beside a debug build.
     swift_build -c release --scratch-path .build/optimised --static-swift-stdlib --product "$1" \
-        -Xswiftc -cross-module-optimization -Xswiftc -enforce-exclusivity=unchecked \
-        -Xswiftc -disable-dynamic-actor-isolation -debug-info-format none -Xswiftc -gline-tables-only
+        "${release_flags[@]}" -debug-info-format none -Xswiftc -gline-tables-only
     ln -sfn optimised/release .build/release
 }
 
