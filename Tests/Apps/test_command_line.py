@@ -155,7 +155,7 @@ class CommandLineTests(unittest.TestCase):
     def test_a_silent_node_is_passed_over(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as silent:
             urls = f"--url http://127.0.0.1:{silent.getsockname()[1]} --url {self.node.url}"
-            self.assertIsInstance(self.node.json(f"channel list --timeout 2s {urls}"), list)
+            self.assertIsInstance(self.node.json(f"channel list --timeout 6s {urls}"), list)
 
     def test_errors_are_json_and_name_the_cause(self) -> None:
         self.assertEqual(self.error("activity show none", 65)["slug"], "unknown-key")

@@ -139,6 +139,7 @@ class FirstStartTests(unittest.TestCase):
     def test_ready_fails_on_both_listeners_while_the_node_stops(self):
         with Volume() as volume:
             volume.boot(CARILLON_NODE_N1_SHUTDOWN_DELAY_MS="60000")
+            volume.wait_until_healthy()
             volume.signal("n1", 15)
             for listener in ["HTTP", "PHONES"]:
                 wait_for(listener, lambda name=listener: volume.ask("GET /ready", listener=name)[0] == 503, 30)

@@ -139,7 +139,8 @@ class PhonesPageTests(unittest.TestCase):
         phone = page.locator(".handset", has_text="user ben")
         expect(phone).to_contain_text("Go online")
         phone.get_by_role("button", name="Start a sample card").click()
-        self.assertEqual(self.bench.call("GET /v1/apps/cricket/activities/sample%2Fben")["funnel"]["targeted"], 1)
+        report = "GET /v1/apps/cricket/activities/sample%2Fben"
+        wait_for("the start", lambda: self.bench.call(report)["funnel"]["targeted"] == 1)
 
     def test_actions_need_the_password_and_the_pages_key(self):
         bench = self.bench

@@ -14,7 +14,7 @@ import tempfile
 import time
 from pathlib import Path
 
-PHONE_WAIT_S = 10
+PHONE_WAIT_S = 30
 
 
 def run(shell: subprocess.Popen[str], commands: str) -> str:

@@ -14,16 +14,24 @@ if [ $# -eq 0 ]; then set -- Tests/Fixtures/releases/*/guides/*.md; fi
 
 isolate=(unshare --net)
 if [ "$(id -u)" -ne 0 ]; then isolate+=(--map-root-user); fi
-pages=("$@")
+follow() { # PAGE
+    "${isolate[@]}" sh -c 'ip link set lo up && exec "$@"' sh python3 Tests/Compatibility/follow_guide.py "$1" && return
+    echo "$1 no longer works." >&2
+    return 1
+}
+
+# In a flight, an hour lasts a second and a renewal has 2.5 s to spare, so it runs alone.
+flights=()
 pids=()
-for page in "${pages[@]}"; do
-    "${isolate[@]}" sh -c 'ip link set lo up && exec "$@"' sh python3 Tests/Compatibility/follow_guide.py "$page" &
-    pids+=($!)
+for page in "$@"; do
+    if [[ $page == */Flight.md ]]; then
+        flights+=("$page")
+    else
+        follow "$page" &
+        pids+=($!)
+    fi
 done
 status=0
-for index in "${!pids[@]}"; do
-    if wait "${pids[index]}"; then continue; fi
-    echo "${pages[index]} no longer works." >&2
-    status=1
-done
+for pid in "${pids[@]}"; do wait "$pid" || status=1; done
+for page in "${flights[@]}"; do follow "$page" || status=1; done
 exit "$status"
