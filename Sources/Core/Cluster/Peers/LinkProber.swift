@@ -61,7 +61,7 @@ final class LinkProber {
     /// 1970. It is `.max` on the registry's owner, and `.min` if unknown.
     func registryKnownUntil(now: Moment) -> Int64 {
         guard !shards.isActive(Shard.registry) else {
-            registryWatch.noteServed(now: now.bootMilliseconds)
+            if lease.maySend(now: now) { registryWatch.noteServed(now: now.bootMilliseconds) }
             return .max
         }
         if shards.isValid(Shard.registry) { registryWatch.noteCopy(at: shards.watermark(Shard.registry)) }
