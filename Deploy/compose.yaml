@@ -24,7 +24,7 @@ x-carillon: &carillon
   security_opt: ["no-new-privileges"]
   stop_grace_period: 30s
   # This is a ceiling, not a reservation. It covers what the default [limits] admit, with copies and one node lost
-  # (Docs/Operating.md, "Memory"). Lower those limits before you lower it.
+  # (Docs/Production.md, "Memory"). Lower those limits before you lower it.
   mem_limit: ${CARILLON_MEMORY:-8g}
   pids_limit: 200
   logging: *logging

@@ -15,7 +15,7 @@ extension Code {
     public static let peerTooOld = Code(
         "CRL-N103", "peer-too-old", "Another node runs Carillon 0.1; its messages are dropped.",
         "Version 0.1 cannot join this cluster. Restart that node with this version and an empty data directory "
-            + "(Docs/Upgrading.md).")
+            + "(Docs/UpgradingOlder.md).")
 
     /// The codes of area N below 200: stored rows and peers' messages that a node cannot read.
     static let clusterCodes: [Code] = [rowUnreadable, rowTooNew, rowUnknown, peerTooOld]

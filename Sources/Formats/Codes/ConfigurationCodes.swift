@@ -56,7 +56,7 @@ extension Code {
     /// A warning: the configuration uses a deprecated setting.
     public static let deprecatedSetting = Code(
         "CRL-C113", "deprecated-setting", "The setting is deprecated, but still works.",
-        "See Docs/Upgrading.md.", exit: .config)
+        "See Docs/UpgradingOlder.md.", exit: .config)
     /// A secret key or token was given in a setting or argument that is not meant for secrets.
     public static let secretMisplaced = Code(
         "CRL-C114", "secret-misplaced", "A setting or argument contains a key or token.",

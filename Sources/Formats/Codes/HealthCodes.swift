@@ -109,8 +109,8 @@ extension Code {
     public static let historiesDiffer = condition(
         128, "histories-differ",
         "Some nodes resumed from outdated data directories. A node with newer data cannot join them.",
-        "Decide which data to keep before you restart any node: see 'Diverged histories' in Docs/Backup.md. Phones may "
-            + "show outdated content, so republish the latest states.")
+        "Decide which data to keep before you restart any node: see 'Diverged histories' in Docs/Recovery.md. "
+            + "Phones may show outdated content, so republish the latest states.")
 
     /// A node cannot resolve its peers' host names, usually because the name server is unreachable.
     public static let namesUnknown = condition(

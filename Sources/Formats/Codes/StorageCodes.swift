@@ -15,12 +15,12 @@ extension Code {
     /// The database was written by Carillon 0.1, and needs `carillon migrate`.
     public static let storageTooOld = Code(
         "CRL-S111", "storage-too-old", "The database was written by Carillon 0.1 and must be migrated.",
-        "No data was changed. Stop all nodes and run carillon migrate (Docs/Upgrading.md).", exit: .config)
+        "No data was changed. Stop all nodes and run carillon migrate (Docs/UpgradingOlder.md).", exit: .config)
     /// The directories of a 0.1 cluster are missing, corrupt or from different clusters, or migrating them could lose
     /// data.
     public static let migrationRefused = Code(
         "CRL-S120", "migration-refused", "The data of Carillon 0.1 was not migrated.",
-        "0.1 can still use its directories. See Docs/Upgrading.md.", exit: .data)
+        "0.1 can still use its directories. See Docs/UpgradingOlder.md.", exit: .data)
     /// The database file in the data directory was not created by Carillon.
     public static let storageForeign = Code(
         "CRL-S103", "storage-foreign", "The database belongs to another program.",

@@ -151,7 +151,7 @@ public struct StartView: Hashable, Sendable {
     public var device: String
     /// The instance of the activity that the start belongs to.
     public var instance: UInt32
-    /// A start state from section 5 of Docs/Protocol/Producer.md, such as `sending`, `pending`, `unknown` or `joined`.
+    /// A start state from Docs/Reference/Requests.md, such as `sending`, `pending`, `unknown` or `joined`.
     public var state: String
     /// When the start entered its current `state`, in milliseconds since 1970.
     public var sinceMilliseconds: Int64
