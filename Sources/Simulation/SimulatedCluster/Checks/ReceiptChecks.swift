@@ -45,6 +45,8 @@ struct ReceiptChecks: Sendable {
     private static let ownReasons: Set = ["followers-left", "no-follower", "no-start-token", "refused", "limited"]
 
     private var owners: [EventMark: Owner] = [:]
+    /// The events that were acknowledged, if only as repeats.
+    private var stored: Set<EventMark> = []
     private var forwarded: Set<EventMark> = []
     private var outcomes: [EventMark: Outcome] = [:]
     /// Events that their first owner has let go of unsettled, so that a later one gives their outcome.
@@ -119,8 +121,10 @@ struct ReceiptChecks: Sendable {
         if isForwarded { forwarded.insert(mark) }
     }
 
+    mutating func noteStored(_ mark: EventMark) { if Self.areWanted(mark) { stored.insert(mark) } }
+
     /// A shard has a new owner in a world that splits audiences. That owner may say `unknown` for its partitions.
-    mutating func partsMoved() { outlivedParts.formUnion(owners.keys.filter { outcomes[$0] == nil }) }
+    mutating func partsMoved() { outlivedParts.formUnion(stored.filter { outcomes[$0] == nil }) }
 
     /// A retry was accepted as a new event because its name had been forgotten. Its outcome says nothing about what
     /// became of the first attempt.

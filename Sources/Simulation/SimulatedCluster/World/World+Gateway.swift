@@ -220,6 +220,7 @@ extension World {
     ) {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
         checkReplicas(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)
+        checks.receipts.noteStored(mark)
         if !ack.isRepeated {
             if checks.deliveries.isForgotten(mark) { checks.receipts.beginAgain(mark) }
             checks.receipts.acknowledged(
