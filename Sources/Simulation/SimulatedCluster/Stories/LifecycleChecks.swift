@@ -29,7 +29,8 @@ struct LifecycleChecks {
         let sentAt: Int64 = activity.events[number].sentAt
         let hasCard: Bool = phone.cards.contains { card in
             guard card.activity == activity.index, card.startedAt < sentAt else { return false }
-            return !card.hasEnded && (card.isOnChannel || card.registeredAt ?? .max < sentAt)
+            let hasToken: Bool = card.registeredAt ?? .max < sentAt && !phone.mayBeEndedForRestart(card)
+            return !card.hasEnded && (card.isOnChannel || hasToken)
         }
         return hasCard && phone.role != .usesOtherEnvironment
             ? "has a fallback for event \(number) beside its card" : nil

@@ -66,6 +66,7 @@ final class StoryPhone {
     private let osVersion: String
     private let client: StoryClient
     private(set) var actsAt: Int64 = .max
+    private var wasListedFull: Bool = false
     private var listedAt: Int64 = 0
     /// When the last request was completed; nil while one is under way.
     private var idleSince: Int64? = 0
@@ -91,6 +92,12 @@ final class StoryPhone {
         case .endsTopic: activity.audience.topics.isEmpty
         default: !losesAccount
         }
+    }
+
+    /// On a full phone, a restart ends the old card first. It gets no alerts while that end is on its way.
+    func mayBeEndedForRestart(_ card: Card) -> Bool {
+        guard role == .isRestarted, isActing, card.activity == 0, wasListedFull else { return false }
+        return card.startedAt < actedAt ?? .max || card.generation < offeredGenerations[0] ?? 0
     }
 
     func planToAct(at time: Int64) {
@@ -198,6 +205,7 @@ final class StoryPhone {
         let newest: [Int] = (firstCard..<cards.count).filter {
             cards[$0].generation == newestGeneration(of: cards[$0].activity)
         }
+        if newest.count(where: { !cards[$0].hasEnded }) >= 5 { wasListedFull = true }
         // No push can remove a card on a channel.
         unchecked = newest.filter { hasKit && cards[$0].isOnChannel && !cards[$0].hasEnded }
         let list: [String] = newest.map { index in
