@@ -165,8 +165,6 @@ extension CardRules {
         let hasHadCard: Bool = card.generation > UInt16(card.repeats) + 1
         let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
         guard !wanted.isClosed || hasHadCard, renews || wouldRemember else { return nil }
-        // FCM delivers to a phone that has just been online, and an Android app sends no list when the card appears.
-        if sent.marks.contains([.accepted, .subscribedByStart]), seen.hasToken, mayHaveCrossedList { return nil }
         if seen.mayLackLaterList, wasListedWithoutToken || wasSeenOnChannelSinceList { return nil }
         let isQuick: Bool = card.repeats < Self.quickRepeatsMax || obstacle == .phoneFull
         let pause: Int64 = isQuick ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
