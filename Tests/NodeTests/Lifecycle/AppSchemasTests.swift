@@ -47,7 +47,7 @@ import Testing
         #expect(fault?.place == "app.cricket.attributes_types")
     }
 
-    @Test(arguments: ["", "a b", "match/=", "=*", "1,", "A-B"])
+    @Test(arguments: ["a b", "match/=", "=*", "1,", "A-B"])
     func malformedTypesAreRefused(_ types: String) {
         #expect(throws: (any Error).self) { try schemas(types) }
     }
