@@ -169,7 +169,7 @@ final class KillRun {
         let before = ledger.current
         try #require(
             eventually(within: 60_000) { ledger.isSettled },
-            "\(before.submitted - before.results) events waited, and \(ledger.current.results - before.results) got a result"
+            "\(before.submitted - before.results) waited, \(ledger.current.results - before.results) got a result"
         )
         await noteConflated()
         try #require(load.publishOnce(), "the client takes no more")

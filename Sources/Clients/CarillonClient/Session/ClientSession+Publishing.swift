@@ -276,8 +276,11 @@ extension ClientSession {
     /// Whether the node is still acknowledging what was sent before or with this event. It is slow then, and a second
     /// copy would add to its work and exceed the credit, which it counts by copies.
     private func isQueuedAtNode(_ submission: Submission, _ now: Int64) -> Bool {
-        let isOvertaken: Bool = lastAck.sentAt > submission.sentAt + patience.resendMilliseconds / 2
-        return lastAck.at > now - patience.resendMilliseconds && !isOvertaken
+        let margin: Int64 = patience.resendMilliseconds / 2
+        guard lastAck.at > now - patience.resendMilliseconds else { return false }
+        // A slow node's acks come a little out of order, but a prompt one shows that nothing is queued before it.
+        let wasPrompt: Bool = lastAck.at < lastAck.sentAt + margin
+        return lastAck.sentAt <= submission.sentAt + (wasPrompt ? 0 : margin)
     }
 
     // MARK: Results
