@@ -91,8 +91,15 @@ extension World {
         guard home.core.role(of: shard) == .owner(.active) else {
             return fail(.liveness, home, "shard \(shard) is not served: \(home.core.role(of: shard))")
         }
+        let replicas: [SimulatedNode] = nodes.filter { entry.replicas.contains($0.id ?? .none) }
+        // Renewals go on at rest, so rows may be on their way.
+        let end: Int64 = time + 500
+        while violation == nil, time < end, Set(replicas.compactMap { $0.core.digest(of: shard)?.watermark }).count > 1
+        {
+            advance(to: time + 10)
+        }
         guard let digest = home.core.digest(of: shard) else { return }
-        for replica in nodes where entry.replicas.contains(replica.id ?? .none) {
+        for replica in replicas {
             guard let other = replica.core.digest(of: shard), other != digest else { continue }
             return fail(
                 .replicasAgree, replica,
