@@ -172,6 +172,21 @@ import Wire
         #expect(driver.starts() == ["phone sending"])
     }
 
+    @Test func aDismissalDoesNotProveToTheNextOwnerThatAPNsAccepted() {
+        var driver = CoreDriver()
+        driver.registerStart("phone", "s1")
+        driver.publishDurably(CoreDriver.start("s"))
+        let input = RegisterInput(
+            origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token("gone"), user: CoreDriver.user,
+            device: Array("phone".utf8))
+        driver.send(.unregister(input, end: .dismissed))
+        driver.commit()
+        driver.restart()
+        driver.wait(milliseconds: 2_000)
+        driver.commit()
+        #expect(driver.publishDurably(CoreDriver.start("s")).acknowledgements.map(\.outcome) == [.unknown])
+    }
+
     @Test func dismissalIsKeptEvenWhenTheTokenWasDeadBefore() {
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")

@@ -112,8 +112,10 @@ final class StartRequest {
     func skip(_ record: CardRecord) {
         let hasFailed: Bool = record.phase.failure != nil
         if storedEvent.acceptedHereAt == nil, record.marks.contains(.sent), record.since >= dueAt, !hasFailed {
-            // A former owner has sent this start.
-            if finding != .apnsAccepted { finding = record.marks.contains(.accepted) ? .apnsAccepted : .unknown }
+            // A former owner has sent this start, unless the card was closed first: its own row does not say which.
+            let isAccepted: Bool =
+                record.marks.contains(.accepted) && ![.dismissed, .ended].contains(record.phase.state)
+            if finding != .apnsAccepted { finding = isAccepted ? .apnsAccepted : .unknown }
         } else if hasFailed || record.phase.state == .dismissed || record.phase.state == .ended {
             finding = finding ?? .failed(reason: record.phase.state.name)
         } else {
