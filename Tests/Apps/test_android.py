@@ -218,7 +218,9 @@ class ClusterTests(unittest.TestCase):
         wait_for(
             "the refusal", lambda: nodes.call(f"GET {APP}/activities/red")["funnel"]["failed"] == {"token-limit": 1}
         )
-
+        explanation = nodes.run("why late", statuses=(0, 1))
+        self.assertIn("limits.tokens_per_activity", explanation)
+        self.assertNotIn("FCM rejected", explanation)
         token = nodes.android("ann", "blue")
         nodes.control("fcm-fault", delay_ms=60_000)
         nodes.begin("blue", "blue")

@@ -167,6 +167,12 @@ struct PinnedStory {
             a2 is ended for alice; after 30 ms, a node hands off; a6 starts for user alice
             """),
         PinnedStory(
+            "a card can be muted after its topic was unfollowed", on: ["iOS 18"],
+            """
+            \(aliceFollows); a1 starts for topic red; phone 0 unfollows red; phone 0 mutes red
+            after 3 min, a1 updates with an alert
+            """),
+        PinnedStory(
             "muting counts towards the hourly limit", on: ["iOS 18"],
             "\(aliceFollows); a1 starts for topic red;"
                 + String(repeating: "phone 0 mutes red; phone 0 unmutes red;", count: 6)),

@@ -52,6 +52,20 @@ import Wire
         #expect(candidate?.token?.destination == CoreDriver.startToken("s"))
     }
 
+    @Test mutating func aDevicesHistoriesDropTheirOldestEntries() throws {
+        for number in 1...100 {
+            owner.wait(milliseconds: 60_000)
+            send(.updating([DeviceUpdate("u/d\(number)", token: "s", topics: ["t\(number)"])]))
+            var leaving = DeviceUpdate("u/d\(number)")
+            leaving.endedTopics = [Array("t\(number)".utf8)]
+            #expect(refusals(.updating([leaving])) == [])
+        }
+        let name = DeviceName("u/d100")
+        let ended = try #require(table.profile(of: name)).endedTopics
+        #expect(table.someDevices(9) == [name] && ended.count <= 33 && ended.last?.name == Array("t100".utf8))
+        #expect(Set(table.formerNames(of: name)) == Set((96...99).map { DeviceName("u/d\($0)") }))
+    }
+
     @Test mutating func settingTopicsKeepsThoseOutsideTheScope() {
         send(.updating([DeviceUpdate("u/d", topics: ["news", "team.red"])]))
         var input = DeviceInput(origin: 1, .update([DeviceUpdate("u/d", topics: ["team.blue"])]))
