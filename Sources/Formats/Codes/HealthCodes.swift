@@ -480,9 +480,8 @@ extension Code {
     /// All codes of area T, in the order in which they are reported: causes before their consequences.
     public static let troubles: [Code] = [
         nodeDoubled, namesUnknown, nodeSilent, nodeStopping, nodeRemoved, nodeForgotten, nodeFlapping, nodeUnlisted,
-        linkMissing, nodeUnheard,
-        nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, registryBehind, historiesDiffer, voteDamaged,
-        nodeLeftBehind, nodeOutdated,
+        linkMissing, nodeUnheard, nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, registryBehind,
+        historiesDiffer, voteDamaged, nodeLeftBehind, nodeOutdated,
         clusterUnmade, clustersDiffer, quorumLost, coordinatorMissing,
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,
         appUnserved, appMissing, eventsWithheld,

@@ -162,7 +162,7 @@ struct SettingsReader {
         }
     }
 
-    /// Whether a variable of an app is empty, which its setting cannot be. Hosting platforms pass blank fields that way.
+    /// Whether an app's variable is empty, which its setting cannot be. Hosting platforms pass blank fields that way.
     private func isLeftBlank<Section>(_ text: String, _ field: Field<Section>, _ path: String) -> Bool {
         text.isEmpty && path.hasPrefix("app.") && (try? field.type.check(variable: text).get()) == nil
     }

@@ -1,6 +1,6 @@
 /// When to broadcast an instance's state again, for cards that joined its channel too late to get it.
 ///
-/// A phone subscribes when its start arrives, which is some seconds after APNs has accepted it, or when an offline phone
+/// A phone subscribes when its start arrives: some seconds after APNs has accepted it, or when an offline phone
 /// returns. Nothing tells Carillon of that moment. Times are in milliseconds on one clock that never steps.
 struct BroadcastSchedule: Hashable {
     /// How long a start may take to reach an online phone: five seconds, and a margin.

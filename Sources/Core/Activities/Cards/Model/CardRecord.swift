@@ -31,11 +31,14 @@ struct CardRecord: Hashable {
     /// Applies an event and returns the effects to carry out. An event that does not fit the phase changes nothing.
     mutating func apply(_ event: CardEvent, now: Int64) -> CardEffects {
         let wasRevoked: Bool = phase.isRevoked
-        defer {
-            withdrawIfRetired()
-            assert(keepsInvariants, "\(event) has led to \(self)")
-            assert(!wasRevoked || phase.isRevoked || [.restarted, .movedAway, .erased].contains(event), "\(event)")
-        }
+        let effects: CardEffects = transition(on: event, now)
+        withdrawIfRetired()
+        assert(keepsInvariants, "\(event) has led to \(self)")
+        assert(!wasRevoked || phase.isRevoked || [.restarted, .movedAway, .erased].contains(event), "\(event)")
+        return effects
+    }
+
+    private mutating func transition(on event: CardEvent, _ now: Int64) -> CardEffects {
         switch event {
         case .chosen where phase.isVacant: return [begin(.sending, now), .endRetiredToken.when(isRetired)]
         case .blocked(let failure) where phase.isVacant: return begin(.failed(failure), now)
