@@ -1,5 +1,5 @@
 /// The kind of a stored row. The raw values are written to disk, so never renumber or reuse one.
-package enum StoredKind: UInt8, Sendable, CaseIterable {
+@usableFromInline package enum StoredKind: UInt8, Sendable, CaseIterable {
     /// A key's newest event record, with hashes of the key's last 16 event IDs. Row key: `Key.nameBytes`.
     case record = 1
     /// A key's `protected` event record, which is kept beside the newest one. Row key: `Key.nameBytes`.

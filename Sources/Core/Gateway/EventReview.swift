@@ -43,7 +43,8 @@ struct EventReview {
         }
         // Update tokens have a smaller size limit than channels, and the activity may have another schema.
         second = publish.activity.map { lint($0, as: .device) }
-        timeline = TimelineReview(publish, app: app, linters, nowMilliseconds: nowMilliseconds)
+        timeline =
+            publish.timeline == nil ? nil : TimelineReview(publish, app: app, linters, nowMilliseconds: nowMilliseconds)
     }
 
     /// Whether the header, or else the payload, says that this is a start.
@@ -119,8 +120,6 @@ struct EventReview {
     /// The event as it is passed to the owner: with `rewrittenPayload`, with its timeline normalized, and without the
     /// `user`, `device` and `fallback` that it ignores.
     var routed: Publish {
-        let ignoresAudience: Bool = !isStart && audienceField != nil
-        guard ignoresAudience || rewrittenPayload != nil || timeline != nil else { return publish }
         var event: Publish = publish
         // An end clears the timeline anyway.
         event.timeline = report.event == .end ? nil : timeline?.routed
@@ -128,6 +127,11 @@ struct EventReview {
         if ignoresAudience { (event.user, event.device, event.fallback) = ("", "", false) }
         return event
     }
+
+    /// Whether `routed` differs from the event as it came.
+    var changesEvent: Bool { ignoresAudience || rewrittenPayload != nil || timeline != nil }
+
+    private var ignoresAudience: Bool { !isStart && audienceField != nil }
 
     /// The payload without translations and null fields; nil if it has neither.
     private var rewrittenPayload: [UInt8]? { localized?.payload ?? report.payloadWithoutNulls }

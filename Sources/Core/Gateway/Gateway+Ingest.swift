@@ -275,10 +275,11 @@ extension Gateway {
                 warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
             }
             let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings)
-            let event = review.routed
-            if !waitsForNewChannel(event, inspection, call, session, app: app, core, now: now) {
+            func route(_ event: Publish) {
+                guard !waitsForNewChannel(event, inspection, call, session, app: app, core, now: now) else { return }
                 accept(event, inspection, call, app: app, core, now: now)
             }
+            if review.changesEvent { route(review.routed) } else { route(publish) }
             return nil
         }
     }

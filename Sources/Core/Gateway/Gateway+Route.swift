@@ -88,8 +88,8 @@ extension Gateway {
         -> PublishInput
     {
         let limits = limits(of: call.user)
-        let targets: StartTargets? = StartTargets(of: publish, inspection)
         let isStart: Bool = inspection.event == .start
+        let targets: StartTargets? = isStart || publish.audience != nil ? StartTargets(of: publish, inspection) : nil
         return PublishInput(
             origin: origin, producer: call.user, app: app, key: publish.target.name, instance: publish.target.instance,
             begins: publish.begin, replaces: publish.replace, eventID: publish.id.bytes, event: inspection.event,

@@ -17,7 +17,7 @@ public struct FIFO<Element> {
     @inlinable public var all: ArraySlice<Element> { items[head...] }
 
     /// Adds an element at the end.
-    @inlinable public mutating func append(_ element: Element) {
+    @inlinable public mutating func append(_ element: consuming Element) {
         items.append(element)
     }
 

@@ -100,10 +100,8 @@ public struct LargeMap<Key: Hashable, Value> {
         return replace(at: position, with: last).value
     }
 
-    @inlinable mutating func replace(at position: Int, with new: Entry) -> Entry {
-        let old = entry(at: position)
-        pages[position / Self.pageSize][position % Self.pageSize] = new
-        return old
+    @inlinable mutating func replace(at position: Int, with new: consuming Entry) -> Entry {
+        exchange(&pages[position / Self.pageSize][position % Self.pageSize], with: new)
     }
 
     /// The position of the key's entry, or nil. An empty map skips hashing, because every event is looked up in many
@@ -111,7 +109,7 @@ public struct LargeMap<Key: Hashable, Value> {
     @inlinable func position(of key: Key) -> Int? { isEmpty ? nil : position(of: key, hash: Self.hash(key)) }
 
     @inlinable func position(of key: Key, hash: UInt32) -> Int? {
-        index.position(hash: hash) { entry(at: $0).key == key }
+        index.position(hash: hash) { pages[$0 / Self.pageSize][$0 % Self.pageSize].key == key }
     }
 
     /// The key's hash for `index`. It is seeded per process, so that producers cannot make keys collide.

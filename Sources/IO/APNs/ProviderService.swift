@@ -79,7 +79,9 @@ public final class ProviderService: Sendable {
     /// Passes offers to the sending loops. Returns those that were refused because a loop's mailbox is full or the
     /// service is stopping, to be offered again later. Offers for one destination go to the same loop, in order.
     public func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
-        guard batch.contains(where: { $0.destination.provider == .fcm }) else { return loops.offer(batch) }
+        guard batch.indices.contains(where: { batch[$0].destination.provider == .fcm }) else {
+            return loops.offer(batch)
+        }
         return loops.offer(batch.filter { $0.destination.provider == .apns })
             + fcm.offer(batch.filter { $0.destination.provider == .fcm })
     }

@@ -119,8 +119,9 @@ extension CoreLoop {
     private func carryOut(now: Moment) {
         store.follow(core.featureLevel)
         carryOutGateway(now: now)  // Ingest and Route: requests go to the core or to another node
-        core.takeEffects(into: &effects)
-        for effect in effects {
+        var taken: [NodeEffect] = exchange(&effects, with: [])
+        core.takeEffects(into: &taken)
+        taken.drain { effect in
             switch effect {
             case .store(let batch, let writes, let isRetry): store.write(batch, writes, isRetry: isRetry)  // Replicate
             case .offer(let item, let destinations):  // Dispatch
@@ -149,7 +150,7 @@ extension CoreLoop {
                 handle.requestRestart(keepsDirectory: true)
             }
         }
-        if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
+        effects = taken
         dispatcher.withdraw([])
         dispatcher.dispatch(hadBacklog: core.lanesAreFull, inShortTurns: core.owner.needsShortTurns)
         (core.lanesAreFull, core.owner.lanesAreBehind) = (dispatcher.hasBacklog, dispatcher.isBehind)
@@ -175,8 +176,10 @@ extension CoreLoop {
 
     /// Carries out the gateway's pending effects.
     func carryOutGateway(now: Moment) {
-        gateway.takeEffects(into: &gatewayEffects)
-        for effect in gatewayEffects { carryOut(effect, now: now) }
+        var taken: [GatewayEffect] = exchange(&gatewayEffects, with: [])
+        gateway.takeEffects(into: &taken)
+        taken.drain { carryOut($0, now: now) }
+        gatewayEffects = taken
     }
 
     private func carryOut(_ effect: GatewayEffect, now: Moment) {

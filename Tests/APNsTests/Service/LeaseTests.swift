@@ -111,7 +111,7 @@ import Testing
             var item = bench.item(ticket: UInt64(number))
             item.payload = Array(#"{"aps":{"event":"update","content-state":{"n":""#.utf8)
             item.payload += [UInt8](repeating: UInt8(ascii: "x"), count: 3_000) + Array(#""}}}"#.utf8)
-            return LaneOffer(item: item, destination: bench.destination(number))
+            return LaneOffer(SharedItem(item), destination: bench.destination(number))
         }
         #expect(bench.service.offer(batch).isEmpty)
         expectSoon("they are on the connection") { bench.service.statistics().apps[0].requests == 200 }

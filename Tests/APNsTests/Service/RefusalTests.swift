@@ -125,8 +125,8 @@ import Testing
         let strange = Destination(kind: .token, app: 7, address: [0x61])
         #expect(
             bench.service.offer([
-                LaneOffer(item: broken, destination: bench.destination(1)),
-                LaneOffer(item: bench.item(ticket: 2), destination: strange),
+                LaneOffer(SharedItem(broken), destination: bench.destination(1)),
+                LaneOffer(SharedItem(bench.item(ticket: 2)), destination: strange),
             ]).isEmpty)
         expectSoon("both fail") { bench.reports.withLock { $0.count } == 2 }
         #expect(bench.count { $0 == .failed(status: 400, reason: "LayoutMismatch") } == 1)

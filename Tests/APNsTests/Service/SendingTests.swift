@@ -24,8 +24,8 @@ import Testing
         let item = bench.item(ticket: 7)
         #expect(
             bench.service.offer([
-                LaneOffer(item: item, destination: bench.destination(0xabc)),
-                LaneOffer(item: item, destination: channel),
+                LaneOffer(SharedItem(item), destination: bench.destination(0xabc)),
+                LaneOffer(SharedItem(item), destination: channel),
             ]).isEmpty)
         expectSoon("both are accepted") { bench.acceptedCount == 2 }
         let requests = seen.withLock { $0.sorted { $0.pathText < $1.pathText } }
@@ -64,7 +64,7 @@ import Testing
             for number in 50 * wave..<50 * (wave + 1) {
                 var item = bench.item(ticket: 2)
                 item.registrant = 7
-                let offer = LaneOffer(item: item, destination: bench.destination(number << 12 | 0xbad))
+                let offer = LaneOffer(SharedItem(item), destination: bench.destination(number << 12 | 0xbad))
                 #expect(bench.service.offer([offer]).isEmpty)
             }
             expectSoon("all are refused") { bench.reports.withLock { $0.count } == 1 + 50 * wave }
@@ -310,7 +310,7 @@ import Testing
 
     @Test func offersBeyondTheBoundComeBack() throws {
         let bench = try ServiceBench(change: { $0.offersMax = 100 }) { _ in }
-        let batch = (0..<101).map { LaneOffer(item: bench.item(ticket: 1), destination: bench.destination($0)) }
+        let batch = (0..<101).map { LaneOffer(SharedItem(bench.item(ticket: 1)), destination: bench.destination($0)) }
         #expect(bench.service.offer(batch).count == 101)
         bench.service.stop(deadlineMilliseconds: 0)
         #expect(bench.service.offer(Array(batch.prefix(1))).count == 1)
@@ -330,7 +330,8 @@ import Testing
         let service = bench.service
         stopper.start { service.stop(deadlineMilliseconds: 20_000) }
         expectSoon("offers are refused") {
-            !bench.service.offer([LaneOffer(item: bench.item(ticket: 99), destination: bench.destination(99))]).isEmpty
+            !bench.service.offer([LaneOffer(SharedItem(bench.item(ticket: 99)), destination: bench.destination(99))])
+                .isEmpty
         }
         bench.server.each { turn in
             for request in held.withLock({ $0 }) { turn.respond(request) }

@@ -55,7 +55,7 @@ struct ServiceBench {
     /// Offers `numbers` as updates to tokens of their own, and checks that all were taken.
     func offer(_ numbers: Range<Int>, kind: Destination.Kind = .token, sequence: UInt64 = 1) {
         let batch = numbers.map {
-            LaneOffer(item: item(ticket: UInt64($0), sequence), destination: destination($0, kind))
+            LaneOffer(SharedItem(item(ticket: UInt64($0), sequence)), destination: destination($0, kind))
         }
         #expect(service.offer(batch).isEmpty)
     }

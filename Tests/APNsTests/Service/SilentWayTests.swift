@@ -44,7 +44,7 @@ import Testing
         var large = bench.item(ticket: 1)
         let padding = String(repeating: "x", count: 2_000)
         large.payload = Array(#"{"aps":{"event":"update","content-state":{"n":"\#(padding)"}}}"#.utf8)
-        #expect(bench.service.offer([LaneOffer(item: large, destination: bench.destination(1))]).isEmpty)
+        #expect(bench.service.offer([LaneOffer(SharedItem(large), destination: bench.destination(1))]).isEmpty)
         var served = 0
         expectSoon("it is named while others are served") {
             if bench.acceptedCount == served {

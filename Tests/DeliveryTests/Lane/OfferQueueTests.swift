@@ -9,7 +9,7 @@ import Testing
 
     private func take(_ queue: inout OfferQueue, _ count: Int) -> [String] {
         var taken: [String] = []
-        queue.take(atMost: count) { taken.append("\($0.ticket):" + String(decoding: $1.address, as: UTF8.self)) }
+        queue.take(atMost: count) { taken.append("\($0.item.ticket):" + String(decoding: $1.address, as: UTF8.self)) }
         return taken
     }
 

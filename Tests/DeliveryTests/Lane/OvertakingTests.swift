@@ -27,7 +27,7 @@ import Testing
         var tickets: [UInt64] = []
         while !backlog.isEmpty {
             var room = 300
-            backlog.take(atMost: 1_000, large: &room) { item, _ in tickets.append(item.ticket) }
+            backlog.take(atMost: 1_000, large: &room) { shared, _ in tickets.append(shared.item.ticket) }
         }
         #expect(tickets.count == 5_003 && tickets.first == 3 && tickets.last == 2)
     }

@@ -67,7 +67,7 @@ import Testing
         (push.isBulk, push.timestampSeconds, push.payload) = (true, 1, Array(#"{"alert":1,"a":1}"#.utf8))
         push.layout = PayloadLayout(stampOffset: 1, stampLength: 0, stampInsertion: .beforeMembers)
         (push.layout.alertOffset, push.layout.alertLength) = (1, 10)
-        func body() -> String? { cache.body(of: push).map { String(decoding: $0, as: UTF8.self) } }
+        func body() -> String? { cache.body(of: SharedItem(push)).map { String(decoding: $0, as: UTF8.self) } }
         for _ in 0..<2 { #expect(body() == #"{"timestamp":1,"alert":1,"a":1}"#) }
         push.quiet = true
         #expect(body() == #"{"timestamp":1,"a":1}"#)

@@ -147,17 +147,23 @@ package final class OwnerCore {
             transfers.respond()
         case .storeFailed(let batch): context.buffer.storeFailed(batch)
         case .storeRecovered: context.buffer.storeRecovered()
-        case .report(let batch):
-            for (index, report) in batch.enumerated() {
-                switch report.offer.subject {
-                case .event:
-                    let isInRun: Bool = index + 1 < batch.count && batch[index + 1].continuesRun(of: report)
-                    if let ofDevice = events.reports.settle(report, isInRun: isInRun) { cards.settle(ofDevice) }
-                case .dismissal: events.signOutEnds.settle(report)
-                case .reminder: break
-                }
-            }
+        case .report(let batch): settle(batch)
         case .tick: break
+        }
+    }
+
+    private func settle(_ batch: [LaneReport]) {
+        var next: Int = 0
+        while next < batch.count {
+            next = events.reports.settleRun(in: batch, from: next) + 1
+            let report: LaneReport = batch[next - 1]
+            switch report.offer.subject {
+            case .event:
+                let isInRun: Bool = next < batch.count && batch[next].continuesRun(of: report)
+                if let ofDevice = events.reports.settle(report, isInRun: isInRun) { cards.settle(ofDevice) }
+            case .dismissal: events.signOutEnds.settle(report)
+            case .reminder: break
+            }
         }
     }
 
@@ -189,6 +195,12 @@ package final class OwnerCore {
 
     /// Ends a turn: releases what is due and closes the batch. Call it after the inputs of every turn, and when
     /// `nextDeadline` passes.
+    ///
+    /// These orders matter:
+    /// - Registry changes, sign-outs and erasures come before anything is sent, so no push goes to a user who left.
+    /// - `publishDue` comes before `releaseDue` and `partitions.endTurn`, so that a due entry leaves in this turn.
+    /// - `withdrawForgotten` follows the steps that forget keys.
+    /// - Every step that writes rows comes before `closeBatch`, and `writer.flush` is the last of them.
     package func endTurn(now: Moment) {
         context.now = now
         context.buffer.watchForStuckShards(now: now)

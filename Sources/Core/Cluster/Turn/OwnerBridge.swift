@@ -58,11 +58,8 @@ final class OwnerBridge {
         var wanted: [OwnerEffect] = []
         swap(&wanted, &ownerEffects)
         owner.takeEffects(into: &wanted)
-        defer {
-            wanted.removeAll(keepingCapacity: true)
-            ownerEffects = wanted
-        }
-        for effect in wanted {
+        defer { ownerEffects = wanted }
+        wanted.drain { effect in
             switch effect {
             case .write(let writes, let batch):
                 shards.write(writes, batch: batch, now: now.bootMilliseconds)

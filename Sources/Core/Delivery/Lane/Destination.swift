@@ -1,4 +1,4 @@
-package import CarillonPrimitives
+public import CarillonPrimitives
 public import Wire
 
 /// One channel or one token of one app, to which a lane sends. Values compare by their bytes.
@@ -50,7 +50,7 @@ public struct Destination: Hashable, Sendable {
 
     /// The provider, which is FCM if the address begins with `@`. An FCM device has the kind `startToken`, and each of
     /// its cards has the kind `token`.
-    package var provider: PushProvider { tag & 0x80 == 0 ? .apns : .fcm }
+    @inlinable package var provider: PushProvider { tag & 0x80 == 0 ? .apns : .fcm }
 
     /// The kind of a token in listings and webhooks.
     package var kindName: String {
@@ -98,15 +98,28 @@ public struct Destination: Hashable, Sendable {
 
     /// Compares kind, app and address.
     public static func == (left: Self, right: Self) -> Bool {
-        left.kind == right.kind && left.app == right.app && left.addressRange.count == right.addressRange.count
-            && left.withAddress { own in
-                right.withAddress { own.baseAddress == $0.baseAddress || own.hasSameBytes(as: $0) }
-            }
+        guard left.kind == right.kind, left.app == right.app else { return false }
+        if left.before == right.before, left.after == right.after, left.storage.isShared(with: right.storage) {
+            return true
+        }
+        return left.withAddress { own in right.withAddress { own.hasSameBytes(as: $0) } }
     }
 
-    /// Hashes kind, app and address. The address is hashed in one call, because hashing it byte by byte is slow.
+    /// Hashes kind, app and address. SipHash would take a thousand instructions for a token, so its first 256 bytes
+    /// are reduced to 16 by NH (RFC 4418). Nobody can make that collide without knowing `hashKeys`.
     public func hash(into hasher: inout Hasher) {
-        withAddress { hasher.combine(bytes: $0) }
-        hasher.combine(UInt32(app) << 8 | UInt32(kind.rawValue))
+        withAddress { address in
+            let keys: [UInt64] = Self.hashKeys
+            func word(_ index: Int) -> UInt128 {
+                UInt128(address.loadUnaligned(fromByteOffset: 8 * index, as: UInt64.self) &+ keys[index])
+            }
+            let pairs: Int = min(address.count / 16, keys.count / 2)
+            hasher.combine((0..<pairs).reduce(UInt128.zero) { $0 &+ word(2 * $1) &* word(2 * $1 + 1) })
+            hasher.combine(address.count << 24 | Int(app) << 8 | Int(kind.rawValue))
+            hasher.combine(bytes: UnsafeRawBufferPointer(rebasing: address[(16 * pairs)...]))
+        }
     }
+
+    /// Random for each process, like the seed of `Hasher`.
+    private static let hashKeys: [UInt64] = (0..<32).map { UInt64(truncatingIfNeeded: "address \($0)".hashValue) }
 }

@@ -264,7 +264,7 @@ final class Lane {
     // MARK: Sending
 
     /// Chooses what goes out now and makes it the current item; nil when nothing is left to send.
-    func choose(now: Moment, timestampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]) -> PushItem? {
+    func choose(now: Moment, timestampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]) -> SharedItem? {
         if waiting?.item.isExpired(now) == true { finishWaiting(.expired, &reports) }
         while hasWork {
             if current == nil {
@@ -292,13 +292,14 @@ final class Lane {
         return destination.kind != .ordinaryToken && held.item.isStale(now, timestampAgeMax) ? .stale : nil
     }
 
-    private func depart() -> PushItem? {
+    private func depart() -> SharedItem? {
         hasWaitedItsTurn = false
         current?.sends += 1
-        var item = current?.item
-        if current?.mayHaveArrived == true, !destination.provider.deduplicates { item?.quiet = true }
-        if current?.inheritsPriority == true { item?.priority = 10 }
-        return item
+        guard let held = current, held.mayHaveArrived || held.inheritsPriority else { return current?.shared }
+        var item: PushItem = held.item
+        if held.mayHaveArrived, !destination.provider.deduplicates { item.quiet = true }
+        if held.inheritsPriority { item.priority = 10 }
+        return item == held.item ? held.shared : SharedItem(item)
     }
 
     // MARK: Outcomes
@@ -318,18 +319,6 @@ final class Lane {
         report.givesWay = held.mayHaveArrived ? held.item.event != .end || failures >= replaysMax : held.refusal != nil
         reports.append(report)
     }
-}
-
-/// An item that is stored once for all lanes that have it, of which there may be a million.
-final class SharedItem: Sendable {
-    let item: PushItem
-
-    init(_ item: PushItem) { self.item = item }
-
-    /// Whether the item is an end or is important. A start for a large audience is excluded, because it would hold up
-    /// the important events of running activities.
-    var isUrgent: Bool { item.event == .end || item.important && !(item.event == .start && item.isBulk) }
-    var mayUseReserve: Bool { item.event != .update || item.important || item.layout.hasAlert && !item.quiet }
 }
 
 extension Lane.Current {

@@ -11,16 +11,16 @@ public struct LaneReport: Sendable, Hashable {
         /// The item's timestamp is older than 10 s (timestamp rule S2). The core must offer it again with a fresh one.
         case stale
         /// APNs refused it permanently. `reason` is Apple's, or else `HTTP <status>`.
-        case failed(status: UInt16, reason: String)
+        indirect case failed(status: UInt16, reason: String)
         /// The destination is dead (410, BadDeviceToken …); `sinceMilliseconds` is APNs' timestamp when it gave one.
-        case gone(status: UInt16, reason: String, sinceMilliseconds: Int64?)
+        indirect case gone(status: UInt16, reason: String, sinceMilliseconds: Int64?)
         /// The item was sent and the response was lost. It is not sent again, because there is a newer item, it has
         /// expired, or it is a start or an ordinary notification, which APNs gets at most once.
         case unknown
         /// The item was refused because the `LaneTable` is full and has no idle lane to evict. Offer it again later.
         case overloaded
         /// The item could not be sent yet and will be tried again; `reason` says why. This outcome is not final.
-        case deferred(reason: String)
+        indirect case deferred(reason: String)
         /// The token belongs to the app's other APNs environment (sandbox or production), which is failing. The lane
         /// does not retry, so that no event waits for it. The owner offers the item again later.
         case environmentUnavailable
@@ -42,6 +42,9 @@ public struct LaneReport: Sendable, Hashable {
     /// have arrived already, or may itself be the reason why APNs refuses.
     public var givesWay = false
 
+    /// Whether the provider has accepted the item.
+    @inlinable public var isAccepted: Bool { if case .accepted = outcome { true } else { false } }
+
     /// Whether this is the last report for the item.
     public var isFinal: Bool {
         if case .deferred = outcome { return false }
@@ -49,7 +52,9 @@ public struct LaneReport: Sendable, Hashable {
     }
 
     /// Makes a report on an item.
-    public init(_ item: PushItem, to destination: Destination, _ outcome: Outcome, mayHaveArrived: Bool = false) {
+    public init(
+        _ item: borrowing PushItem, to destination: Destination, _ outcome: Outcome, mayHaveArrived: Bool = false
+    ) {
         self.destination = destination
         ticket = item.ticket
         sequence = item.sequence

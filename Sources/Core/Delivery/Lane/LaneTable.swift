@@ -28,17 +28,14 @@ internal import LiveActivity
 ///
 /// ### Use
 /// The shell offers items, calls `dispatch` for each outlet with as many requests as its pool has room for, hands
-/// over every response and failure, and calls `tick` when `nextDeadline` passes; `takeEffects` says what is to be done.
-/// Items are chosen, and their timestamp and expiry checked, at dispatch and not before, so that whatever waits for a
-/// connection goes on conflating.
+/// over every response and failure, and calls `tick` when `nextDeadline` passes; `takeSends` and `takeReports` say
+/// what is to be done. Items are chosen, and their timestamp and expiry checked, at dispatch and not before, so that
+/// whatever waits for a connection goes on conflating.
 public final class LaneTable {
     /// The limits and backoffs.
     public let settings: LaneSettings
     /// Counts since the table was created.
     public private(set) var counters = LaneCounters()
-
-    /// The requests to send and the reports to pass on, which `takeEffects` has not returned yet.
-    public private(set) var effects: [LaneEffect] = []
 
     /// The lanes by `Lane.slot`.
     private var slots: [Lane?] = []
@@ -55,13 +52,14 @@ public final class LaneTable {
     private var positions: [Int32] = []
     /// Lanes without work that remember a problem, longest idle first.
     private var idle = LaneList()
-    /// The item of the last offer. The offers of one event arrive together, so their lanes can share it.
-    private var lastItem: SharedItem?
     /// The total number of offers whose item `isHuge`. `BatchSizer` uses it to detect a flood of offers.
     private(set) var hugeOffers: Int = 0
     private var serial: UInt64 = 0
     private var random: SplitMix64
+    private var sends: [LaneSend] = []
     private var reports: [LaneReport] = []
+    /// How many of `reports` are included in `counters`.
+    private var countedReports: Int = 0
     private var latest = Int64.min
     private let trust: TokenTrust
     private var otherEnvironments: [UInt16: Destination.Environment] = [:]
@@ -82,10 +80,13 @@ public final class LaneTable {
         pacer = settings.provider == .fcm ? DevicePacer() : nil
     }
 
-    /// Returns the pending requests and reports in order, and clears them.
-    public func takeEffects() -> [LaneEffect] {
-        defer { effects = [] }
-        return effects
+    /// Returns the requests that `dispatch` has chosen in order, and clears them.
+    package func takeSends() -> [LaneSend] { exchange(&sends, with: []) }
+
+    /// Returns the pending reports for the core in order, and clears them.
+    package func takeReports() -> [LaneReport] {
+        countedReports = 0
+        return exchange(&reports, with: [])
     }
 
     /// The number of lanes in memory: those with work, and those that had a problem recently.
@@ -137,28 +138,31 @@ public final class LaneTable {
     /// Puts an item into the destination's lane for a later `dispatch`, or reports it at once as `expired` or
     /// `overloaded`. An item that `isRecall` takes earlier items back instead.
     public func offer(_ item: PushItem, to destination: Destination, now: Moment) {
-        guard !item.isRecall else { return recall(item, from: destination, now) }
-        counters.offered += 1
-        if item.isHuge { hugeOffers += 1 }
-        guard !item.isExpired(now) else { return reject(item, destination, .expired) }
-        guard let lane = lane(for: destination, ticket: item.ticket) else {
-            return reject(item, destination, .overloaded)
-        }
-        trust.advance(now)
-        lane.registrant = item.registrant
-        let shared = lastItem.flatMap { $0.item == item ? $0 : nil } ?? SharedItem(item)
-        lastItem = shared
-        lane.place(shared, into: &reports)
-        wake(lane, now)
-        flush()
+        offer(SharedItem(item), to: destination, now: now)
     }
 
-    /// Hands out up to `room` requests of an `Outlet` (group of lanes) as `send` effects, in `ReadyLanes` order.
+    /// Offers an item that other lanes may have too.
+    package func offer(_ shared: SharedItem, to destination: Destination, now: Moment) {
+        guard !shared.item.isRecall else { return recall(shared.item, from: destination, now) }
+        counters.offered += 1
+        if shared.item.isHuge { hugeOffers += 1 }
+        guard !shared.item.isExpired(now) else { return reject(shared.item, destination, .expired) }
+        guard let lane = lane(for: destination, ticket: shared.item.ticket) else {
+            return reject(shared.item, destination, .overloaded)
+        }
+        trust.advance(now)
+        lane.registrant = shared.item.registrant
+        lane.place(shared, into: &reports)
+        wake(lane, now)
+        countReports()
+    }
+
+    /// Chooses up to `room` requests of an `Outlet` (group of lanes) for `takeSends`, in `ReadyLanes` order.
     public func dispatch(_ outlet: Outlet, atMost room: Int, now: Moment) {
         guard outlet.index < outlets.count else { return }
         trust.advance(now)
         var left = room
-        effects.reserveCapacity(effects.count + max(0, min(room, readyCount(outlet))))
+        sends.reserveCapacity(sends.count + max(0, min(room, readyCount(outlet))))
         while left > 0, let lane = nextReady(outlet.index) {
             // The trust in the token or its producer may have changed since the lane became ready.
             guard trust.outlet(of: lane) == outlet.index else {
@@ -170,16 +174,16 @@ public final class LaneTable {
                 sleep(lane, milliseconds: wait, .paced, now)
                 continue
             }
-            let item = lane.choose(
+            let shared = lane.choose(
                 now: now, timestampAgeMaxMilliseconds: settings.timestampAgeMaxMilliseconds, into: &reports)
-            flush()
-            guard let item else {
+            countReports()
+            guard let shared else {
                 retire(lane, now)
                 continue
             }
             left -= 1
-            if let device { pacer?.charge(device, isFleeting: item.isFleeting, now: now.bootMilliseconds) }
-            effects.append(.send(depart(lane), lane.destination, item))
+            if let device { pacer?.charge(device, isFleeting: shared.item.isFleeting, now: now.bootMilliseconds) }
+            sends.append(LaneSend(id: depart(lane), destination: lane.destination, shared: shared))
         }
     }
 
@@ -245,7 +249,7 @@ public final class LaneTable {
         guard let lane = lane(key(of: destination, ticket: item.ticket)) else { return }
         lane.recall(item, &reports)
         giveBackRecalled(lane, now)
-        flush()
+        countReports()
     }
 
     private func finishRequest(_ lane: Lane, _ now: Moment) {
@@ -255,7 +259,7 @@ public final class LaneTable {
             // A shard handoff may be waiting for the recalled item's report, so report it now, not after the backoff.
             giveBackRecalled(lane, now)
         }
-        flush()
+        countReports()
     }
 
     private func giveBackRecalled(_ lane: Lane, _ now: Moment) {
@@ -284,7 +288,7 @@ public final class LaneTable {
         if failingCount > 0 { tryFailing(now) }
         let idleUntil = now.bootMilliseconds - settings.lingerMilliseconds
         while let lane = idle.first, lane.idleSince <= idleUntil { forget(lane) }
-        flush()
+        countReports()
     }
 
     // MARK: Outcomes of a request
@@ -554,25 +558,22 @@ public final class LaneTable {
         outlets[Outlet(destination).index].refusals.refuse(item, destination, response, now)
     }
 
-    private func flush() {
-        guard !reports.isEmpty else { return }
-        for report in reports { emit(report) }
-        reports.removeAll(keepingCapacity: true)
-    }
-
-    private func emit(_ report: LaneReport) {
-        switch report.outcome {
-        case .superseded: counters.superseded += 1
-        case .expired: counters.expired += 1
-        case .stale: counters.stale += 1
-        case .overloaded: counters.overloaded += 1
-        case .accepted, .failed, .gone, .environmentUnavailable, .unknown, .deferred: break
+    private func countReports() {
+        for index in countedReports..<reports.count {
+            switch reports[index].outcome {
+            case .superseded: counters.superseded += 1
+            case .expired: counters.expired += 1
+            case .stale: counters.stale += 1
+            case .overloaded: counters.overloaded += 1
+            case .accepted, .failed, .gone, .environmentUnavailable, .unknown, .deferred: break
+            }
         }
-        effects.append(.report(report))
+        countedReports = reports.count
     }
 
     private func reject(_ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome) {
-        emit(LaneReport(item, to: destination, outcome))
+        reports.append(LaneReport(item, to: destination, outcome))
+        countReports()
     }
 
     // MARK: Making and forgetting lanes

@@ -40,7 +40,7 @@ package struct OfferBacklog: Sendable {
 
     /// Removes up to `count` offers and passes each to `body`. Offers in the queue for large audiences are taken only
     /// if the other queue is empty. They use up the room in `large`.
-    package mutating func take(atMost count: Int, large: inout Int, _ body: (PushItem, Destination) -> Void) {
+    package mutating func take(atMost count: Int, large: inout Int, _ body: (SharedItem, Destination) -> Void) {
         guard fast.isEmpty else { return fast.take(atMost: count, body) }
         guard !slow.isEmpty, large > 0 else { return }
         slow.take(atMost: min(count, large), body)

@@ -5,7 +5,7 @@ import CarillonPrimitives
 /// An event may have more subscribers than a mailbox holds, so its offers are taken in batches, in order.
 public struct OfferQueue: Sendable {
     private struct Entry: Sendable {
-        var item: PushItem
+        var shared: SharedItem
         var destinations: [Destination]
     }
 
@@ -22,15 +22,15 @@ public struct OfferQueue: Sendable {
     /// Queues one offer of the item for each of the destinations.
     public mutating func add(_ item: PushItem, _ destinations: [Destination]) {
         guard !destinations.isEmpty else { return }
-        entries.append(Entry(item: item, destinations: destinations))
+        entries.append(Entry(shared: SharedItem(item), destinations: destinations))
     }
 
     /// Takes out the oldest offers, at most `count`.
-    public mutating func take(atMost count: Int, _ body: (PushItem, Destination) -> Void) {
+    public mutating func take(atMost count: Int, _ body: (SharedItem, Destination) -> Void) {
         var left = count
         while left > 0, let entry = entries.first {
             let end = min(position + left, entry.destinations.count)
-            for place in position..<end { body(entry.item, entry.destinations[place]) }
+            for place in position..<end { body(entry.shared, entry.destinations[place]) }
             left -= end - position
             position = end
             guard end == entry.destinations.count else { return }
@@ -42,9 +42,9 @@ public struct OfferQueue: Sendable {
     /// Drops the queued events of keys that this node no longer owns.
     public mutating func withdraw(_ tickets: Set<UInt64>) {
         guard let first = entries.first else { return }
-        if tickets.contains(first.item.ticket) { position = 0 }
+        if tickets.contains(first.shared.item.ticket) { position = 0 }
         var kept = FIFO<Entry>()
-        for entry in entries.all where !tickets.contains(entry.item.ticket) { kept.append(entry) }
+        for entry in entries.all where !tickets.contains(entry.shared.item.ticket) { kept.append(entry) }
         entries = kept
     }
 }

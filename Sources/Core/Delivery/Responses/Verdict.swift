@@ -73,7 +73,7 @@ public struct Verdict: Hashable, Sendable {
     /// Whether the same request may succeed later without being changed.
     public var retryable: Bool { pace != .never }
     /// Whether the request succeeded.
-    public var isAccepted: Bool { reaction == .accepted }
+    public var isAccepted: Bool { if case .accepted = reaction { true } else { false } }
     /// Whether APNs accepted or rejected the request on its merits, which shows that the connection works.
     public var isServed: Bool {
         switch reaction {
@@ -83,6 +83,7 @@ public struct Verdict: Hashable, Sendable {
     }
     /// Whether APNs accepted the provider token. Only then may a connection carry more than one stream.
     public var provesCredentials: Bool {
+        if response.status == 200 { return true }
         guard response.status != 401, response.status != 403, response.status < 500, response.status >= 200 else {
             return false
         }

@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
 /// What a sender does differently for each provider: the bodies of requests, and the meaning of responses.
-struct Dialect {
+final class Dialect {
     /// The verdict for 200, computed once because nearly all responses are 200.
     private static let accepted: Verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 200))
 
@@ -11,10 +11,10 @@ struct Dialect {
 
     init(_ provider: PushProvider) { self.provider = provider }
 
-    mutating func body(of item: PushItem, to destination: Destination, now: Moment) -> [UInt8]? {
+    func body(of shared: SharedItem, to destination: Destination, now: Moment) -> [UInt8]? {
         switch provider {
-        case .apns: apnsBodies.body(of: item)
-        case .fcm: fcmBodies.body(of: item, to: destination, nowSeconds: now.wallMilliseconds / 1_000)
+        case .apns: apnsBodies.body(of: shared)
+        case .fcm: fcmBodies.body(of: shared.item, to: destination, nowSeconds: now.wallMilliseconds / 1_000)
         }
     }
 

@@ -45,7 +45,7 @@ struct FlightTable {
     private(set) var count = 0
 
     /// Adds a flight that departs now; its ID is never used twice.
-    mutating func insert(_ flight: Flight) -> FlightID {
+    mutating func insert(_ flight: consuming Flight) -> FlightID {
         let index: Int32
         if let reused = free.popLast() {
             index = reused
@@ -64,8 +64,7 @@ struct FlightTable {
 
     /// Takes out the flight; nil when it has gone already.
     mutating func remove(_ id: FlightID) -> Flight? {
-        guard let index = index(of: id), let flight = slots[index].flight else { return nil }
-        slots[index].flight = nil
+        guard let index = index(of: id), let flight = slots[index].flight.take() else { return nil }
         if !flight.isCancelled { unlink(Int32(index)) }
         free.append(Int32(index))
         count -= 1

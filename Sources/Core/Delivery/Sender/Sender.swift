@@ -36,7 +36,7 @@ public final class Sender {
     private var loopNumber: Int = 0
     private var flights = FlightTable()
     private var batches: BatchSizer = BatchSizer()
-    private var dialect: Dialect
+    private let dialect: Dialect
     /// Connections that are being closed because they stopped answering.
     private var silenced: Set<LinkID> = []
     /// What is known about large requests getting lost on the network, by app index. An app has an entry only from a
@@ -45,7 +45,6 @@ public final class Sender {
     private var laneTickedAt = Int64.min
     private var random: SplitMix64
     private var effects: [SenderEffect] = []
-    private var reports: [LaneReport] = []
 
     /// Makes a sender without apps. A request is cancelled when it has had no response for `timeoutMilliseconds`;
     /// `seed` decides the jitter of all waits.
@@ -109,13 +108,7 @@ public final class Sender {
     }
 
     /// Returns the lanes' pending reports for the core in order, and clears them.
-    public func takeReports() -> [LaneReport] {
-        if !lanes.effects.isEmpty { reports.reserveCapacity(reports.count + lanes.effects.count) }
-        // Only reports can be left: lanes emit `send` only during `dispatch`, which consumes them all.
-        for case .report(let report) in lanes.takeEffects() { reports.append(report) }
-        defer { reports = [] }
-        return reports
-    }
+    public func takeReports() -> [LaneReport] { lanes.takeReports() }
 
     private func pass(_ effect: PoolEffect, of route: Int) {
         switch effect {
@@ -232,9 +225,8 @@ public final class Sender {
             route.turn += 1
             for offset in route.outlets.indices where route.pool.room > 0 {
                 let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
-                let sentBefore: Int = lanes.counters.sent
                 chooseRequests(outlet, of: route, room: min(batchSize, room(for: outlet, of: route)), now)
-                sendChosen(lanes.counters.sent - sentBefore, on: index, departure, now)
+                sendChosen(on: index, departure, now)
             }
             route.need(waiting: streamsNeeded(by: route, now), now: now)
         }
@@ -276,42 +268,39 @@ public final class Sender {
     }
 
     /// Spreads the requests that the lanes have chosen over the route's connections.
-    private func sendChosen(_ count: Int, on route: Int, _ departure: Departure, _ now: Moment) {
+    private func sendChosen(on route: Int, _ departure: Departure, _ now: Moment) {
         let pool: ConnectionPool = routes[route].pool
-        let runLength: Int = count < Self.runLength ? 1 : Self.runLength
-        var (connection, left, isBulk): (ConnectionID?, Int, Bool) = (nil, 0, false)
-        effects.reserveCapacity(effects.count + count)
-        for effect in lanes.takeEffects() {
-            switch effect {
-            case .report(let report): reports.append(report)
-            case .send(let id, let destination, let item):
-                if !item.isBulk { pool.noteSmallPush(now: now) }
-                if left == 0 || item.isBulk != isBulk || connection.map(pool.hasRoom) != true {
-                    (connection, left, isBulk) = (pool.choose(isBulk: item.isBulk), runLength, item.isBulk)
-                }
-                left -= 1
-                send(id, destination, item, connection.map { LinkID(route: route, connection: $0) }, departure, now)
+        var sends: [LaneSend] = lanes.takeSends()
+        let runLength: Int = sends.count < Self.runLength ? 1 : Self.runLength
+        var (connection, left, wasBulk): (ConnectionID?, Int, Bool) = (nil, 0, false)
+        effects.reserveCapacity(effects.count + sends.count)
+        sends.drain { chosen in
+            let isBulk: Bool = chosen.shared.item.isBulk
+            if !isBulk { pool.noteSmallPush(now: now) }
+            if left == 0 || isBulk != wasBulk || connection.map(pool.hasRoom) != true {
+                (connection, left, wasBulk) = (pool.choose(isBulk: isBulk), runLength, isBulk)
             }
+            left -= 1
+            send(chosen, connection.map { LinkID(route: route, connection: $0) }, departure, now)
         }
     }
 
-    private func send(
-        _ send: SendID, _ destination: Destination, _ item: PushItem, _ link: LinkID?, _ departure: Departure,
-        _ now: Moment
-    ) {
-        guard let body = dialect.body(of: item, to: destination, now: now) else {
-            return lanes.answered(send, dialect.verdictWithoutBody, now: now)
+    private func send(_ send: LaneSend, _ link: LinkID?, _ departure: Departure, _ now: Moment) {
+        let (shared, destination): (SharedItem, Destination) = (send.shared, send.destination)
+        guard let body = dialect.body(of: shared, to: destination, now: now) else {
+            return lanes.answered(send.id, dialect.verdictWithoutBody, now: now)
         }
-        guard let link else { return lanes.failed(send, .unprocessed, now: now) }
-        routes[link.route].pool.requestStarted(link.connection, now: now)
-        if item.isBulk { routes[link.route].window.noteRequest(now: now.bootMilliseconds) }
+        guard let link else { return lanes.failed(send.id, .unprocessed, now: now) }
+        let route: Route = routes[link.route]
+        route.pool.requestStarted(link.connection, now: now)
+        if shared.item.isBulk { route.window.noteRequest(now: now.bootMilliseconds) }
         let id = flights.insert(
             FlightTable.Flight(
-                send: send, operation: Operation(destination.kind), link: link, departure: departure,
+                send: send.id, operation: Operation(destination.kind), link: link, departure: departure,
                 departedAt: now.bootMilliseconds, bytes: body.count,
-                subject: PushSubject(ticket: item.ticket, sequence: item.sequence, to: destination),
-                isBulk: item.isBulk))
-        effects.append(.request(PushRequest(id: id, link: link, destination: destination, item: item, body: body)))
+                subject: PushSubject(ticket: shared.item.ticket, sequence: shared.item.sequence, to: destination),
+                isBulk: shared.item.isBulk))
+        effects.append(.request(PushRequest(id: id, link: link, destination: destination, shared: shared, body: body)))
     }
 
     /// Handles the response to a request, and informs its lane and its pool. Returns the verdict and the `Departure`

@@ -46,7 +46,9 @@ public struct PushRequest: Hashable, Sendable {
     /// The token or channel that the request is sent to.
     public var destination: Destination
     /// The item that is sent, from which the shell builds the request's headers.
-    public var item: PushItem
+    public var item: PushItem { shared.item }
+    /// Holds `item`.
+    public var shared: SharedItem
     /// The HTTP body: for APNs the payload with its timestamp, and for FCM the message. It has no alert if
     /// `item.quiet`.
     public var body: [UInt8]

@@ -83,6 +83,16 @@ public struct SplicedBytes: Hashable, Sendable {
         }
     }
 
+    /// Whether both values have the very same storage, so that they need not be compared.
+    @inlinable package func isShared(with other: SplicedBytes) -> Bool {
+        switch (form, other.form) {
+        case (.whole(let own), .whole(let theirs)):
+            own.withUnsafeBytes { own in theirs.withUnsafeBytes { own.baseAddress == $0.baseAddress } }
+        case (.spliced(let own), .spliced(let theirs)): own === theirs
+        default: false
+        }
+    }
+
     /// Compares the contents, whether or not they are spliced.
     public static func == (left: Self, right: Self) -> Bool {
         left.withUnsafeBytes { own in right.withUnsafeBytes { own.hasSameBytes(as: $0) } }

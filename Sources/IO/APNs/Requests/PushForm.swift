@@ -15,7 +15,6 @@ struct PushForm {
     private var collapseSlot: Int?
     private var collapseID: UInt64?
     private var expirationSeconds: Int64 = -1
-    private var identifier = [UInt8](repeating: 0, count: RequestIdentifiers.length)
 
     /// `POST /3/device/<token>` (Docs/APNs.md 3.1). Starts carry a collapse ID.
     init(device app: APNsApp, bearer: String, priority: Int, starts: Bool = false) {
@@ -72,12 +71,10 @@ struct PushForm {
             expirationSeconds = item.expirationSeconds
             request[expirationSlot] = Array(String(max(0, expirationSeconds)).utf8)
         }
-        // Drop the request's reference first, so that the array is uniquely referenced and is written without a copy.
-        request[identifierSlot] = []
-        identifier.withUnsafeMutableBufferPointer { buffer in
+        if request[identifierSlot].isEmpty { request[identifierSlot] = RequestIdentifiers.text(halves) }
+        request[identifierSlot].withUnsafeMutableBufferPointer { buffer in
             if let base = buffer.baseAddress { RequestIdentifiers.write(halves, to: base) }
         }
-        request[identifierSlot] = identifier
         if let collapseSlot, item.collapseID != collapseID {
             collapseID = item.collapseID
             request[collapseSlot] = Array(String(item.collapseID, radix: 16).utf8)

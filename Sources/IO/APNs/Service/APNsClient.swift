@@ -52,9 +52,10 @@ final class APNsClient: ProviderClient {
     }
 
     func submit(_ request: PushRequest, _ identifiers: RequestIdentifiers, on connection: ClientConnection) -> Bool {
-        requests.submit(
-            request.item, to: request.destination,
-            identifier: identifiers.halves(of: request.item, to: request.destination), body: request.body,
+        let item: PushItem = request.item
+        return requests.submit(
+            item, to: request.destination,
+            identifier: identifiers.halves(of: item, to: request.destination), body: request.body,
             on: connection, tag: request.id.rawValue)
     }
 

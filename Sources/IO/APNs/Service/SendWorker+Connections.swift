@@ -141,11 +141,8 @@ extension SendWorker {
     func handle(_ link: Link) {
         var events: [ClientEvent] = []
         swap(&events, &link.events)
-        for event in events { handle(event, link, link.id.route) }
-        if link.events.isEmpty {
-            events.removeAll(keepingCapacity: true)
-            swap(&events, &link.events)
-        }
+        events.drain { handle($0, link, link.id.route) }
+        if link.events.isEmpty { swap(&events, &link.events) }
     }
 
     private func handle(_ event: ClientEvent, _ link: Link, _ at: Int) {

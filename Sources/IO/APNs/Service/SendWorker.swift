@@ -173,23 +173,20 @@ final class SendWorker {
         if !offers.isEmpty { noteServedApps() }
         turnCount += offers.count
         withdrawals.run(upTo: offersTaken + UInt64(offers.count), on: sender.lanes, now: now)
-        for offer in offers {
-            defer { offersTaken += 1 }
-            guard
-                Int(offer.destination.app) < isServed.count && isServed[Int(offer.destination.app)]
-                    || offer.item.isRecall
-            else {
-                let reason: String = loop.provider == .fcm ? FCMClassifier.notConfigured : "unknown app"
-                refusals.append(LaneReport(offer.item, to: offer.destination, .failed(status: 0, reason: reason)))
-                continue
-            }
-            if withdrawals.covers(ticket: offer.item.ticket, at: offersTaken) {
-                sender.lanes.countWithdrawn(offer.item)
-            } else {
-                sender.lanes.offer(offer.item, to: offer.destination, now: now)
-            }
+        offers.drain { place($0.shared, $0.destination) }
+    }
+
+    private func place(_ shared: SharedItem, _ destination: Destination) {
+        defer { offersTaken += 1 }
+        guard Int(destination.app) < isServed.count && isServed[Int(destination.app)] || shared.item.isRecall else {
+            let reason: String = loop.provider == .fcm ? FCMClassifier.notConfigured : "unknown app"
+            return refusals.append(LaneReport(shared.item, to: destination, .failed(status: 0, reason: reason)))
         }
-        offers.removeAll(keepingCapacity: true)
+        if withdrawals.covers(ticket: shared.item.ticket, at: offersTaken) {
+            sender.lanes.countWithdrawn(shared.item)
+        } else {
+            sender.lanes.offer(shared, to: destination, now: now)
+        }
     }
 
     private func noteServedApps() {
@@ -237,10 +234,10 @@ final class SendWorker {
                 link.isPending = false
                 handle(link)
             } else {
-                let effects = sender.takeEffects()
+                var effects = sender.takeEffects()
                 if effects.isEmpty { return }
                 isUnpublished = true
-                for effect in effects { carryOut(effect) }
+                effects.drain { carryOut($0) }
             }
         }
     }

@@ -21,7 +21,7 @@ public struct ClientRequest: Sendable {
     /// The value of the template's variable header field number `slot` (0 to 3). An empty field is not sent.
     public subscript(slot: Int) -> [UInt8] {
         get { values[slot] }
-        set { values[slot] = newValue }
+        _modify { yield &values[slot] }
     }
 
     /// The most bytes that the path and the variable header values may have together. A longer request is not sent, and

@@ -10,13 +10,18 @@
 /// - A cached encoding is reused only while `tableVersion` is unchanged, because each addition shifts the indexes.
 struct HeaderEncoder {
     /// A template's cached HPACK encoding. `head` precedes the path's value, and `tail` holds the fields after it.
-    private struct Encoded {
+    private final class Encoded {
         let template: RequestTemplate
         let tableVersion: Int
         let head: [UInt8]
         let tail: [UInt8]
         /// For each variable field, the encoded bytes that precede its value's length.
         let names: [[UInt8]]
+
+        init(template: RequestTemplate, tableVersion: Int, head: [UInt8], tail: [UInt8], names: [[UInt8]]) {
+            (self.template, self.tableVersion) = (template, tableVersion)
+            (self.head, self.tail, self.names) = (head, tail, names)
+        }
     }
 
     private struct Entry {
@@ -60,7 +65,7 @@ struct HeaderEncoder {
             block.append(0x20)
         }
         if let index = find(template) {
-            copy(encoded[index], values, lengths, into: &block)
+            Self.copy(encoded[index], values, lengths, into: &block)
         } else {
             encodeAnew(template, values, lengths, into: &block)
         }
@@ -75,7 +80,7 @@ struct HeaderEncoder {
         return encoded[index].tableVersion == tableVersion ? index : nil
     }
 
-    private func copy(
+    private static func copy(
         _ part: Encoded, _ values: UnsafePointer<UInt8>, _ lengths: InlineArray<5, Int32>,
         into block: inout HeaderWriter
     ) {

@@ -33,8 +33,11 @@ final class EventHistory {
     func note(_ ack: Acknowledgement, now: Moment) { trace.note(ack, at: now.wallMilliseconds) }
 
     func note(_ reports: [LaneReport]) {
-        for report in reports where report.outcome == .accepted {
-            sentStates.taken(ticket: report.ticket, sequence: report.sequence)
+        var last: (ticket: UInt64, sequence: UInt64) = (0, 0)
+        for index in reports.indices where reports[index].isAccepted {
+            guard last != (reports[index].ticket, reports[index].sequence) else { continue }
+            last = (reports[index].ticket, reports[index].sequence)
+            sentStates.taken(ticket: last.ticket, sequence: last.sequence)
         }
     }
 

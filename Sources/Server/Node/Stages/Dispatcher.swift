@@ -94,7 +94,7 @@ final class Dispatcher {
         for _ in 0..<Self.piecesPerTurn {
             if offers.isEmpty {
                 released.take(atMost: min(Self.pieceMax, queueLimit), large: &room) {
-                    offers.append(LaneOffer(item: $0, destination: $1))
+                    offers.append(LaneOffer($0, destination: $1))
                 }
             }
             guard !offers.isEmpty else { break }
@@ -121,7 +121,7 @@ final class Dispatcher {
         if !tickets.isEmpty {
             let gone = Set(tickets)
             released.withdraw(gone)
-            offers.removeAll { gone.contains($0.item.ticket) }
+            offers.removeAll { gone.contains($0.shared.item.ticket) }
             withdrawn += tickets
         }
         guard !withdrawn.isEmpty else { return }

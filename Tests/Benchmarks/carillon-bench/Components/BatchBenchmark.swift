@@ -150,7 +150,7 @@ private final class BatchClient {
                 ticket: UInt64(offered % destinations.count), sequence: UInt64(offered), timestampSeconds: timestamp,
                 event: .update, important: false, quiet: false, priority: 10, expirationSeconds: 1_767_225_600,
                 expiresAtMilliseconds: nil, payload: body, layout: Self.layout)
-            offers.append(LaneOffer(item: item, destination: destinations[offered % destinations.count]))
+            offers.append(LaneOffer(SharedItem(item), destination: destinations[offered % destinations.count]))
             offered += 1
         }
         precondition(service.offer(offers).isEmpty, "the mailbox is large enough for the window")

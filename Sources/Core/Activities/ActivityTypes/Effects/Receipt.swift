@@ -1,7 +1,7 @@
 package import Wire
 
 /// How many of the tokens and channels that an event was sent to had each outcome.
-package struct Tally: Hashable, Sendable {
+@usableFromInline package struct Tally: Hashable, Sendable {
     /// The destinations that the event is meant for, with or without a result so far.
     package var offered: UInt32 = 0
     /// Destinations for which APNs or FCM responded with 200.
@@ -19,7 +19,7 @@ package struct Tally: Hashable, Sendable {
     /// Fallback notifications that APNs accepted.
     package var fallbacks: UInt32 = 0
 
-    package init() {}
+    @inlinable package init() {}
 
     /// Destinations that have no result yet.
     package var outstanding: UInt32 {

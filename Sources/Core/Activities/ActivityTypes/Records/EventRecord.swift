@@ -1,6 +1,6 @@
 package import CarillonCoreTypes
-import CarillonPrimitives
-package import LiveActivity
+public import CarillonPrimitives
+public import LiveActivity
 package import Wire
 
 /// Whether an instance still takes events.
@@ -24,39 +24,43 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
 /// - The bytes are always well-formed, because they were either encoded here or validated by `decode`. The accessors
 ///   rely on that.
 /// - `decode` accepts a row only if `instance > 0` and `originalSequence <= version.sequence <= Version.sequenceMax`.
-package struct EventRecord: Hashable, Sendable {
+@usableFromInline package struct EventRecord: Hashable, Sendable {
     /// The bytes of the record's row. The encoded record begins at `start`, after the row's key if it has one.
-    private var bytes: [UInt8]
-    private var start: UInt16
+    @usableFromInline private(set) var bytes: [UInt8]
+    @usableFromInline private(set) var start: UInt16
     /// The size of the optional fields that follow the `RecentEvents` at the end of `bytes`: the length-prefixed
     /// audience, and perhaps the lifecycle. 0 if there are none.
-    private let tailCount: UInt16
+    @usableFromInline let tailCount: UInt16
 
     /// The record's version. A fresh timestamp makes a new version of the same event.
-    package var version: Version {
+    @inlinable package var version: Version {
         Version(epoch: number(at: position(.epoch)), sequence: number(at: position(.sequence)))
     }
     /// The sequence of this event's first version. It stays the same when the event gets a fresh timestamp, so it
     /// identifies the event, for example in an alert's intent row.
-    package var originalSequence: UInt64 { number(at: position(.originalSequence)) }
+    @inlinable package var originalSequence: UInt64 { number(at: position(.originalSequence)) }
     /// The instance of the key that the event belongs to, counted from 1.
-    package var instance: UInt32 { number(at: position(.instance)) }
+    @inlinable package var instance: UInt32 { number(at: position(.instance)) }
     /// `aps.timestamp` in seconds since 1970.
-    package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: position(.timestamp))) }
-    package var event: EventKind { EventKind(rawValue: bytes[position(.event)]) ?? .update }
+    @inlinable package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: position(.timestamp))) }
+    @inlinable package var event: EventKind { EventKind(rawValue: bytes[position(.event)]) ?? .update }
     /// Whether the event is protected from conflation until it is sent or expires.
-    package var important: Bool { bytes[position(.important)] == 1 }
-    package var flags: EventRecordFields.Flags { EventRecordFields.Flags(rawValue: bytes[position(.flags)]) }
+    @inlinable package var important: Bool { bytes[position(.important)] == 1 }
+    @inlinable package var flags: EventRecordFields.Flags { EventRecordFields.Flags(rawValue: bytes[position(.flags)]) }
     /// `apns-priority`: 5 or 10.
-    package var priority: UInt8 { bytes[position(.priority)] }
+    @inlinable package var priority: UInt8 { bytes[position(.priority)] }
     /// Highest revision that a producer gave for this instance; nil when none did.
-    package var revision: Int64? { optional(at: position(.revision)) }
+    @inlinable package var revision: Int64? { optional(at: position(.revision)) }
     /// The earliest time at which the event may be sent, in milliseconds since 1970.
-    package var notBeforeMilliseconds: Int64? { optional(at: notBeforePosition).map(Moment.bounded(milliseconds:)) }
+    @inlinable package var notBeforeMilliseconds: Int64? {
+        optional(at: notBeforePosition).map(Moment.bounded(milliseconds:))
+    }
     /// When the event expires, in milliseconds since 1970.
-    package var expiresAtMilliseconds: Int64? { optional(at: expiryPosition).map(Moment.bounded(milliseconds:)) }
+    @inlinable package var expiresAtMilliseconds: Int64? {
+        optional(at: expiryPosition).map(Moment.bounded(milliseconds:))
+    }
     /// When the event was accepted, in milliseconds since 1970.
-    package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPosition)) }
+    @inlinable package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPosition)) }
     /// When the event becomes due, in milliseconds since 1970: its `not_before`, but no earlier than its acceptance.
     package var dueAtMilliseconds: Int64 { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .min) }
     /// The seconds from `dueAtMilliseconds` until the automatic end; nil if there is none.
@@ -77,7 +81,7 @@ package struct EventRecord: Hashable, Sendable {
     /// The packed `StartAudience` of an activity's start; empty for other events.
     package var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailRange.lowerBound)]) }
 
-    package var hasAudience: Bool { tailCount > 0 && !counted(at: tailRange.lowerBound).isEmpty }
+    @inlinable package var hasAudience: Bool { tailCount > 0 && !counted(at: tailRange.lowerBound).isEmpty }
     /// The lifecycle settings stored with the event, such as its automatic end. Nil if none applied when it was
     /// accepted.
     package var lifecycle: StoredLifecycle? {
@@ -114,28 +118,30 @@ package struct EventRecord: Hashable, Sendable {
     }
 
     /// Records compare by their fields, whichever row stores them.
-    package static func == (left: Self, right: Self) -> Bool { left.fields == right.fields }
+    @usableFromInline package static func == (left: Self, right: Self) -> Bool { left.fields == right.fields }
     /// Hashes the version alone.
-    package func hash(into hasher: inout Hasher) { hasher.combine(version) }
+    @usableFromInline package func hash(into hasher: inout Hasher) { hasher.combine(version) }
 
     // MARK: Field offsets
 
-    private func position(_ offset: EventRecordFields.Offset) -> Int { Int(start) + offset.rawValue }
-    private var notBeforePosition: Int { end(ofOptional: position(.revision)) }
-    private var expiryPosition: Int { end(ofOptional: notBeforePosition) }
-    private var acceptedPosition: Int { end(ofOptional: expiryPosition) }
+    @inlinable func position(_ offset: EventRecordFields.Offset) -> Int { Int(start) + offset.rawValue }
+    @inlinable var notBeforePosition: Int { end(ofOptional: position(.revision)) }
+    @inlinable var expiryPosition: Int { end(ofOptional: notBeforePosition) }
+    @inlinable var acceptedPosition: Int { end(ofOptional: expiryPosition) }
     private var eventIDRange: Range<Int> { counted(at: acceptedPosition + 8) }
     private var producerRange: Range<Int> { counted(at: eventIDRange.upperBound) }
     private var payloadRange: Range<Int> { counted(at: producerRange.upperBound + EventRecordFields.layoutBytes) }
-    private var tailRange: Range<Int> { bytes.count - Int(tailCount)..<bytes.count }
+    @inlinable var tailRange: Range<Int> { bytes.count - Int(tailCount)..<bytes.count }
 
-    private func optional(at position: Int) -> Int64? { bytes[position] == 0 ? nil : number(at: position + 1) as Int64 }
-    private func end(ofOptional position: Int) -> Int { position + (bytes[position] == 0 ? 1 : 9) }
-    private func counted(at position: Int) -> Range<Int> {
+    @inlinable func optional(at position: Int) -> Int64? {
+        bytes[position] == 0 ? nil : number(at: position + 1) as Int64
+    }
+    @inlinable func end(ofOptional position: Int) -> Int { position + (bytes[position] == 0 ? 1 : 9) }
+    @inlinable func counted(at position: Int) -> Range<Int> {
         position + 2..<position + 2 + Int(number(at: position) as UInt16)
     }
 
-    @inline(__always) private func number<Number: FixedWidthInteger & BitwiseCopyable>(at position: Int) -> Number {
+    @inlinable @inline(__always) func number<Number: FixedWidthInteger & BitwiseCopyable>(at position: Int) -> Number {
         Number(bigEndian: bytes.span.bytes.unsafeLoadUnaligned(fromByteOffset: position, as: Number.self))
     }
 }

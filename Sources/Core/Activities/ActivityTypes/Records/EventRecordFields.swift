@@ -5,7 +5,7 @@ package import Wire
 /// The fields of an `EventRecord` one by one, and their stored form. `EventRecord` says what each means.
 ///
 /// Byte 0 is the layout's version; a reader refuses versions it does not know. All integers are big-endian.
-package struct EventRecordFields: Hashable {
+@usableFromInline package struct EventRecordFields: Hashable, Sendable {
     /// The layout version of a record with neither an audience nor a lifecycle.
     static let layoutVersion: UInt8 = 5
     /// The layout version of a start with an audience, which is appended to the basic layout.
@@ -19,24 +19,22 @@ package struct EventRecordFields: Hashable {
     package static let nameBytesMax = 255
 
     /// An event's options, stored in one byte. A release ignores the bits that it does not know.
-    package struct Flags: OptionSet, Hashable {
-        package var rawValue: UInt8
+    @usableFromInline package struct Flags: OptionSet, Hashable, Sendable {
+        @usableFromInline package var rawValue: UInt8
 
-        package init(rawValue: UInt8) {
-            self.rawValue = rawValue
-        }
+        @inlinable package init(rawValue: UInt8) { self.rawValue = rawValue }
 
         /// The event is an update with an alert, which a plain update must not replace. Bit 0 stays unused, because
         /// rows of release 0.1 may have it set.
-        package static let keepsAlert: Flags = Flags(rawValue: 2)
+        @inlinable package static var keepsAlert: Flags { Flags(rawValue: 2) }
         /// The event is sent with `apns-expiration: 0`, so APNs does not store it for offline phones.
-        package static let unstored: Flags = Flags(rawValue: 4)
+        @inlinable package static var unstored: Flags { Flags(rawValue: 4) }
         /// An update or end whose alert also goes to the devices without a card.
-        package static let fallback: Flags = Flags(rawValue: 8)
+        @inlinable package static var fallback: Flags { Flags(rawValue: 8) }
         /// The event came from a timeline entry, or an earlier one of its instance did.
-        package static let followsEntry: Flags = Flags(rawValue: 16)
+        @inlinable package static var followsEntry: Flags { Flags(rawValue: 16) }
         /// The event belongs to an instance that a start with `replace` began.
-        package static let replacement: Flags = Flags(rawValue: 64)
+        @inlinable package static var replacement: Flags { Flags(rawValue: 64) }
     }
 
     package var version = Version(epoch: 0, sequence: 0)
@@ -128,7 +126,7 @@ package struct EventRecordFields: Hashable {
     }
 
     /// The byte offsets of the leading fields in an encoded record, up to the first one whose length varies.
-    enum Offset: Int {
+    @usableFromInline enum Offset: Int {
         case epoch = 1, sequence = 9, originalSequence = 17, instance = 25, timestamp = 29, event = 37, important = 38,
             flags = 39
         case priority = 40, revision = 41

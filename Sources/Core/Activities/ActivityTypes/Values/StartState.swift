@@ -1,5 +1,5 @@
 /// The state of an activity's start on one device. Raw values are on disk: never renumber.
-package enum StartState: UInt8, Hashable, Sendable {
+@usableFromInline package enum StartState: UInt8, Hashable, Sendable {
     /// The intent to send is stored, and the start is on its way to APNs.
     case sending = 1
     /// APNs accepted the start; the app has not yet registered the activity's update token.
@@ -49,9 +49,9 @@ package enum StartState: UInt8, Hashable, Sendable {
     }
 
     /// Whether the app's update token is still awaited.
-    package var awaitsToken: Bool { self == .pending || self == .unknown }
+    @inlinable package var awaitsToken: Bool { self == .pending || self == .unknown }
     /// Whether the start certainly created no activity on the device.
-    package var hasFailed: Bool { self == .refused || self == .limited || self == .tokenless }
+    @inlinable package var hasFailed: Bool { self == .refused || self == .limited || self == .tokenless }
 
     package var mayBeStarted: Bool { self == .wanted || self == .signedOut || hasFailed }
 

@@ -48,9 +48,7 @@ package final class CardLayer {
         repeater = BroadcastRepeater(context: context, channels: channels, scheduler: events.scheduler)
         let timetable: Timetable = Timetable(context: context, events: events)
         let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
-        let collector = FactCollector(
-            context: context, registry: registry, tokens: tokens, audiences: audiences, limits: limits,
-            conditions: conditions)
+        let collector = FactCollector(context, registry, tokens, audiences, limits, conditions)
         let editor = CardEditor(context: context, registry: registry, events: events, records: records)
         overdue = OverdueStarts(context: context, tokens: tokens, records: records, editor: editor)
         fallbacks = FallbackSender(

@@ -36,9 +36,8 @@ final class FactCollector {
     let projects: ProjectRetests
 
     init(
-        context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, audiences: Audiences,
-        limits: StartLimits,
-        conditions: StartConditions
+        _ context: OwnerContext, _ registry: DeviceRegistry, _ tokens: UpdateTokens, _ audiences: Audiences,
+        _ limits: StartLimits, _ conditions: StartConditions
     ) {
         self.conditions = conditions
         (self.context, self.registry, self.tokens, self.audiences, self.limits) = (
@@ -156,9 +155,11 @@ final class FactCollector {
             name, attributesType: (request ?? plan.anchor)?.options.attributesType ?? [])
         var (wanted, seen): (Wanted, Seen) = (common, Seen())
         wanted.activitiesEnabled = device?.activitiesEnabled
-        wanted.startToken = device?.token.map { .init(registeredAt: $0.registeredAtMilliseconds, fault: $0.fault) }
-        if wanted.mayTryToken, let token = device?.token, token.fault != nil {
-            wanted.mayTryToken = registry.isWorthATrial(token)
+        var provider: PushProvider = sent.marks.contains(.subscribedByStart) ? .fcm : .apns
+        if let token = device?.token {
+            provider = token.destination.provider
+            wanted.startToken = .init(registeredAt: token.registeredAtMilliseconds, fault: token.fault)
+            if wanted.mayTryToken, token.fault != nil { wanted.mayTryToken = registry.isWorthATrial(token) }
         }
         wanted.isUserRevoked = !plan.ledger.revokedUsers.isEmpty && plan.ledger.revokedUsers[name.user] != nil
         if sent.phase.isVacant, let card = sent.card {
@@ -180,8 +181,6 @@ final class FactCollector {
         }
         if device != nil, !plan.routineLists.isEmpty { applyRoutineList(of: name, sent, in: plan, to: &seen) }
         seen.highestGeneration = seen.cards.reduce(seen.highestGeneration) { max($0, $1.generation) }
-        let provider: PushProvider =
-            device?.token?.destination.provider ?? (sent.marks.contains(.subscribedByStart) ? .fcm : .apns)
         seen.phone = Seen.Capabilities(provider)
         var draft: Draft = Draft(
             wanted: wanted, seen: seen, device: device, formerNames: profile?.formerNames ?? [], provider: provider)
@@ -193,9 +192,10 @@ final class FactCollector {
     private func addToken(
         of name: DeviceName, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan, to draft: inout Draft
     ) {
-        let (keyState, provider, own): (KeyState, PushProvider, DeviceToken?) = (
-            plan.keyState, draft.provider, draft.device?.token
+        let (keyState, provider, device): (KeyState, PushProvider, StartCandidate?) = (
+            plan.keyState, draft.provider, draft.device
         )
+        var own: DeviceToken? { device?.token }
         draft.token = keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, keyState) : nil
         let wasSubscribed: Bool = draft.token?.provider.subscribesAtStart ?? sent.marks.contains(.subscribedByStart)
         draft.seen.wasMisdirected = wasSubscribed && own != nil && !provider.subscribesAtStart

@@ -60,12 +60,13 @@ final class StartSender {
             request, update: update, storedSeconds: context.settings.storedSeconds, cardAttribute: policy?.attribute,
             now: now)
         var groups: LargeMap<StartComposer.Variant, [StartChoice]> = LargeMap()
+        let settings: OwnerSettings = context.settings
         for choice in choices {
             guard !plan.attempts.contains(choice.key) else {
                 yieldToFormerName(choice, of: request)
                 continue
             }
-            let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
+            let hasChannels: Bool = !settings.isInOtherEnvironment(choice.token.destination)
             var variant = composer.variant(
                 for: choice.device, token: choice.token, hasChannels: hasChannels, isMuted: choice.isMuted)
             variant.adapt(to: choice, after: plan.ledger.card(at: choice.ordinal), identifies: policy != nil)
@@ -208,7 +209,7 @@ final class StartSender {
             busy.removeValue(forKey: report.ticket)
             plan.attempts = LargeMap()
         }
-        if attempt.renewsToken, report.outcome == .accepted { noteUse(of: report.destination, by: attempt.request) }
+        if attempt.renewsToken, report.isAccepted { noteUse(of: report.destination, by: attempt.request) }
         var report = report
         if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
         let provider: PushProvider = report.destination.provider
@@ -217,7 +218,7 @@ final class StartSender {
             after: now.bootMilliseconds - attempt.offeredAt,
             percent: context.commitDelay.windowPercent(now: now.bootMilliseconds))
         if report.offer.counts { tally(report, attempt) }
-        let mayArrive: Bool = report.outcome == .accepted || report.outcome == .unknown
+        let mayArrive: Bool = report.isAccepted || report.outcome == .unknown
         if mayArrive, let time = attempt.channelStartExpiresAt {
             repeater.noteStart(in: plan, state: attempt.state, expiresAt: time)
         }

@@ -131,10 +131,11 @@ package struct DeviceProfile: Hashable, Sendable {
         let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
         let language = bytes.field(at: version.upperBound)
         let switches: UInt8 = topicsEnd < bytes.count ? bytes[topicsEnd] : 0
-        return StartCandidate(
-            osMajor: major(of: bytes[version]), language: Array(bytes[language]),
-            activitiesEnabled: flag(in: switches), frequentUpdates: flag(in: switches >> 2),
-            hasCardFields: topicsEnd + 1 < bytes.count)
+        let candidate: StartCandidate = StartCandidate()
+        (candidate.osMajor, candidate.language) = (major(of: bytes[version]), Array(bytes[language]))
+        (candidate.activitiesEnabled, candidate.frequentUpdates) = (flag(in: switches), flag(in: switches >> 2))
+        candidate.hasCardFields = topicsEnd + 1 < bytes.count
+        return candidate
     }
 
     /// Encodes or decodes the row's value. A new trait goes just before `laterFields`, where older releases preserve

@@ -262,7 +262,7 @@ package final class DeviceTable {
     package func candidate(_ name: DeviceName, attributesType: [UInt8]) -> StartCandidate? {
         guard let device = slot(of: name) else { return nil }
         let (row, end) = (entries[device].profile, Int(entries[device].topicsEnd))
-        var candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row, topicsEnd: end)
+        let candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row, topicsEnd: end)
         (candidate.slot, candidate.token) = (device, startToken(ofDevice: device, attributesType))
         if candidate.token != nil { candidate.home = homes[device] }
         return candidate

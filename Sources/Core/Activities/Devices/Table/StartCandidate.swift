@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 package import Wire
 
 /// The facts about a device that decide how a start is sent to it. It is valid until the `DeviceTable` changes.
-package struct StartCandidate {
+package final class StartCandidate {
     package var token: DeviceToken?
     package var osMajor: UInt8?
     package var language: [UInt8] = []

@@ -50,8 +50,10 @@ final class OfferBuilder {
             guard treatment.card == nil else { return addCard(destination, treatment) }
             if let known = others.firstIndex(where: { $0.treatment == treatment }) {
                 others[known].destinations.append(destination)
+            } else if treatment.isChannel {
+                others.insert((treatment, [destination]), at: 0)
             } else {
-                others.insert((treatment, [destination]), at: treatment.isChannel ? 0 : others.count)
+                others.append((treatment, [destination]))
             }
         }
 
@@ -155,7 +157,7 @@ final class OfferBuilder {
                 counts: !isRepeat && event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
                 isDemoted: isDemoted(subscriber, by: excess), isRepeat: isRepeat,
-                card: CardAddress(subscriber.destination))
+                card: subscriber.destination.provider == .fcm ? CardAddress(subscriber.destination) : nil)
             groups.add(subscriber.destination, treatment)
             if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
             subscriber.notePriority(isLow: !isRepeat && (isLow || treatment.isDemoted), isRepeat: isRepeat)

@@ -67,6 +67,8 @@ package final class DeliveryMonitor {
 
     package func unmarkTokenless(_ keyState: KeyState) { misses.unmarkTokenless(keyState) }
 
+    func hasStragglers(_ keyState: KeyState) -> Bool { stragglers.contains(keyState) }
+
     func remove(_ keyState: KeyState) {
         misses.remove(keyState)
         stragglers.removeValue(forKey: keyState)

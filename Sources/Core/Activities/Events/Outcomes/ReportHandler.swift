@@ -30,6 +30,32 @@ package final class ReportHandler {
 
     private var now: Moment { context.now }
 
+    /// Applies the reports from `start` on that only say that one offer was accepted for further tokens, as most of a
+    /// large audience's do. Returns the index of the next report, which the caller must pass to `settle`. The last of
+    /// a run is always left to that, since it may settle the event.
+    package func settleRun(in batch: [LaneReport], from start: Int) -> Int {
+        let (offer, ticket): (Offer, UInt64) = (batch[start].offer, batch[start].ticket)
+        func isInRun(_ index: Int) -> Bool {
+            guard index < batch.count, batch[index].ticket == ticket, batch[index].offer == offer else { return false }
+            return batch[index].isAccepted && !batch[index].mayHaveArrived && batch[index].destination.kind == .token
+        }
+        guard isInRun(start + 1), isInRun(start), offer.subject == .event, offer.counts,
+            let keyState = keys.states[ticket: ticket], let event = keyState.storedEvent(originalSequence: offer.event),
+            !event.isSettled, !event.isPassedOn, !context.shards[keyState.shard].isPaused,
+            !monitor.hasStragglers(keyState)
+        else { return start }
+        var index: Int = start
+        while isInRun(index + 1), let token = tokens.active.token(reported: batch[index].destination, for: keyState),
+            keyState.takeAcceptance(of: offer, event, from: token, now: now)
+        {
+            rejections.noteServed(batch[index].destination, token)
+            if index == start { noteResponse(batch[index], of: token, keyState) }
+            index += 1
+        }
+        context.outbox.counters.reports += UInt64(index - start)
+        return index
+    }
+
     /// Applies a lane's report about an update token or a channel, and returns nil. A report about a start or a
     /// fallback notification is returned for the caller to settle.
     ///
@@ -48,7 +74,7 @@ package final class ReportHandler {
         if rejections.disputeDeath(report, keyState) { report.outcome = .stale }
         let token: TokenEntry? =
             report.destination.kind == .token ? tokens.active.token(reported: report.destination, for: keyState) : nil
-        if report.outcome == .accepted { rejections.noteServed(report.destination, token) }
+        if report.isAccepted { rejections.noteServed(report.destination, token) }
         guard report.destination.kind == .token || report.destination.kind == .channel else {
             rejections.noteDeath(report, keyState)
             return report

@@ -6,7 +6,8 @@ import Wire
 extension PushItem {
     /// The push for an event. APNs may store it for `storedSeconds` unless the event has an expiry.
     package init(
-        _ event: StoredEvent, of keyState: KeyState, payload: [UInt8], layout: PayloadLayout, timestamp: Int64,
+        _ event: borrowing StoredEvent, of keyState: borrowing KeyState, payload: [UInt8], layout: PayloadLayout,
+        timestamp: Int64,
         storedSeconds: Int64
     ) {
         self.init(
@@ -33,7 +34,7 @@ extension PushItem {
 }
 
 extension TraceID {
-    package init(_ event: StoredEvent, of keyState: KeyState) {
+    package init(_ event: borrowing StoredEvent, of keyState: borrowing KeyState) {
         self.init(event: event.record.eventMark, key: Self.hash(keyState.stem.bytes))
     }
 }

@@ -77,7 +77,7 @@ package final class StoredEvent {
     var heldSubscribers: UInt32 = 0
 
     /// An event that a producer has just published.
-    init(_ record: consuming EventRecord, of event: PublishInput, ticket: UInt64, now: Moment) {
+    init(_ record: consuming EventRecord, of event: borrowing PublishInput, ticket: UInt64, now: Moment) {
         self.record = record
         self.ticket = ticket
         mayHaveLeft = false
@@ -256,7 +256,7 @@ package final class StoredEvent {
     /// Counts one subscriber's final outcome.
     package func count(_ outcome: LaneReport.Outcome) {
         switch outcome {
-        case .accepted: tally.accepted += 1
+        case .accepted: accepted += 1
         case .superseded, .stale, .overloaded: tally.superseded += 1
         case .expired: tally.expired += 1
         case .unknown: tally.unknown += 1

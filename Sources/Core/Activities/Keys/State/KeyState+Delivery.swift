@@ -173,6 +173,18 @@ extension KeyState {
         return event
     }
 
+    /// Does what `take` does for an accepted offer that counts for the unsettled `event`. Returns false, and changes
+    /// nothing, if the token does not await that offer or has a `behind` row to delete.
+    package func takeAcceptance(of offer: Offer, _ event: StoredEvent, from token: TokenEntry, now: Moment) -> Bool {
+        guard token.keyState === self, token.awaits(offer), !token.isBehind else { return false }
+        token.finishOffer(mayHaveArrived: true)
+        token.settledThrough = max(token.settledThrough, offer.event)
+        event.inLanes -= min(1, event.inLanes)
+        event.count(.accepted)
+        if event !== newest { markPending(token, now: now) }
+        return true
+    }
+
     /// Finds an event by its `originalSequence` in `newest`, `protected` and `unsettled`; nil if it is settled and
     /// replaced.
     package func storedEvent(originalSequence: UInt64) -> StoredEvent? {

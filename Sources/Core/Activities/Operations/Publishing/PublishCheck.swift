@@ -27,12 +27,11 @@ final class PublishCheck {
 
     private var now: Moment { context.now }
 
-    /// Checks an event, and returns it with its lifecycle settings applied, and its instance.
-    func admit(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<(PublishInput, UInt32), Fault> {
+    /// Checks an event, applies its lifecycle settings to it, and returns its instance.
+    func admit(_ event: inout PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
         check(event, key, keyState).flatMap { instance in
             if let fault = timelines.fault(of: event, keyState, instance: instance) { return .failure(fault) }
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
-            var event: PublishInput = event
             // A scheduled start that only adds devices cannot cancel the automatic end, so give it the activity's idle
             // time, by which it postpones that end.
             if event.audience != nil, event.waits(now), !event.replaces,
@@ -41,9 +40,9 @@ final class PublishCheck {
             {
                 event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
             }
-            guard defaults != nil || !event.lifecycle.isEmpty else { return .success((event, instance)) }
+            guard defaults != nil || !event.lifecycle.isEmpty else { return .success(instance) }
             guard context.featureLevel.supports(.lifecycleFields) else {
-                guard !event.lifecycle.isEmpty else { return .success((event, instance)) }
+                guard !event.lifecycle.isEmpty else { return .success(instance) }
                 return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
             }
             let policy = LifecyclePolicy(
@@ -52,7 +51,8 @@ final class PublishCheck {
             return policy.apply(to: event).flatMap { dated in
                 // The added stale date makes the payload larger, so a start's limits are checked again.
                 if dated.event == .start, let fault = cards.limitFault(for: dated, keyState) { return .failure(fault) }
-                return .success((dated, instance))
+                event = dated
+                return .success(instance)
             }
         }
     }

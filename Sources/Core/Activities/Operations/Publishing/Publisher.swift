@@ -51,7 +51,8 @@ package final class Publisher {
 
     private var now: Moment { context.now }
 
-    package func publish(_ event: PublishInput) {
+    package func publish(_ input: consuming PublishInput) {
+        var event: PublishInput = input
         let key = event.key.base
         let keyState = events.keys.states[key]
         if let keyState, let known = deduplication.repeated(event, keyState) {
@@ -64,9 +65,9 @@ package final class Publisher {
             events.writer.awaitSettlement(of: keyState)
             return acknowledge(event, of: keyState, with: response)
         }
-        switch checks.admit(event, key, keyState) {
+        switch checks.admit(&event, key, keyState) {
         case .failure(let fault): context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
-        case .success(let (event, instance)):
+        case .success(let instance):
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
             }
@@ -118,7 +119,7 @@ package final class Publisher {
     package func publish(_ channel: PublishInput, and activity: PublishInput) {
         var responses: [Acknowledgement] = []
         var halves: [(event: PublishInput, keyState: KeyState?, instance: UInt32)] = []
-        for event in [channel, activity] {
+        for var event in [channel, activity] {
             let key = event.key.base
             let keyState = events.keys.states[key]
             if let keyState, let known = deduplication.repeated(event, keyState) {
@@ -128,11 +129,11 @@ package final class Publisher {
                 responses.append(response)
                 continue
             }
-            switch checks.admit(event, key, keyState) {
+            switch checks.admit(&event, key, keyState) {
             case .failure(let fault):
                 let place = fault.place.isEmpty ? key.kind.name : fault.place
                 return context.outbox.refuse(channel.origin, fault.code, fault.detail, at: place)
-            case .success(let (event, instance)): halves.append((event, keyState, instance))
+            case .success(let instance): halves.append((event, keyState, instance))
             }
         }
         guard !context.buffer.storeIsFailing else { return context.outbox.refuseNotStored(channel.origin) }

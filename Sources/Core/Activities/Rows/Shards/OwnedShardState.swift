@@ -6,9 +6,6 @@ package struct OwnedShardState {
     var isOwned = false
     /// True while only the shard's tokens are loaded, which are read ahead of its other rows.
     var isReadAhead = false
-    /// The channels that were deleted while `isReadAhead` was true. Their records must be dropped once the shard's
-    /// remaining rows are loaded.
-    var deletedChannels: [Key] = []
     /// True during a handoff, when no record of the shard is released.
     package var isPaused = false
     /// The number of the last batch that recorded recalled pushes as never sent. A handoff waits for its commit, or the

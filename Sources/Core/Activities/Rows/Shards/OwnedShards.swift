@@ -17,6 +17,9 @@ package final class OwnedShards {
     package private(set) var openCount: Int = 0
     package private(set) var shardSeed: (UInt64, UInt64)
     private var states = [OwnedShardState](repeating: OwnedShardState(), count: Int(Shard.registry) + 1)
+    /// The channels that were deleted while only their shard's tokens were loaded. Their records must be dropped once
+    /// its other rows are.
+    private var deletedChannels: [UInt16: [Key]] = [:]
 
     init(seed: (UInt64, UInt64)) {
         shardSeed = seed
@@ -62,6 +65,7 @@ package final class OwnedShards {
             defer { states[Int(adoption.shard)].isReadAhead = false }
             return states[Int(adoption.shard)].isReadAhead
         }
+        deletedChannels[adoption.shard] = nil
         let earlier = states[Int(adoption.shard)].adoption
         states[Int(adoption.shard)] = OwnedShardState(
             isOwned: true, epoch: adoption.epoch, replicaCount: adoption.replicaCount, adoption: earlier + 1)
@@ -102,8 +106,8 @@ package final class OwnedShards {
     /// Remembers the deletion if the channel's shard is still loading.
     package func noteDeletedChannel(_ key: Key) {
         let shard = shard(of: key)
-        if owns(shard), !serves(shard) { states[Int(shard)].deletedChannels.append(key) }
+        if owns(shard), !serves(shard) { deletedChannels[shard, default: []].append(key) }
     }
 
-    package func takeDeletedChannel(of shard: UInt16) -> Key? { states[Int(shard)].deletedChannels.popLast() }
+    package func takeDeletedChannel(of shard: UInt16) -> Key? { deletedChannels[shard]?.popLast() }
 }

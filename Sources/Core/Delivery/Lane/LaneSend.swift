@@ -51,12 +51,11 @@ public struct Outlet: Hashable, Sendable {
     }
 }
 
-/// An action that a lane table asks its caller to perform.
-public enum LaneEffect: Hashable, Sendable {
-    /// Send this request now, and then call exactly one of `LaneTable.answered` and `LaneTable.failed`.
-    case send(SendID, Destination, PushItem)
-    /// Pass this report to the core.
-    case report(LaneReport)
+/// A request to send now. Exactly one of `LaneTable.answered` and `LaneTable.failed` must follow.
+package struct LaneSend {
+    package let id: SendID
+    package let destination: Destination
+    package let shared: SharedItem
 }
 
 /// How a request ended without a response.
