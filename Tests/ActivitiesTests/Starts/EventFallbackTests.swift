@@ -102,6 +102,20 @@ import Wire
         #expect(quiet == [true])
     }
 
+    @Test func aCardThatGoesWhileNotificationsWaitHasHadTheAlert() {
+        var stadium = started([fan("a", token: true), fan("b")], by: Stadium.start())
+        stadium.reportToken(of: "a")
+        stadium.driver.core.devicesKnownUntil = 0
+        stadium.deliver(alert("goal"))
+        stadium.publish(Stadium.event("later"))
+        stadium.wait(1_500)
+        stadium.respond(.gone(status: 410, reason: "Unregistered", sinceMilliseconds: nil))
+        #expect(notified(stadium).isEmpty)
+        stadium.driver.core.devicesKnownUntil = .max
+        stadium.run()
+        #expect(notified(stadium) == ["b"])
+    }
+
     @Test func anEventThatNotifiesNobodyWaitsForASubscriber() {
         var stadium = started([Stadium.fan("a", os: "17.4")])
         stadium.publish(alert("goal"))

@@ -19,6 +19,8 @@ final class EventFallbacks {
         /// In milliseconds since boot.
         let beganAt: Int64
         var walk: FallbackWalk
+        /// The devices that lacked a card when the walk met them, and whose notifications are still to be requested.
+        var found: FIFO<[DeviceName]> = FIFO()
 
         init(_ event: FallbackEvent, _ plan: StartPlan, _ payload: FallbackPayload, now: Int64) {
             beganAt = now
@@ -133,7 +135,7 @@ final class EventFallbacks {
     /// how many it has checked.
     private func step(_ pass: Pass) -> Int {
         let keyState: KeyState = pass.event.keyState
-        guard isWanted(pass), !pass.walk.isFinished else {
+        guard isWanted(pass), !pass.walk.isFinished || !pass.found.isEmpty else {
             passCounts[keyState] = passCounts[keyState].flatMap { $0 > 1 ? $0 - 1 : nil }
             sender.close(pass.event, as: nil)
             if isWanted(pass), let outcome = pass.plan.outcome(ofEarlyEnd: pass.event.storedEvent) {
@@ -141,14 +143,16 @@ final class EventFallbacks {
             }
             return 0
         }
-        guard context.hasCurrentDevices, pass.event.openCount < Self.windowMax, !awaitsBroadcast(pass) else {
+        guard context.knowsDevices, pass.event.openCount < Self.windowMax else {
             resume(pass, after: Self.pauseMilliseconds)
             return 0
         }
         let checked: [DeviceName] = pass.walk.next(Self.recordsPerStep, of: pass.plan, in: registry.table)
-        let found: [DeviceName] = checked.filter { ordinaryToken(ifCardless: $0, pass) != nil }
-        guard !found.isEmpty else {
-            resume(pass)
+        let cardless: [DeviceName] = checked.filter { ordinaryToken(ifCardless: $0, pass) != nil }
+        if !cardless.isEmpty { pass.found.append(cardless) }
+        // Only the sending waits. A later walk would miss the cards that have shown the alert and gone since.
+        guard context.hasCurrentDevices, !awaitsBroadcast(pass), let found = pass.found.removeFirst() else {
+            resume(pass, after: pass.walk.isFinished && !pass.found.isEmpty ? Self.pauseMilliseconds : 0)
             return checked.count
         }
         serial += 1
