@@ -8,6 +8,8 @@
     private let referee: Referee
     private let starts: StartInspector
     private var heard: Set<String> = []
+    /// The start alerts that may have been meant for the former user; nil once the server knows who is signed in.
+    var heardForFormerUser: Set<String>?
     /// The addresses for which APNs has accepted each alert.
     private var offered: [String: Set<String>] = [:]
     /// The start alerts that the phone was waiting for when they were due.
@@ -44,7 +46,8 @@
     func checkSound(_ push: Push, of match: Match) {
         guard let alert = push.alert else { return }
         timeline.trace("phone \(screen.index) sounds \(alert)")
-        if !heard.insert(alert).inserted { referee.fail("sounds \(alert) twice") }
+        let mayBeFormers = alert.hasPrefix("start") && heardForFormerUser?.insert(alert).inserted == true
+        if !mayBeFormers, !heard.insert(alert).inserted { referee.fail("sounds \(alert) twice") }
         if match.starts.contains(where: { $0.alert == alert && $0.audience.isTopic }), !awaited.contains(alert) {
             referee.fail("sounds \(alert), although it joined later")
         }

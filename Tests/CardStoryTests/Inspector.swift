@@ -39,6 +39,7 @@
     func noteSignIn(_ user: String) {
         if person.possibleAudiences.filter({ !$0.isTopic && $0 != .user("") }) != [.user(user)] { alerts.forget() }
         starts.forget()
+        if person.sessions.contains(where: { !["", user].contains($0) }) { alerts.heardForFormerUser = [] }
         if person.user == "", person.sessions.contains(user) { starts.noteReturnOfUser() }
     }
 
@@ -49,6 +50,7 @@
         timeline.after(Person.settlingTime) { [self] in
             guard person.revision == revision, node.crashCount == crashes else { return }
             person.settle(at: timeline.now)
+            alerts.heardForFormerUser = nil
             // An app that was in the foreground already lists nothing.
             settledReportAt = min(time, starts.listedAt)
             referee.noteSettled(reportedAt: settledReportAt)
