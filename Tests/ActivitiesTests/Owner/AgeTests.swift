@@ -65,7 +65,7 @@ import Testing
         var now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
         _ = owner.loader.adopt((0..<4096).map { Adoption(shard: $0, epoch: 1, rows: []) }, now: now)
         owner.handle(.publish(CoreDriver.event("e", .end)), now: now)
-        let committed = OwnerInput.committed(shard: owner.shard(of: CoreDriver.activity()), upTo: 1_000)
+        let committed = OwnerInput.committed(shard: owner.shard(of: CoreDriver.activity()), upTo: 1)
         owner.endTurn(now: now)
         if !hasLease { owner.handle(committed, now: now) }
         now = now.advanced(byMilliseconds: 25 * Self.hour)

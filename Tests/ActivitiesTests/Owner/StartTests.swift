@@ -44,7 +44,9 @@ import Wire
         let phone = driver.registerStart("phone", "s1")
         let time = driver.now.wallMilliseconds
         driver.core.devicesKnownUntil = time - 6_000
-        #expect(driver.publishDurably(CoreDriver.start("s")).offers.isEmpty)
+        var start = CoreDriver.start("s")
+        if isLoaded { start.notBeforeMilliseconds = time + 1_000 }
+        #expect(driver.publishDurably(start).offers.isEmpty)
         if isLoaded {
             driver.restart()
             driver.core.devicesKnownUntil = time

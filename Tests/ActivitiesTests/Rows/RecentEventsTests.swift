@@ -108,7 +108,7 @@ import Wire
         recent.settle(1, .failed(reason: "BadTopic"))
         recent.settle(2, .apnsAccepted)
         recent.renumber(2, to: 5)
-        var record = EventRecord(EventRecordFields(version: Version(epoch: 1, sequence: 4)))
+        var record = EventRecord(EventRecordFields(version: Version(epoch: 1, sequence: 4), instance: 1))
         _ = record.moveIntoRow(.record, key: [1], recent: &recent)
         recent.settle(1, .failed(reason: "Forbidden"))
         recent.settle(4, .expired)

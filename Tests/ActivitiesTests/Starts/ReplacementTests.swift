@@ -155,16 +155,18 @@ import Wire
         #expect(ends.allSatisfy { $0.has("state-done") && !$0.has("dismissal-date") })
     }
 
-    @Test mutating func startsInFlightGetTheirEndBeforeTheNextRunBegins() {
+    @Test mutating func startsInFlightGetTheirEndAndDoNotDelayTheNextRun() {
         // The stadium gives every channel the same ID, so this needs an activity without an earlier one.
         stadium = Stadium()
         stadium.add([Stadium.fan("new")])
         stadium.publish(Self.replacement("first"))
         stadium.wait(5_000)
-        #expect(stadium.publish(Self.replacement("second")) == ["overloaded"])
+        #expect(stadium.publish(Self.replacement("second")).isEmpty)
         stadium.inLanes.reverse()
         stadium.run()
-        #expect(stadium.arrived.last?.item.event == .end)
+        stadium.arrived = []
+        stadium.run(after: 9_000)
+        #expect(stadium.arrived.contains { $0.destination.kind == .channel && $0.item.event == .end })
         #expect(publish(Self.replacement("second"))?.instance == 2)
     }
 
