@@ -173,6 +173,37 @@ struct PinnedStory {
             after 3 min, a1 updates with an alert
             """),
         PinnedStory(
+            "a fan who follows while the activity is split hears no start",
+            on: ["iOS 17, Android, split at 2, delays 8500099"],
+            """
+            phone 0 signs in as a guest; phone 1 signs in as a guest; phone 1 follows red
+            after 14 h 1 min, a1 starts anew for topic red with states every 2 min
+            after 1 h 2 min, phone 0 follows red; after 0 s, phone 1 signs in as alice
+            """),
+        PinnedStory(
+            "a card whose renewal was dropped keeps its place until its own time limit",
+            on: ["iOS 18, channel starts do not wake the app, delays 8500116"],
+            """
+            phone 0 signs in as alice; phone 0 follows red; after 1 s, a1 starts for topic red with fallback
+            after 900 ms, a2 starts for topic red with fallback; after 4 s, a4 starts for topic red with fallback
+            after 1 s, a5 starts for topic red; after 800 ms, a6 starts for topic red with fallback
+            a7 starts for topic red with fallback; after 58 min, a4 ends; after 8 min, a1 updates
+            a2 updates with an alert; after 2 min, a5 updates with an alert and fallback; a6 updates
+            a7 updates with an alert; after 4 h 36 min 1 s 230 ms, phone 0 restarts a1
+            after 2 h 46 min 8 s 556 ms, nothing happens
+            """),
+        PinnedStory(
+            "a dropped renewal waits for room, and is not called lost",
+            on: ["iOS 18, channel starts do not wake the app, delays 8000136"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 0 follows blue
+            a1 starts for topic red with fallback; a2 starts for topic red with fallback
+            after 4 min, a5 starts for topic blue with fallback; a6 starts for user alice with fallback
+            after 5 h 40 min 48 s 380 ms, bruno is erased; phone 0 signs in as alice
+            after 3 min, a3 starts for topic blue with fallback; after 1 h 38 min 19 s 859 ms, phone 0 opens the app
+            after 10 min, a1 updates with an alert
+            """),
+        PinnedStory(
             "muting counts towards the hourly limit", on: ["iOS 18"],
             "\(aliceFollows); a1 starts for topic red;"
                 + String(repeating: "phone 0 mutes red; phone 0 unmutes red;", count: 6)),

@@ -83,8 +83,10 @@ extension CardRules {
     }
 
     /// Whether a card that its phone listed as running has since stopped. `beganAt` is when its activity's first start
-    /// was due.
-    static func hasStopped(_ listed: RunningCard, _ sent: CardRecord, beganAt: Int64, now: Int64) -> Bool {
+    /// was due, and `renewalAge` the age at which its app renews cards.
+    static func hasStopped(
+        _ listed: RunningCard, _ sent: CardRecord, beganAt: Int64, renewalAge: Int64 = 0, now: Int64
+    ) -> Bool {
         let (generation, listedAt): (UInt16, Int64) = (listed.generation, listed.listedAt)
         guard let card = sent.card, generation <= card.generation else { return false }
         let timeLimit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
@@ -92,8 +94,9 @@ extension CardRules {
         let isPredecessor: Bool = Int(generation) < Int(card.generation) - Int(card.repeats)
         let wasOverdue: Bool = listedAt >= (isPredecessor ? card.sentAt : timeLimit)
         // If the phone has dropped its successor, a card goes on until its own time limit.
+        let startedAt: Int64 = card.attempts == 1 ? card.sentAt - renewalAge + lateArrivalMilliseconds : beganAt
         let mustGo: Bool =
-            listed.hasSuccessor || card.hasRetired(generation) || beganAt + Sighting.lifetimeMilliseconds <= now
+            listed.hasSuccessor || card.hasRetired(generation) || startedAt + Sighting.lifetimeMilliseconds <= now
         if wasOverdue, mustGo, listedAt + overdueMilliseconds <= now { return true }
         if !isPredecessor, listedAt < timeLimit, timeLimit <= now { return true }
         guard generation == card.generation else { return false }

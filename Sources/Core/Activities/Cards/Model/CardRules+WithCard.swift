@@ -199,6 +199,7 @@ extension CardRules {
 
     /// The `CardReason` that describes the present state of a card for which no start is due, such as `shown`.
     private func condition(_ sighting: Sighting) -> CardReason {
+        if sighting == .missing, seen.isFull, sent.card?.isRenewing == true { return .phoneFull }
         if sighting == .missing { return mayHaveComeSinceList ? condition(.unknown) : .startLost }
         if sighting == .running, hasLostPredecessor { return .noUpdateToken }
         if sent.card?.isRenewing == true { return .renewing }

@@ -3,6 +3,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import LiveActivity
+import Wire
 
 /// One published start. Its *first pass* goes through its audience once and decides its receipt. After that it stays
 /// open for devices that come late.
@@ -78,6 +79,11 @@ final class StartRequest {
     var wantsChannel: Bool { hasTopics && !choosesSubscription }
     /// Into how many parts the activity is split, counting the activity itself; 1 if it is not split.
     var partCount: Int { 1 + (keyState.share?.split.shards.count ?? 0) }
+    /// When its partition was created, in milliseconds since 1970; nil unless that was well after the start was due.
+    var lateSplitAt: Int64? {
+        guard keyState.stem.isOfPartition, let time = keyState.share?.split.id else { return nil }
+        return hasTopics && time > dueAt + 10_000 ? time : nil
+    }
     /// Whether it names a single user or device. Its `EventRecord` then holds that name too.
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
 

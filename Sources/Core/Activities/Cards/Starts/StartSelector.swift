@@ -91,7 +91,9 @@ struct StartSelector {
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)
+        let splitAt: Int64? = request.lateSplitAt
         for name in devices {
+            if let splitAt { common.isFirstPass = isFirstPass && !hasChanged(name, around: splitAt) }
             var known: Int? = plan.ledger.ordinal(of: name)
             var facts: CardFacts = collector.facts(
                 of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
@@ -117,6 +119,12 @@ struct StartSelector {
             context.outbox.emit(.notice(.startLimited(app: plan.ledger.app)))
         }
         return chosen
+    }
+
+    /// Whether the device may have joined the audience just as its activity was split. It is a latecomer then, although
+    /// its new partition meets it in a first pass.
+    private func hasChanged(_ name: DeviceName, around splitAt: Int64) -> Bool {
+        registry.table.profileWithoutTopics(of: name)?.updatedAtMilliseconds ?? 0 > splitAt - 5_000
     }
 
     /// Prepares a start that the rules have decided on: counts it against the hourly limit and, for a first start, sets
