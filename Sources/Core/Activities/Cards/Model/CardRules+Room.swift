@@ -94,7 +94,8 @@ extension CardRules {
         let isPredecessor: Bool = Int(generation) < Int(card.generation) - Int(card.repeats)
         let wasOverdue: Bool = listedAt >= (isPredecessor ? card.sentAt : timeLimit)
         // If the phone has dropped its successor, a card goes on until its own time limit.
-        let startedAt: Int64 = card.attempts == 1 ? card.sentAt - renewalAge + lateArrivalMilliseconds : beganAt
+        let mayBeFirstRenewal: Bool = card.attempts == 1 || card.isOnChannel && card.repeats == 0 && renewalAge > 0
+        let startedAt: Int64 = max(beganAt, mayBeFirstRenewal ? card.sentAt - renewalAge + lateArrivalMilliseconds : 0)
         let mustGo: Bool =
             listed.hasSuccessor || card.hasRetired(generation) || startedAt + Sighting.lifetimeMilliseconds <= now
         if wasOverdue, mustGo, listedAt + overdueMilliseconds <= now { return true }

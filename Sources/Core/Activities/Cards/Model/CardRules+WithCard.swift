@@ -171,7 +171,12 @@ extension CardRules {
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
         // Round up to whole seconds, so that the records of many devices share one timer.
         let time: Int64 = (earliest + 999) / 1_000 * 1_000
-        return max(time, now) < seen.reportedAt + Self.freshMilliseconds || obstacle == .phoneFull ? time : nil
+        // A renewal on a channel has no second attempt, so it is repeated once the card that kept it out has stopped.
+        let hasOutwaitedPredecessor: Bool =
+            renews && card.isOnChannel && seen.isCrowded && seen.runningGenerations.isEmpty
+            && seen.cards.contains { $0.status == nil }
+        let isListFresh: Bool = max(time, now) < seen.reportedAt + Self.freshMilliseconds
+        return isListFresh || obstacle == .phoneFull || hasOutwaitedPredecessor ? time : nil
     }
 
     /// Whether the card must move to or from the muted channel. Only an app that lists its cards removes the old one.
@@ -199,7 +204,10 @@ extension CardRules {
 
     /// The `CardReason` that describes the present state of a card for which no start is due, such as `shown`.
     private func condition(_ sighting: Sighting) -> CardReason {
-        if sighting == .missing, seen.isFull, sent.card?.isRenewing == true { return .phoneFull }
+        let predecessorHoldsPlace: Bool = seen.isFull && !seen.runningGenerations.isEmpty
+        if sighting == .missing, predecessorHoldsPlace, sent.card?.repeats ?? 0 < Self.quickRepeatsMax {
+            return .phoneFull
+        }
         if sighting == .missing { return mayHaveComeSinceList ? condition(.unknown) : .startLost }
         if sighting == .running, hasLostPredecessor { return .noUpdateToken }
         if sent.card?.isRenewing == true { return .renewing }
