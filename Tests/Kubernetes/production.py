@@ -6,6 +6,7 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+from harness.waiting import accepts_connections
 from release import CARILLON, Release, create_volumes, deliver, run, step, wait_for, write_secret
 
 HOST = "10.200.0.1"
@@ -44,7 +45,7 @@ def apple(key_id: str) -> Iterator[None]:
     """)
     with subprocess.Popen([*SIMULATOR, "apns-simulator", "--environment", "production"]) as simulator:
         try:
-            wait_for("the simulator", socket.exists)
+            wait_for("the simulator", lambda: accepts_connections(socket))
             yield
         finally:
             simulator.terminate()

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from .processes import Processes
-from .waiting import free_ports, wait_for
+from .waiting import accepts_connections, free_ports, wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
 BINARY = Path(os.environ.get("CARILLON_BINARY", ROOT / ".build/debug/carillon"))
@@ -59,7 +59,7 @@ class Cluster(Processes):
 
     def start_simulator(self, options: list[str]) -> None:
         self._spawn("simulator", ["apns-simulator", *options])
-        wait_for("the simulator", (self.directory / "data/simulator/control.sock").exists)
+        wait_for("the simulator", lambda: accepts_connections(self.directory / "data/simulator/control.sock"))
 
     def start_nodes(self, listener: str = "HTTP") -> None:
         for name in self.names:

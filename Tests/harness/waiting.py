@@ -6,6 +6,7 @@ import random
 import socket
 import time
 from collections.abc import Callable, Iterator
+from pathlib import Path
 
 # The Fetch standard forbids these ports, so the TypeScript client could not connect to them.
 _BLOCKED_BY_FETCH = {2049, 3659, 4045, 4190, 5060, 5061, 6000, 6566, *range(6665, 6670), 6679, 6697}
@@ -21,6 +22,12 @@ def free_ports() -> Iterator[int]:
             holder.bind(("127.0.0.1", port))
             holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             yield port
+
+
+def accepts_connections(path: Path) -> bool:
+    """Whether a server listens on a Unix socket. The file exists a moment earlier, and outlives a killed server."""
+    with socket.socket(socket.AF_UNIX) as probe:
+        return probe.connect_ex(str(path)) == 0
 
 
 def wait_for(what: str, condition: Callable[[], object], seconds: float = 120, pause: float = 0.02) -> None:
