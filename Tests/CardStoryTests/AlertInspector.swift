@@ -106,6 +106,8 @@
 
     private func watch(_ alert: String, of match: Match, for duty: Duty) {
         watched[match.number] = alert
+        // An end takes away the cards that show the cause.
+        let cause = wrongChannel(match)
         timeline.after(20 * Time.second) { [self] in
             guard watched[match.number] == alert else { return }
             if duty == .silence {
@@ -114,7 +116,7 @@
             }
             referee.count(duty == .alert ? .alerts : .fallbacks)
             guard offered[alert] == nil else { return }
-            let excuse = duty == .alert ? wrongChannel(match) : nil
+            let excuse = duty == .alert ? cause ?? wrongChannel(match) : nil
             referee.report(.missedAlert, of: match, "gets no \(duty) for \(alert)", visible: excuse)
         }
     }
