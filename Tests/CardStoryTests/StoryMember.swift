@@ -93,19 +93,18 @@ import Wire
     }
 
     /// Looks at full phones less often once nothing happens, or that would be most of a story's turns.
+    /// Several nodes keep the pace, and spare the turns with `pollsInVain`.
     func slowPolls(quietFor time: Int64) {
-        core?.owner.fullPhones.idlePauseMilliseconds = time < Time.minute ? 10 * Time.second : 4 * Time.minute
+        let isSlow = time >= Time.minute && settings.seeds.isEmpty
+        core?.owner.fullPhones.idlePauseMilliseconds = isSlow ? 4 * Time.minute : 10 * Time.second
     }
 
-    /// Does with full phones what two turns would. Returns false if a card has stopped, or other work is near.
+    /// Does with full phones what a turn would. Returns false if a card has stopped, or other work is near.
     func pollsInVain(now: Moment) -> Bool {
         guard let owner = core?.owner else { return false }
         owner.context.now = now
         owner.fullPhones.takeTurn()
-        defer { owner.fullPhones.takeTurn() }
-        // Until a look is due, its deadline hides the later ones.
-        let next = now.bootMilliseconds + Time.second
-        return workDeadline > (owner.fullPhones.deadline < next ? now.bootMilliseconds : next)
+        return workDeadline > now.bootMilliseconds + Time.second
     }
 
     func resumeScans() { core?.coordinator?.nextReconcile = .min }

@@ -239,8 +239,8 @@ import Wire
         }
     }
 
-    /// Several nodes look at full phones every second, because each probe gives them a second turn. While nothing
-    /// happens, they only take that look, and a whole round every five minutes. Returns false if a round is needed.
+    /// While nothing happens, several nodes only look at full phones, and take a whole round every five minutes.
+    /// Returns false if a round is needed.
     private func onlyPolls() -> Bool {
         guard members.count > 1, hasSettled, waiting.isEmpty, timeline.now - lastInputAt >= Time.minute,
             timeline.now - lastRoundAt < 5 * Time.minute
