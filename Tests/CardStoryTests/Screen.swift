@@ -43,8 +43,11 @@ struct ShownCard {
     let seenAt: Int64?
     /// When an idle phone last dropped one of its priority-5 updates.
     var skippedAt: Int64?
+    /// How long its start took from APNs to the phone.
+    var delay: Int64 = 0
+
     /// Whether its start took over five seconds, because APNs had stored it.
-    var wasStored = false
+    var wasStored: Bool { delay > 5 * Time.second }
 }
 
 extension Handset: Screen {
@@ -57,8 +60,7 @@ extension Handset: Screen {
                 stage: $0.state == .running ? .running : $0.hasExpired ? .expired : .ended,
                 link: $0.channel != nil ? .channel : $0.token != nil ? .token : .missing,
                 address: $0.token ?? $0.channel,
-                startedAt: $0.startedAt, seenAt: $0.seenAt, skippedAt: $0.skippedAt,
-                wasStored: $0.delay > 5 * Time.second)
+                startedAt: $0.startedAt, seenAt: $0.seenAt, skippedAt: $0.skippedAt, delay: $0.delay)
         }
     }
 }

@@ -70,8 +70,7 @@
             && cards.allSatisfy { card in
                 person.expectation(of: matches[card.match - 1], at: timeline.now) != .noCard
                     && !endedAddresses.contains(card.address ?? "")
-                    && timeline.now < (latest[card.match]?.at ?? 0) + Handset.lifetime
-                    && timeline.now < card.startedAt + Handset.lifetime
+                    && timeline.now < card.startedAt - card.delay + Handset.lifetime
             }
     }
 
