@@ -284,7 +284,7 @@ EOF
 chmod 755 "$work/podman"
 stage "one container from Deploy/start.sh"
 # The script's own build finds every layer of the image above, if it is in the same format.
-BUILDAH_FORMAT=docker nsenter --net="$spaces/net" timeout 600 python3 Tests/Deploy/container.py "$work/podman"
+BUILDAH_FORMAT=docker nsenter --net="$spaces/net" timeout 600 python3 Tests/System/Deploy/container.py "$work/podman"
 
 stage "the tutorials, from a container with only Python, its client and curl"
 mkdir "$work/reader"
@@ -297,7 +297,7 @@ COPY packages /packages
 ENV PYTHONPATH=/packages
 EOF
 build_image localhost/reader:latest "$work/reader/Dockerfile" "$work/reader"
-timeout 600 python3 Tests/Guides/play.py tutorials --engine "$work/podman" \
+timeout 600 python3 Tests/System/Guides/play.py tutorials --engine "$work/podman" \
     --image localhost/carillon:latest --reader localhost/reader:latest
 if [ "$one_container" -eq 1 ]; then exit; fi
 

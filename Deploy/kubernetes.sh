@@ -3,7 +3,7 @@
 #
 #     Deploy/kubernetes.sh short      lint, install, helm test, publish, rolling restart
 #     Deploy/kubernetes.sh all        also scaling, production values, backups, outages, bad upgrades and alerts
-#     Deploy/kubernetes.sh NAME...    the named scenarios of Tests/Kubernetes/scenarios.py
+#     Deploy/kubernetes.sh NAME...    the named scenarios of Tests/System/Kubernetes/scenarios.py
 #
 # Uses CARILLON_BINARY, or builds a release. With PREVIOUS_CARILLON, the upgrade from the previous chart starts with
 # that binary. Installs its tools from Debian and, with micromamba, from conda-forge.
@@ -42,8 +42,8 @@ fi
 export CARILLON_BINARY PATH="$tools/bin:$PATH" PYTHONDONTWRITEBYTECODE=1 PYTHONUNBUFFERED=1
 
 stage "chart: lint, templates and release files"
-/usr/bin/python3 Tests/Kubernetes/test_templates.py
-/usr/bin/python3 Tests/Deploy/test_release.py
+/usr/bin/python3 Tests/System/Kubernetes/test_templates.py
+/usr/bin/python3 Tests/System/Deploy/test_release.py
 
 [ "$(id -u)" -eq 0 ] || skip "namespaces and mounts need root"
 unshare --mount --net --pid --cgroup --fork true 2>/dev/null || skip "cannot create namespaces on this host"
@@ -59,5 +59,6 @@ if [ "$*" != short ] && [ ! -x "$tools/bin/prometheus" ]; then
 fi
 rm -rf "$work"
 mkdir -p "$work"
-Tests/Kubernetes/cluster.sh "$work" "$CARILLON_BINARY" /usr/bin/python3 Tests/Kubernetes/scenarios.py "$work" "$@"
+Tests/System/Kubernetes/cluster.sh "$work" "$CARILLON_BINARY" \
+    /usr/bin/python3 Tests/System/Kubernetes/scenarios.py "$work" "$@"
 stage "done"

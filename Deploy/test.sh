@@ -37,10 +37,10 @@ stage "benchmarks: types"
 check_benchmarks
 
 stage "iOS kit: types"
-python3 Tests/Kit/check.py
+python3 Tests/Mobile/Kit/check.py
 
 stage "an app that depends on the package"
-python3 Tests/Kit/dependent.py
+python3 Tests/Mobile/Kit/dependent.py
 
 stage "release build"
 status=0
@@ -76,11 +76,11 @@ else
     start_tests node "${bundle[@]}" --no-parallel --filter "$node"
     start_tests kit "${bundle[@]}" --no-parallel --filter "$kit"
     start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$kit|$pure"
-    start_tests releases python3 Tests/Compatibility/test_releases.py
-    start_tests proxies python3 Tests/Network/test_proxies.py
+    start_tests releases python3 Tests/System/Compatibility/test_releases.py
+    start_tests proxies python3 Tests/System/Network/test_proxies.py
     start_tests quick python3 -m unittest discover --start-directory Tests/Scripts
-    start_tests apps python3 -m unittest discover --start-directory Tests/Apps
-    start_tests pure nice "${bundle[@]}" --filter "$pure"
+    start_tests apps python3 -m unittest discover --start-directory Tests/System/Apps
+    start_tests pure nice env LD_PRELOAD=libjemalloc.so.2 "${bundle[@]}" --filter "$pure"
 fi
 status=0
 passed=0

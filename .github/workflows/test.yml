@@ -73,7 +73,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - run: PYTHONPATH=Tests python3 Tests/Deploy/container.py docker
+      - run: PYTHONPATH=Tests python3 Tests/System/Deploy/container.py docker
 
   xcode:
     runs-on: macos-26

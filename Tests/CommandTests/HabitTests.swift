@@ -5,7 +5,7 @@ import Testing
 @testable import CarillonTerminal
 @testable import carillon
 
-/// What holds for every command of the table. Tests/Apps/test_command_line.py runs them all against a node.
+/// What holds for every command of the table. Tests/System/Apps/test_command_line.py runs them all against a node.
 @Suite struct HabitTests {
     private static let commands = Grammar.carillon.commands
 

@@ -16,18 +16,22 @@ RULES: dict[str, tuple[str, ...]] = {
     "suite Activities": ("Sources/Core/Activities/Cards/*",),
     "suite CardStory": ("Sources/Core/Activities/Cards/*", "Sources/Clients/CarillonKit/*.swift"),
     "suite Tidy": ("*.swift", "*.md"),
-    "python {}": ("Tests/Apps/test_*.py", "Tests/Network/test_*.py", "Tests/Scripts/test_*.py"),
-    "python Tests/Compatibility/test_releases.py": ("Tests/Compatibility/*", "Tests/Fixtures/releases/*"),
-    "python Tests/Apps/test_backends.py": ("Tests/harness/*",),
-    "python Tests/Apps/test_app_phones.py": ("*/APNsSimulator/Apps/*", "*/SimulatorAppPhones.swift"),
-    "script Tests/Scripts/libraries.sh": ("*/Python/*", "*/TypeScript/*", "Tests/Clients/*", ".github/workflows/*"),
-    "script Tests/Scripts/sample.sh": ("Docs/Examples/Backend/*", "Docs/Examples/iOS/*", "Tests/Sample/*"),
-    "script Tests/Scripts/android.sh": ("Sources/Clients/Kotlin/*", "Tests/Kotlin/*", "Docs/Examples/Android/*"),
+    "python {}": ("Tests/System/Apps/test_*.py", "Tests/System/Network/test_*.py", "Tests/Scripts/test_*.py"),
+    "python Tests/System/Compatibility/test_releases.py": ("Tests/System/Compatibility/*", "Tests/Fixtures/releases/*"),
+    "python Tests/System/Apps/test_backends.py": ("Tests/harness/*",),
+    "python Tests/System/Apps/test_app_phones.py": ("*/APNsSimulator/Apps/*", "*/SimulatorAppPhones.swift"),
+    "script Tests/Scripts/libraries.sh": (
+        "*/Python/*", "*/TypeScript/*", "Tests/System/Clients/*", ".github/workflows/*",
+    ),
+    "script Tests/Scripts/sample.sh": ("Docs/Examples/Backend/*", "Docs/Examples/iOS/*", "Tests/Mobile/Sample/*"),
+    "script Tests/Scripts/android.sh": ("Sources/Clients/Kotlin/*", "Tests/Mobile/Kotlin/*", "Docs/Examples/Android/*"),
     "script Tests/Scripts/console.sh": ("*/Pages/Assets/*", "*/Pages/Simulator/*", "Tests/Browser/*"),
-    "script Tests/Scripts/released-guides.sh": ("Tests/Compatibility/follow_guide.py",),
+    "script Tests/Scripts/released-guides.sh": ("Tests/System/Compatibility/follow_guide.py",),
     "script Tests/Scripts/guides.sh {}": ("Docs/Guides/[!P]*.md", "Docs/Guides/Pa*.md", "Docs/Recipes.md"),
-    "script Tests/Scripts/guides.sh": ("Docs/Libraries.md", "Docs/Examples/phones.py", "Tests/Guides/*"),
-    "script python3 Tests/Kit/check.py": ("Sources/Clients/CarillonKit/*", "Tests/Kit/*", "Docs/Examples/iOS/*"),
+    "script Tests/Scripts/guides.sh": ("Docs/Libraries.md", "Docs/Examples/phones.py", "Tests/System/Guides/*"),
+    "script python3 Tests/Mobile/Kit/check.py": (
+        "Sources/Clients/CarillonKit/*", "Tests/Mobile/Kit/*", "Docs/Examples/iOS/*",
+    ),
 }
 # The modules that ClusterTests covers besides its own.
 CLUSTER_PARTS = {"Membership", "Consensus", "Replication", "Coordination", "Channels", "CoreTypes"}

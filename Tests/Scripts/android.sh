@@ -3,7 +3,7 @@
 # against a real node. Arguments select tests by name, such as `NodeTests`. CARILLON_BINARY names a program that is
 # built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
-source Tests/Clients/tools.sh
+source Tests/System/Clients/tools.sh
 
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
@@ -45,17 +45,18 @@ if awk '/^```/ { code = /kotlin|xml/; next } code && NF { $1 = $1; print }' Docs
     echo "These lines of Docs/Android.md are not in $sample." >&2
     exit 1
 fi
-inputs=("$library" "$sample" Tests/Kotlin)
+inputs=("$library" "$sample" Tests/Mobile/Kotlin)
 JDK_JAVA_OPTIONS="${quick[*]}" unless_done lint ktlint --relative {"$library","$sample"}/{'**/*.kt','**/*.kts'} \
-    'Tests/Kotlin/**/*.kt' '!**/build/**' &
+    'Tests/Mobile/Kotlin/**/*.kt' '!**/build/**' &
 lint=$!
 trap wait EXIT
 # Android 7 has no Java API newer than 8.
 compile() { JAVA_OPTS="-Xmx1g ${quick[*]}" kotlinc -Werror -Xjdk-release=8 "$@"; }
-inputs=("$library/src/main/kotlin" Tests/Kotlin/Declarations)
+inputs=("$library/src/main/kotlin" Tests/Mobile/Kotlin/Declarations)
 unless_done library compile -Xexplicit-api=strict -d "$output/library" "${inputs[@]}"
 # A module of their own, so that they see only the public API. The tests get their own copy of the JSON reader.
-sources=("$sample/app/src/main/kotlin" Tests/Kotlin/{Cases,Harness} "$library/src/main/kotlin/carillon/kit/Json.kt")
+sources=("$sample/app/src/main/kotlin" Tests/Mobile/Kotlin/{Cases,Harness}
+    "$library/src/main/kotlin/carillon/kit/Json.kt")
 inputs+=("${sources[@]}")
 unless_done tests compile -classpath "$output/library:$jars/kotlin-test.jar" -d "$output/tests" "${sources[@]}"
 wait "$lint"

@@ -30,7 +30,8 @@ stage "run a match with a generated client"
 echo 'post_hooks: []' >"$home/generator.yaml"
 "$python" -m openapi_python_client generate --path "$home/openapi.json" --config "$home/generator.yaml" \
     --meta none --output-path "$home/generated"
-PYTHONPATH="$home:$PYTHONPATH" CARILLON_TOKEN="$token" "$python" Tests/Clients/generated_match.py "$address" "$carillon"
+PYTHONPATH="$home:$PYTHONPATH" CARILLON_TOKEN="$token" \
+    "$python" Tests/System/Clients/generated_match.py "$address" "$carillon"
 
 stage "send generated requests"
 # On an empty node, because schemathesis reuses the names that it finds, and then discards those with a slash.

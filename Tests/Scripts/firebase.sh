@@ -24,4 +24,4 @@ if [ -z "$carillon" ]; then build_release; fi
 
 # Without the caller's environment, no proxy or Google credentials apply.
 "${isolate[@]}" env -i PATH="$PATH:/usr/sbin:/sbin" LD_LIBRARY_PATH="${LD_LIBRARY_PATH:-}" CARILLON_BINARY="$carillon" \
-    sh -c 'ip link set lo up && exec "$@"' sh "$python" Tests/Firebase/test_firebase.py "$@"
+    sh -c 'ip link set lo up && exec "$@"' sh "$python" Tests/Mobile/Firebase/test_firebase.py "$@"

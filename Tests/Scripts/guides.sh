@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does what the tutorials and Docs/Recipes.md say, word by word and without a container (Tests/Guides/play.py).
+# Does what the tutorials and Docs/Recipes.md say, word by word and without a container (Tests/System/Guides/play.py).
 # Arguments are pages, all without any. CARILLON_BINARY names a program that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
@@ -8,12 +8,12 @@ carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
 PATH="$(dirname "$carillon"):$PATH"
 export PATH
-source Tests/Clients/tools.sh
+source Tests/System/Clients/tools.sh
 use_clients_from_source
 if [ $# -eq 0 ]; then set -- tutorials Docs/Recipes.md; fi
 
 for page in "$@"; do
     stage "$page"
-    python3 Tests/Guides/play.py "$page"
+    python3 Tests/System/Guides/play.py "$page"
 done
 stage "done"

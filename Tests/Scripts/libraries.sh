@@ -4,7 +4,7 @@
 # Arguments go to unittest, such as `-k Failover`, or `-p 'bench_*.py'` for the benchmark. CARILLON_BINARY names a
 # program that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
-source Tests/Clients/tools.sh
+source Tests/System/Clients/tools.sh
 
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
@@ -28,9 +28,9 @@ tools="$libraries/tools/bin"
 pip() { "$tools/pip" "$1" --quiet --disable-pip-version-check --no-index --no-build-isolation --no-deps "${@:2}"; }
 
 stage "lint"
-"$tools/ruff" check --quiet --extend-select E501 Sources/Clients/Python Tests/Clients
+"$tools/ruff" check --quiet --extend-select E501 Sources/Clients/Python Tests/System/Clients
 "$tools/mypy" --strict --python-executable "$python" --cache-dir "$libraries/mypy" Sources/Clients/Python/carillon
-(cd Sources/Clients/TypeScript && biome ci --error-on-warnings . "$checkout"/Tests/Clients/*.[cm][jt]s)
+(cd Sources/Clients/TypeScript && biome ci --error-on-warnings . "$checkout"/Tests/System/Clients/*.[cm][jt]s)
 actionlint .github/workflows/*.yml
 
 stage "build"
@@ -53,7 +53,7 @@ pip install --target from-git "git+file://$work/repository#subdirectory=Sources/
 diff -r --exclude __pycache__ from-wheel/carillon from-git/carillon
 echo '{"private": true}' >package.json
 npm install --loglevel error --no-audit --no-fund "$packages"/*.tgz
-cp "$checkout"/Tests/Clients/{usage.py,*.[cm][jt]s} .
+cp "$checkout"/Tests/System/Clients/{usage.py,*.[cm][jt]s} .
 # Programs that were written against earlier releases must still pass the type checkers.
 for program in "$checkout"/Tests/Fixtures/releases/*/usage.{py,mts}; do
     release=$(basename "$(dirname "$program")")
@@ -67,5 +67,5 @@ tsc --strict --noEmit --module node16 --target es2022 --lib es2022,dom usage.cts
 stage "test"
 node encoding.test.mjs
 node calls.test.mjs
-"$python" -W error::RuntimeWarning -m unittest discover --start-directory "$checkout/Tests/Clients" "$@"
+"$python" -W error::RuntimeWarning -m unittest discover --start-directory "$checkout/Tests/System/Clients" "$@"
 stage "done: $(cd "$packages" && echo *)"

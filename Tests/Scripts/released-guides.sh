@@ -3,7 +3,7 @@
 # by side, each in a network namespace of its own. Arguments are pages, all without any. CARILLON_BINARY names a program
 # that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
-source Tests/Clients/tools.sh
+source Tests/System/Clients/tools.sh
 
 need_packages python3 openssl curl jq iproute2
 carillon=${CARILLON_BINARY:-}
@@ -15,7 +15,8 @@ if [ $# -eq 0 ]; then set -- Tests/Fixtures/releases/*/guides/*.md; fi
 isolate=(unshare --net)
 if [ "$(id -u)" -ne 0 ]; then isolate+=(--map-root-user); fi
 follow() { # PAGE
-    "${isolate[@]}" sh -c 'ip link set lo up && exec "$@"' sh python3 Tests/Compatibility/follow_guide.py "$1" && return
+    "${isolate[@]}" sh -c 'ip link set lo up && exec "$@"' sh \
+        python3 Tests/System/Compatibility/follow_guide.py "$1" && return
     echo "$1 no longer works." >&2
     return 1
 }

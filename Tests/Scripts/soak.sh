@@ -14,13 +14,13 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 if [ "$*" = --scenarios ]; then
     CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
-        --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests'
+        --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests|SimulationTests'
     CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --skip-build --filter theLastRunOfAName
     Deploy/faults.sh
     Deploy/faults.sh sickness
     Tests/Scripts/sabotage.sh drop-last reorder double-ring
     need_python
-    CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/Load
+    CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
     Tests/Scripts/libraries.sh -p 'bench_*.py'
     Tests/Scripts/sample.sh check_in_real_time
     # These two say why they were skipped.

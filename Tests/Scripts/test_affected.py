@@ -24,7 +24,7 @@ class AffectedTests(unittest.TestCase):
             "Sources/Formats/LiveActivity/Lint/Any.swift": {"suite LiveActivity", "suite Tidy"},
             "Tests/WireTests/Golden/any.txt": {"suite Wire"},
             "Sources/Clients/Python/carillon/events.py": {"script Tests/Scripts/libraries.sh"},
-            "Tests/Apps/test_deleted.py": set(),
+            "Tests/System/Apps/test_deleted.py": set(),
         }.items():
             self.assertEqual(self.checks(file), expected, file)
 

@@ -104,7 +104,7 @@ def _parsed(lines):
 
 def documented_calls(release):
     """The calls of documented_calls.txt, up to the heading of the first later release."""
-    for line in (ROOT / "Tests/Clients/documented_calls.txt").read_text().splitlines():
+    for line in (ROOT / "Tests/System/Clients/documented_calls.txt").read_text().splitlines():
         if heading := re.fullmatch(r"\[(\d+)\.(\d+)]", line):
             if tuple(map(int, heading.groups())) > tuple(map(int, release.split("."))):
                 return

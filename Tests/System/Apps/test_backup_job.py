@@ -8,7 +8,7 @@ from pathlib import Path
 
 from harness import APP, BINARY, RELEASES, Cluster
 
-SCRIPT = Path(__file__).resolve().parents[2] / "Deploy/helm/carillon/files/backup.sh"
+SCRIPT = Path(__file__).resolve().parents[3] / "Deploy/helm/carillon/files/backup.sh"
 
 
 class BackedUpNode(Cluster):

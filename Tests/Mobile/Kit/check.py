@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 HERE: Path = Path(__file__).resolve().parent
-ROOT: Path = HERE.parents[1]
+ROOT: Path = HERE.parents[2]
 OUTPUT: Path = ROOT / ".build/kit"
 GUIDES: list[str] = ["Guides/Sports.md"]
 OTHER_PAGES: list[str] = ["Kit.md", "Guides/Delivery.md", "Guides/Flight.md", "Guides/Home.md", "Guides/Plugins.md"]

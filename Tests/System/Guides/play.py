@@ -21,7 +21,7 @@ import tempfile
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 SETUP, README, LIBRARIES = (ROOT / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
 DELIVERY, *OTHERS = (ROOT / f"Docs/Guides/{name}.md" for name in ["Delivery", "Sports", "Parking", "Home", "Flight"])
 SECRETS = {"PRODUCER_TOKEN": "token", "PHONE_SECRET": "phone-secret", "CONSOLE_PASSWORD": "console-password"}

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Records the requests that a release's Python and TypeScript clients send, and takes them from git to do so.
-source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
-source Tests/Clients/tools.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../../Deploy/install.sh"
+source Tests/System/Clients/tools.sh
 
 if [ $# -ne 2 ]; then
-    echo "usage: Tests/Compatibility/record_clients.sh VERSION COMMIT" >&2
+    echo "usage: Tests/System/Compatibility/record_clients.sh VERSION COMMIT" >&2
     exit 64
 fi
 recording="Tests/Fixtures/releases/$1/requests.ndjson"
@@ -21,8 +21,8 @@ need_environment python "${dependencies[@]}"
 git archive "$2:Sources/Clients" Python TypeScript | tar -x -C "$work"
 (cd "$work/TypeScript" && npm_config_update_notifier=false npm run --silent prepack)
 # A package can import itself by its name.
-cp Tests/Clients/bridge.mjs "$work/TypeScript"
+cp Tests/System/Clients/bridge.mjs "$work/TypeScript"
 CLIENT_BRIDGE="$work/TypeScript/bridge.mjs" PYTHONPATH="$work/Python:$PYTHONPATH" \
-    "$libraries/python/bin/python" Tests/Clients/sent_requests.py "$1" >"$work/requests"
+    "$libraries/python/bin/python" Tests/System/Clients/sent_requests.py "$1" >"$work/requests"
 mv "$work/requests" "$recording"
 echo "$recording: $(wc -l <"$recording") calls"

@@ -14,7 +14,7 @@ from typing import Any
 
 from producer import API, update
 
-CHART = Path(__file__).resolve().parents[2] / "Deploy/helm/carillon"
+CHART = Path(__file__).resolve().parents[3] / "Deploy/helm/carillon"
 CARILLON = os.environ.pop("CARILLON_BINARY")
 
 

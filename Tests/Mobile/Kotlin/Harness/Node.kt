@@ -8,7 +8,7 @@ import kotlin.test.fail
 internal object Node {
     const val APP: String = "cricket"
 
-    private val process = ProcessBuilder("python3", "-B", "Tests/Kotlin/node.py")
+    private val process = ProcessBuilder("python3", "-B", "Tests/Mobile/Kotlin/node.py")
         .redirectError(ProcessBuilder.Redirect.INHERIT).start()
     private val requests = process.outputStream.bufferedWriter()
     private val responses = process.inputStream.bufferedReader()
