@@ -9,7 +9,7 @@ package import Wire
 extension Gateway {
     private static let capabilities: [String] = [
         "receipts", "tokens", "channels", "batch", "starts", Audience.capability, "devices",
-        Publish.timelineCapability, Publish.replaceCapability,
+        Publish.timelineCapability, Publish.replaceCapability, ProducerProtocol.packedCapability,
     ]
 
     /// Handles a connection's message or its decoding error.

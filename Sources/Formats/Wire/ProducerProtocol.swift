@@ -13,6 +13,8 @@ public enum ProducerProtocol {
     /// Most frames read from a request. The extra frame lets an overlong request be recognised and refused with its
     /// sequence number.
     public static let requestFramesMax = batchFramesMax + 1
+    /// The capability in `ready` of a node that takes a message packed into one frame.
+    package static let packedCapability: String = "packed"
     /// Longest header a producer may send, in bytes.
     public static let requestHeaderBytesMax = 4096
     /// Longest header of a `publish`, which may list an audience. It fits the default `limits.frame_bytes` with CURVE.

@@ -12,7 +12,7 @@ LINGER, RCVTIMEO, PUBLICKEY, SECRETKEY, SERVERKEY, HANDSHAKE_IVL = 17, 27, 48, 4
 
 
 class Producer:
-    """A ZeroMQ session with CURVE."""
+    """A ZeroMQ session with CURVE. Like the clients, it packs its messages if the node offers that."""
 
     def __init__(self, keys, port):
         zmq = self.zmq = ctypes.CDLL("libzmq.so.5")
@@ -25,7 +25,8 @@ class Producer:
         for option, value in (RCVTIMEO, 120_000), (LINGER, 0), (HANDSHAKE_IVL, 120_000):
             zmq.zmq_setsockopt(self.socket, option, ctypes.byref(ctypes.c_int(value)), 4)
         zmq.zmq_connect(self.socket, f"tcp://127.0.0.1:{port}".encode())
-        self.ask([({"command": "hello"},)], "ready")
+        self.packs = False
+        self.packs = "packed" in self.ask([({"command": "hello"},)], "ready")["capabilities"]
 
     def close(self):
         self.zmq.zmq_close(self.socket)
@@ -34,6 +35,8 @@ class Producer:
         messages = [[b"CRL1", compact(header | {"seq": self.seq + n}), *map(compact, payloads)]
                     for n, (header, *payloads) in enumerate(requests, 1)]
         self.seq += len(messages)
+        if self.packs:
+            messages = [[b"CRLP" + b"".join(len(f).to_bytes(2, "big") + f for f in frames)] for frames in messages]
         for frames in messages:
             for n, frame in enumerate(frames, 1):
                 self.zmq.zmq_send(self.socket, frame, len(frame), SNDMORE * (n < len(frames)))
@@ -41,7 +44,9 @@ class Producer:
         while missing:
             if (size := self.zmq.zmq_recv(self.socket, self.buffer, len(self.buffer), 0)) < 0:
                 sys.exit("no response over ZeroMQ")
-            if (frame := self.buffer[:size]) != b"CRL1" and "seq" in (response := json.loads(frame)):
+            frame = self.buffer[len(b"CRLP..CRL1..") * self.packs:size]
+            if frame != b"CRL1" and "seq" in (response := json.loads(frame)):
                 if response["command"] != expected:
                     sys.exit(f"refused: {response}")
                 missing -= 1
+        return response

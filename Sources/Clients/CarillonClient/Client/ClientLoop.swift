@@ -26,8 +26,9 @@ final class ClientLoop {
     private var answers: [NameResolver.Answer] = []
     private var results: [PublishResult] = []
     private var receipts: [EventReport] = []
-    private var buffer = Multipart()
-
+    private var buffer: Multipart = .unpacking
+    /// Whether the node that has answered the last `hello` takes `PackedFrames`.
+    private var packs: Bool = false
     /// A socket with what belongs to it.
     private struct Connection {
         let socket: Socket
@@ -240,12 +241,16 @@ final class ClientLoop {
         for effect in session.takeEffects() {
             switch effect {
             // A failed send can be ignored, because the session resends unanswered messages.
-            case .send(let message): _ = connection?.socket.send(message.frames())
+            case .send(let message):
+                if case .hello = message { packs = false }
+                _ = connection?.socket.send(packs ? PackedFrames.pack(message.frames()) : message.frames())
             case .settle(.tag(let tag), let result): results.append(PublishResult(tag: tag, result: result))
             case .settle(.waiter(let waiter), let result): shared.waiters.settle(waiter, result)
             case .response(let waiter, let result): shared.waiters.respond(waiter, result)
             case .receipt(let report): receipts.append(report)
-            case .opened(let ready): shared.waiters.opened(ready)
+            case .opened(let ready):
+                packs = ready.capabilities.contains(ProducerProtocol.packedCapability)
+                shared.waiters.opened(ready)
             case .changeNode: wantsChange = true
             case .close: isDone = true
             }

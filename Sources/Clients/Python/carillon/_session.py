@@ -18,6 +18,8 @@ from ._results import Outcome, read_outcome
 from ._transport import Request, Response
 
 _TAG: bytes = b"CRL1"
+_PACKED_TAG: bytes = b"CRLP"
+_PACKED_BYTES_MAX: int = 8_000
 _FRAME_BYTES_MAX: int = 65_000  # The limit of 65,536 includes the overhead of CURVE.
 _OTHER_REQUESTS_MAX: int = 256
 _SILENCE_S: float = 3
@@ -126,7 +128,7 @@ class Session:
                     _resolve(call, error)
                 if not call.response.done():
                     window.sent[call.seq] = call
-                    self._write(call.frames)
+                    self._write(_pack(call.frames) if "packed" in self._capabilities else call.frames)
 
     def _unsupported(self, call: _Call) -> RefusedError | None:
         for name in call.new_fields:
@@ -148,7 +150,7 @@ class Session:
             self._write([_TAG, encode({"command": "hello", "seq": 0, "client": "carillon-client/python"})])
             while not self.is_closed:
                 if self._socket in dict(await poller.poll()):
-                    self._receive(await self._socket.recv_multipart())
+                    self._receive(_unpack(await self._socket.recv_multipart()))
                     self._flush()
                 else:
                     self.close(self._failure(parse_monitor_message(await self._monitor.recv_multipart())["event"]))
@@ -193,6 +195,24 @@ class Session:
             while window.queued:
                 _resolve(window.queued.popleft(), error)
         self._loop.call_later(after_s + _SILENCE_S, self.close, error)
+
+
+def _pack(frames: list[bytes]) -> list[bytes]:
+    if len(_PACKED_TAG) + sum(2 + len(frame) for frame in frames) > _PACKED_BYTES_MAX:
+        return frames
+    return [_PACKED_TAG + b"".join(len(frame).to_bytes(2, "big") + frame for frame in frames)]
+
+
+def _unpack(message: list[bytes]) -> list[bytes]:
+    if not message[0].startswith(_PACKED_TAG):
+        return message
+    frames: list[bytes] = []
+    rest = message[0][len(_PACKED_TAG) :]
+    while rest:
+        end = 2 + int.from_bytes(rest[:2], "big")
+        frames.append(rest[2:end])
+        rest = rest[end:]
+    return frames
 
 
 def _dealer(context: zmq.asyncio.Context, keys: CurveKeys | None) -> zmq.asyncio.Socket:

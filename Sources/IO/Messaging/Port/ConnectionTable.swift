@@ -31,6 +31,20 @@ struct ConnectionTable {
         var sentBytes: Int64 = 0
         /// The latest sample of the bytes that libzmq has taken. It is used only until the first message arrives.
         var sight: Sight?
+        /// Whether the client has sent `PackedFrames`, and so can read them.
+        var packs: Bool = false
+
+        fileprivate mutating func send(_ frames: [[UInt8]], to identity: [UInt8], on socket: Socket)
+            -> Socket.SendResult
+        {
+            let frames: [[UInt8]] = packs ? PackedFrames.pack(frames) : frames
+            let result: Socket.SendResult = socket.send(frames, to: identity)
+            guard case .sent = result else { return result }
+            for frame in frames {
+                sentBytes += Int64(Multipart.wireBytes(of: frame.count, isEncrypted: !userID.isEmpty))
+            }
+            return .sent
+        }
     }
 
     /// A sample of how many bytes libzmq had taken from a connection. libzmq serves connections round-robin, so a
@@ -84,21 +98,22 @@ struct ConnectionTable {
 
     /// Adds a received message of `bytes` bytes to the counters of connection `number`. Returns false, counting
     /// nothing, if that number is unknown, as for a first message; the caller must then call `heard`.
-    mutating func read(_ number: UInt64, bytes: Int) -> Bool {
+    mutating func read(_ number: UInt64, bytes: Int, wasPacked: Bool = false) -> Bool {
         guard let descriptor = descriptors[number] else { return false }
         guard let index = open.index(forKey: descriptor) else { return true }
         // Mutating through the index avoids moving the entry out of the dictionary and back in.
         open.values[index].readBytes += Int64(bytes)
         open.values[index].messages += 1
+        if wasPacked { open.values[index].packs = true }
         return true
     }
 
-    /// Adds the wire size of `frames` to the `sentBytes` of the connection with this routing identity.
-    mutating func sent(_ frames: [[UInt8]], to identity: [UInt8]) {
-        guard let descriptor = byIdentity[identity], let index = open.index(forKey: descriptor) else { return }
-        let isEncrypted = !open.values[index].userID.isEmpty
-        let bytes = frames.reduce(0) { $0 + Multipart.wireBytes(of: $1.count, isEncrypted: isEncrypted) }
-        open.values[index].sentBytes += Int64(bytes)
+    /// Sends a message in the form that the connection with this routing identity uses, and adds to its `sentBytes`.
+    mutating func send(_ frames: [[UInt8]], to identity: [UInt8], on socket: Socket) -> Socket.SendResult {
+        guard let descriptor = byIdentity[identity], let index = open.index(forKey: descriptor) else {
+            return socket.send(frames, to: identity)
+        }
+        return open.values[index].send(frames, to: identity, on: socket)
     }
 
     /// Records the number, user ID and routing identity of a connection when its first message arrives.
@@ -106,7 +121,7 @@ struct ConnectionTable {
         // Ignore a leftover message of a closed connection, which may arrive after its descriptor has been reused.
         guard var entry = open[descriptor], entry.number < number else { return }
         if entry.number == 0 { unheardCount -= 1 } else { end(entry) }
-        (entry.number, entry.userID, entry.identity) = (number, userID, identity)
+        (entry.number, entry.userID, entry.identity, entry.packs) = (number, userID, identity, false)
         open[descriptor] = entry
         byIdentity[identity] = descriptor
         descriptors[number] = descriptor

@@ -124,18 +124,22 @@ public final class ProducerPort {
     public func receive(budget: Int, bytesMax: Int = .max, _ body: (Multipart) -> Void) -> Int {
         var bytes: Int = 0
         // The buffer is moved into a local variable, because a stored property would be copied for each `body` call.
-        var buffer = spare.take() ?? Multipart()
+        var buffer = spare.take() ?? .unpacking
         defer { spare = buffer }
         for taken in 0..<budget {
             let result = socket.receive(into: &buffer)
             guard result != .empty else { return taken }
-            if !connections.read(buffer.connection, bytes: buffer.wireBytes), !introduce(buffer) { continue }
+            if !noteRead(buffer), !introduce(buffer) { continue }
             if result == .received { counters.received += 1 } else { counters.tooManyFrames += 1 }
             body(buffer)
             bytes += buffer.wireBytes
             if bytes >= bytesMax { break }
         }
         return budget
+    }
+
+    private func noteRead(_ buffer: Multipart) -> Bool {
+        connections.read(buffer.connection, bytes: buffer.wireBytes, wasPacked: buffer.wasPacked)
     }
 
     /// Registers a connection at its first message. Returns false if the message must be dropped.
@@ -154,7 +158,7 @@ public final class ProducerPort {
         }
         connections.heard(
             buffer.connection, of: buffer.userID, as: buffer.identity, on: buffer.descriptor)
-        if connections.read(buffer.connection, bytes: buffer.wireBytes), identities.heard(buffer.identity),
+        if noteRead(buffer), identities.heard(buffer.identity),
             let entry = connections.open[buffer.descriptor], entry.acceptedAt <= countedAt
         {
             connections.note(.wasHidden(Connection(number: buffer.connection, userID: buffer.userID)))
@@ -174,11 +178,9 @@ public final class ProducerPort {
     /// `sent`, the message is dropped and counted; the producer will time out and repeat its request.
     @discardableResult
     public func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Socket.SendResult {
-        let result = socket.send(frames, to: identity)
+        let result = connections.send(frames, to: identity, on: socket)
         switch result {
-        case .sent:
-            counters.sent += 1
-            connections.sent(frames, to: identity)
+        case .sent: counters.sent += 1
         case .full: counters.sendsFull += 1
         case .unreachable: counters.sendsUnreachable += 1
         case .failed: counters.sendsFailed += 1

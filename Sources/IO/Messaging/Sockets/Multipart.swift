@@ -24,6 +24,9 @@ public struct Multipart: Sendable {
     private(set) var count = 0
     /// The size of the message on the wire.
     private(set) var wireBytes = 0
+    /// Whether the message came as one frame of `PackedFrames`.
+    private(set) var wasPacked: Bool = false
+    private var unpacks: Bool = false
     private let wantsAddress: Bool
     /// The last `User-Id` property, cached to avoid parsing it again: consecutive messages often share a sender.
     private var origin: [CChar] = [0]
@@ -33,8 +36,15 @@ public struct Multipart: Sendable {
         self.wantsAddress = wantsAddress
     }
 
+    /// An empty buffer that also takes `PackedFrames`.
+    package static var unpacking: Multipart {
+        var buffer: Multipart = Multipart()
+        buffer.unpacks = true
+        return buffer
+    }
+
     mutating func begin() {
-        count = 0
+        (count, wasPacked) = (0, false)
         wireBytes = 0
         peerAddress = ""
     }
@@ -47,10 +57,17 @@ public struct Multipart: Sendable {
         if !Self.same(identity, body) { identity = [UInt8](body) }
     }
 
+    /// Adds the only frame of a message, or else the frames that are packed in it.
+    mutating func append(whole body: UnsafeRawBufferPointer, framesMax: Int) {
+        wasPacked = unpacks && PackedFrames.unpack(body, framesMax: framesMax) { append($0) }
+        guard !wasPacked else { return }
+        count = 0
+        append(body)
+    }
+
     /// Adds a frame. A short frame that equals the previous message's frame at the same index reuses its array, so the
     /// protocol's tag is not copied for every message.
     mutating func append(_ body: UnsafeRawBufferPointer) {
-        weigh(body)
         if count == frames.count {
             frames.append([UInt8](body))
         } else if !Self.same(frames[count], body) {
@@ -71,7 +88,7 @@ public struct Multipart: Sendable {
     }
 
     private static func same(_ frame: [UInt8], _ body: UnsafeRawBufferPointer) -> Bool {
-        frame.count == body.count && body.count <= 16 && frame.elementsEqual(body)
+        frame.count == body.count && body.count <= 16 && frame.indices.allSatisfy { frame[$0] == body[$0] }
     }
 
     mutating func readOrigin(of message: UnsafeMutablePointer<zmq_msg_t>) {

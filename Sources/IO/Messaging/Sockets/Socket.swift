@@ -179,7 +179,9 @@ public final class Socket {
                 // The sender's properties are read from the first frame after the routing identity, because after a
                 // poll libzmq creates the identity frame without them.
                 if buffer.count == 0 { buffer.readOrigin(of: message) }
-                buffer.append(body)
+                buffer.weigh(body)
+                let isWhole: Bool = buffer.count == 0 && zmq_msg_more(message) == 0
+                if isWhole { buffer.append(whole: body, framesMax: framesMax) } else { buffer.append(body) }
             } else {
                 buffer.weigh(body)
                 dropped = true

@@ -1,0 +1,64 @@
+import Testing
+
+@testable import Messaging
+
+@Suite final class PackedMessageTests {
+    private let context = MessagingContext()
+    private let port: ProducerPort
+    private let message = [bytes("CRL1"), bytes("{}"), []]
+
+    init() throws { port = try ProducerPort(context: context, endpoint: "tcp://127.0.0.1:*", security: .insecure) }
+
+    deinit { port.close() }
+
+    private func connect() throws -> Socket {
+        var options = SocketOptions()
+        options.lingerMilliseconds = 0
+        let socket = try Socket(.dealer, context: context, options: options)
+        try socket.connect(port.endpoint)
+        return socket
+    }
+
+    /// The frames that the port has read, and those on the wire when it sends them back.
+    private func echo(_ frames: [[UInt8]], on socket: Socket) throws -> (read: [[UInt8]], returned: [[UInt8]]?) {
+        try #require(wait(until: { socket.send(frames) == .sent }))
+        var read: [[UInt8]] = []
+        _ = wait {
+            port.receive(budget: 1) {
+                read = $0.frames
+                port.send(read, to: $0.identity)
+            } == 1
+        }
+        return (read, receive(socket))
+    }
+
+    @Test func onlyAClientThatPacksGetsPackedResponses() throws {
+        let (packing, plain, packed) = (try connect(), try connect(), [bytes("CRLP\0\u{4}CRL1\0\u{2}{}\0\0")])
+        #expect(PackedFrames.pack(message) == packed)
+        for _ in 0..<100 {
+            #expect(try echo(packed, on: packing) == (message, packed))
+            #expect(try echo(message, on: packing) == (message, packed))
+            #expect(try echo(message, on: plain) == (message, message))
+        }
+    }
+
+    @Test func aLeftoverOfAClosedConnectionDoesNotSpeakForTheNextOnItsDescriptor() {
+        var table = ConnectionTable()
+        table.accepted(7, from: nil, at: 0)
+        table.heard(1, of: "former", as: [1], on: 7)
+        _ = table.read(1, bytes: 10, wasPacked: true)
+        table.heard(2, of: "next", as: [2], on: 7)
+        #expect(table.open[7]?.packs == false)
+    }
+
+    @Test(arguments: [(7_994, true), (7_995, false)]) func aLargeMessageKeepsItsFrames(size: Int, fits: Bool) throws {
+        let frames = [[UInt8](repeating: 7, count: size)]
+        #expect((PackedFrames.pack(frames) != frames) == fits)
+        #expect(try echo(PackedFrames.pack(frames), on: connect()).read == frames)
+    }
+
+    @Test(arguments: ["CRLP", "CRLP\0", "CRLP\0\u{2}a", "CRLP\0\u{1}a\0", "CRLP\0\0\0\0\0\0\0\0"])
+    func aBrokenOneIsLeftForTheDecoderToRefuse(text: String) throws {
+        #expect(try echo([bytes(text)], on: connect()) == ([bytes(text)], [bytes(text)]))
+    }
+}
