@@ -52,6 +52,35 @@ import Wire
         #expect([floor(1, after: nil), floor(2, after: 1), floor(2, after: nil), floor(3, after: 1)] == [0, 0, 2, 3])
     }
 
+    @Test func aCardWhoseSuccessorsAreDroppedStopsAtItsOwnTimeLimit() {
+        var card = Card(sentAt: now, generation: 3)
+        for (delay, purpose) in [(hour, StartPurpose.replacement), (2 * hour, .repeated), (3 * hour, .repeated)] {
+            card = Card(sentAt: now + delay, generation: card.generation + 1).following(card, for: purpose)
+            let listed = RunningCard(generation: 3, listedAt: card.sentAt + second, hasSuccessor: false)
+            let stopped = [0, minute].map {
+                CardRules.hasStopped(
+                    listed, CardRecord(.showing(.token), card: card), beganAt: now - 20 * hour, now: now + 8 * hour + $0
+                )
+            }
+            #expect(stopped == [false, true])
+        }
+        var page: [StoredCard?] = [StoredCard(card: card), StoredCard(card: card).withoutPredecessor, nil]
+        var read: [StoredCard?] = []
+        #expect(Coder.decode(Coder.encode { StoredCard.code(&page, &$0) }) { StoredCard.code(&read, &$0) })
+        #expect(read == page && read[0] != read[1])
+    }
+
+    @Test func startsThatAPNsNeverAcceptedGetMoreQuickRepeats() {
+        let lost = CardRules.started.with {
+            ($0.card.generation, $0.card.repeats, $0.card.sentAt) = (4, 3, now - minute)
+            $0.list([:], ago: 10 * second)
+        }
+        let row = decisions(lost)
+        row("accepted", .wait(.startLost))
+        row("never accepted", .start(.repeated, .startLost)) { $0.phase = .sent(.unknown) }
+        row("six in all", .wait(.startLost)) { ($0.phase, $0.card.repeats) = (.sent(.unknown), 6) }
+    }
+
     @Test func aRecordKnowsWhichGenerationsMayHaveLeft() {
         let record = CardRules.started.sent
         #expect(record.mayHaveSent(1) && !record.mayHaveSent(2) && !CardRecord().mayHaveSent(1))

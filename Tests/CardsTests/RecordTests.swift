@@ -126,7 +126,10 @@ import Wire
     @Test func aReplacementKeepsWhatItNeedsOfItsPredecessor() {
         let (plain, busy) = (Card(generation: 4, floor: 2), Card(generation: 4, confirmed: 3, attempts: 2, repeats: 1))
         let rows: [(Card, StartPurpose, Card)] = [
-            (plain, .replacement, Card(generation: 5, confirmed: 4, floor: 2, hasPredecessor: true)),
+            (
+                plain, .replacement,
+                Card(generation: 5, confirmed: 4, predecessorDistance: 1, floor: 2, hasPredecessor: true)
+            ),
             (busy, .renewal(attempt: 3), Card(generation: 5, confirmed: 3, attempts: 3)),
             (busy, .repeated, Card(generation: 5, confirmed: 3, attempts: 1, repeats: 2, hasPredecessor: true)),
         ]

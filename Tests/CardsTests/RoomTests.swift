@@ -194,7 +194,7 @@ import Wire
         }
         row("its successor was dropped", false) { ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute) }
         row("and it can be eight hours old", true) {
-            ($0.card.generation, $0.seen.reportedAt, $0.now) = (2, now - 5 * minute, now + 7 * hour)
+            ($0.card.generation, $0.seen.reportedAt, $0.now) = (2, now - 5 * minute, now + 7 * hour + minute)
         }
         row("it came after its start was repeated", false) {
             ($0.card.generation, $0.card.repeats, $0.seen.reportedAt, $0.now) = (2, 1, now - 5 * minute, now + 7 * hour)

@@ -56,7 +56,8 @@ extension FeatureLevel {
         case fullPhones
         /// Erasing a user also erases the names under which that user's phones were registered as guests.
         case guestErasure
-        /// Storing a former instance's end with its channel, and a fallback's mark in a record's own row.
+        /// Storing a former instance's end with its channel, a fallback's mark in a record's own row, and the age of
+        /// a card's predecessor.
         case keptFacts
         case lifecycleFields
         /// Event IDs of over 64 bytes, and timelines of over 16 entries.

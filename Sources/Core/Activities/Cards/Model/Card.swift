@@ -27,6 +27,10 @@ struct Card: Hashable, Sendable {
     var isOnChannel: Bool = false
     /// Whether the card is on the activity's muted channel, which gets events without their alerts.
     var isMuted: Bool = false
+    /// How many generations back the card lies that this one is to replace; 0 if that is not known.
+    var predecessorDistance: UInt8 = 0
+    /// How many seconds before this one that card was sent. It runs on if a full phone drops this one.
+    var predecessorAge: UInt16 = 0
     /// The lowest generation that is still valid. Lower ones are *retired*, and the phone's reports about them are
     /// ignored.
     var floor: UInt16 = 0
@@ -43,6 +47,11 @@ struct Card: Hashable, Sendable {
     /// Whether this generation is confirmed to have reached the phone, or is the first attempt to replace an earlier
     /// card outside of a renewal.
     var wasSeen: Bool { confirmed == generation || hasPredecessor && attempts == 0 && repeats == 0 }
+
+    var predecessor: (generation: Int, sentAt: Int64)? {
+        guard predecessorDistance > 0 else { return nil }
+        return (Int(generation) - Int(predecessorDistance), sentAt - Int64(predecessorAge) * 1_000)
+    }
 
     /// Whether generation `other` is below `floor`, and so no longer valid. Never true for 0, a card that the app
     /// started.
@@ -70,6 +79,11 @@ struct Card: Hashable, Sendable {
         if case .renewal(let attempt) = purpose { card.attempts = attempt } else { card.hasPredecessor = true }
         if purpose == .repeated {
             (card.repeats, card.attempts) = (min(former.repeats, .max - 1) + 1, min(former.attempts, 1))
+        }
+        let triesAgain: Bool = purpose == .repeated || card.attempts > 1
+        if let old = triesAgain ? former.predecessor : (Int(former.generation), former.sentAt) {
+            card.predecessorDistance = UInt8(clamping: Int(generation) - old.generation)
+            card.predecessorAge = UInt16(clamping: (sentAt - old.sentAt) / 1_000)
         }
         return card
     }

@@ -69,7 +69,8 @@ extension CardRules {
         guard let card = sent.card, generation >= card.floor, !needsOtherChannel(card) else { return false }
         guard card.isOnChannel, generation < card.generation else { return seen.hasToken || followsChannel }
         // The successor was dropped. The record does not say whether it was to renew the card, or to mute or unmute it.
-        return !card.isMuted && renews && card.sentAt - wanted.dueAt >= wanted.policy?.renewAfterMilliseconds ?? 0
+        let age: Int64 = card.sentAt - (card.predecessor?.sentAt ?? wanted.dueAt) + 1_000
+        return renews && age >= wanted.policy?.renewAfterMilliseconds ?? 0 && (!card.isMuted || card.predecessor != nil)
     }
 
     /// Whether the phone is full, so that the card's next generation cannot start until the old card is removed. It
@@ -83,23 +84,22 @@ extension CardRules {
     }
 
     /// Whether a card that its phone listed as running has since stopped. `beganAt` is when its activity's first start
-    /// was due, and `renewalAge` the age at which its app renews cards.
+    /// was due, and `isToldToGo` says whether the app's check of the card removes it.
     static func hasStopped(
-        _ listed: RunningCard, _ sent: CardRecord, beganAt: Int64, renewalAge: Int64 = 0, now: Int64
+        _ listed: RunningCard, _ sent: CardRecord, beganAt: Int64, now: Int64, isToldToGo: () -> Bool = { true }
     ) -> Bool {
         let (generation, listedAt): (UInt16, Int64) = (listed.generation, listed.listedAt)
         guard let card = sent.card, generation <= card.generation else { return false }
-        let timeLimit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
         // A start that was taken for lost, and repeated, may have arrived after all. Its card is not an old one.
-        let isPredecessor: Bool = Int(generation) < Int(card.generation) - Int(card.repeats)
-        let wasOverdue: Bool = listedAt >= (isPredecessor ? card.sentAt : timeLimit)
-        // If the phone has dropped its successor, a card goes on until its own time limit.
-        let mayBeFirstRenewal: Bool = card.attempts == 1 || card.isOnChannel && card.repeats == 0 && renewalAge > 0
-        let startedAt: Int64 = max(beganAt, mayBeFirstRenewal ? card.sentAt - renewalAge + lateArrivalMilliseconds : 0)
-        let mustGo: Bool =
-            listed.hasSuccessor || card.hasRetired(generation) || startedAt + Sighting.lifetimeMilliseconds <= now
-        if wasOverdue, mustGo, listedAt + overdueMilliseconds <= now { return true }
-        if !isPredecessor, listedAt < timeLimit, timeLimit <= now { return true }
+        let old: (generation: Int, sentAt: Int64) =
+            card.predecessor ?? (Int(card.generation) - Int(card.repeats) - 1, beganAt)
+        let isOld: Bool = generation <= old.generation
+        let mayHavePassedOnItsPlace: Bool = isOld && listedAt < card.sentAt
+        if mayHavePassedOnItsPlace { return false }
+        let limit: Int64 = (isOld ? old.sentAt : card.sentAt) + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
+        let hasHadTimeToGo: Bool = listedAt + overdueMilliseconds <= now
+        if limit <= now, listedAt < limit || hasHadTimeToGo { return true }
+        if isOld { return hasHadTimeToGo && (listed.hasSuccessor || card.hasRetired(generation) && isToldToGo()) }
         guard generation == card.generation else { return false }
         let wasEnded: Bool = !sent.phase.mayHaveCard && sent.phase != .sending && !card.isOnChannel
         guard wasEnded, sent.phase.isClosed || !neverHadToken(sent) else { return false }

@@ -166,7 +166,9 @@ extension CardRules {
         let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
         guard !wanted.isClosed || hasHadCard, renews || wouldRemember else { return nil }
         if seen.mayLackLaterList, wasListedWithoutToken || wasSeenOnChannelSinceList { return nil }
-        let isQuick: Bool = card.repeats < Self.quickRepeatsMax || obstacle == .phoneFull
+        // Starts that APNs has not accepted were probably lost in a failover, and so have used none of iOS's budget.
+        let quickMax: UInt8 = Self.quickRepeatsMax * (sent.phase == .sent(.unknown) ? 2 : 1)
+        let isQuick: Bool = card.repeats < quickMax || obstacle == .phoneFull
         let pause: Int64 = isQuick ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
         // Round up to whole seconds, so that the records of many devices share one timer.
@@ -208,12 +210,18 @@ extension CardRules {
         if sighting == .missing, predecessorHoldsPlace, sent.card?.repeats ?? 0 < Self.quickRepeatsMax {
             return .phoneFull
         }
+        if sighting == .missing, !seen.isFull, showsEarlierGeneration { return .shown }
         if sighting == .missing { return mayHaveComeSinceList ? condition(.unknown) : .startLost }
         if sighting == .running, hasLostPredecessor { return .noUpdateToken }
         if sent.card?.isRenewing == true { return .renewing }
         if isPastTimeLimit { return .timeLimit }
         if awaitsSuccessorToken, seen.hasToken || sent.phase == .showing(.channel) { return .replacing }
         return seen.hasToken ? .shown : conditionWithoutToken(sighting)
+    }
+
+    /// Whether the phone lists a running card of a generation that is still valid, and that gets the updates.
+    private var showsEarlierGeneration: Bool {
+        (seen.hasToken || followsChannel) && seen.runningGenerations.contains { $0 >= sent.card?.floor ?? 0 }
     }
 
     /// Whether a card that the known list lacks may have arrived after it, without a list that this owner has seen.

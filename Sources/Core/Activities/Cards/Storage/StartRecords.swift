@@ -110,7 +110,9 @@ final class StartRecords {
     /// Stores only as much of the card as every node in the cluster can read, which may be nothing.
     private func setCard(_ card: StoredCard?, at ordinal: Int, in plan: StartPlan) {
         guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
-        plan.ledger.setCard(context.featureLevel.supports(.cardControl) ? card : card?.basic, at: ordinal)
+        var readable: StoredCard? = context.featureLevel.supports(.keptFacts) ? card : card?.withoutPredecessor
+        if !context.featureLevel.supports(.cardControl) { readable = card?.basic }
+        plan.ledger.setCard(readable, at: ordinal)
         scheduleRenewal(at: ordinal, in: plan)
     }
 

@@ -37,6 +37,13 @@ struct StoredCard: Hashable, Sendable {
                 confirmed: card.confirmed, attempts: card.attempts, isOnChannel: card.isOnChannel))
     }
 
+    /// The part that exports hold, and that nodes without `FeatureLevel.Feature.keptFacts` can read.
+    var withoutPredecessor: StoredCard {
+        var stored: StoredCard = self
+        (stored.card.predecessorDistance, stored.card.predecessorAge) = (0, 0)
+        return stored
+    }
+
     mutating func code(_ coder: inout Coder) {
         coder.field(&card.request)
         coder.time(&card.sentAt)
@@ -67,9 +74,10 @@ struct StoredCard: Hashable, Sendable {
         coder.field(&card.generation)
         coder.field(&card.confirmed)
         coder.field(&card.attempts)
-        // Bit 1 says that more fields follow.
-        let bits: UInt8 = coder.coded((card.isOnChannel ? 1 : 0) | (self == basic ? 0 : 2))
-        coder.require(bits <= 3)
+        // Bit 1 says that more fields follow, and bit 2 that those of the predecessor come after them.
+        let more: UInt8 = card.predecessorDistance > 0 ? 6 : self == basic ? 0 : 2
+        let bits: UInt8 = coder.coded((card.isOnChannel ? 1 : 0) | more)
+        coder.require(bits <= 3 || bits | 1 == 7)
         card.isOnChannel = bits & 1 == 1
         guard bits & 2 != 0 else { return self = basic }
         coder.field(&card.isMuted)
@@ -77,6 +85,10 @@ struct StoredCard: Hashable, Sendable {
         coder.field(&card.repeats)
         coder.field(&card.hasPredecessor)
         coder.choice(&fate)
+        guard bits & 4 != 0 else { return self = withoutPredecessor }
+        coder.field(&card.predecessorDistance)
+        coder.field(&card.predecessorAge)
+        coder.require(card.predecessorDistance > 0)
     }
 }
 
@@ -112,7 +124,7 @@ extension StoredCard {
         (line.startID, line.sentAt, line.expiresAt) = (startID ?? [], card.sentAt, card.expiresAt)
         (line.generation, line.confirmed) = (card.generation, card.confirmed)
         (line.attempts, line.isOnChannel) = (card.attempts, card.isOnChannel)
-        guard self != basic else { return line }
+        guard withoutPredecessor != basic else { return line }
         var more = TransferRecord.Card.Control()
         (more.isMuted, more.floor, more.repeats) = (card.isMuted, card.floor, card.repeats)
         (more.hasPredecessor, more.fate) = (card.hasPredecessor, fate.exported)
