@@ -16,7 +16,7 @@ package enum StoredShard {
     private static func key(shard: UInt16, _ row: RowContent) -> [UInt8] {
         Coder.encode { coder in
             coder.write(shard)
-            coder.write(0..<row.keyCount, of: row.bytes)
+            row.withKey { coder.write($0) }
         }
     }
 
@@ -24,9 +24,11 @@ package enum StoredShard {
     static func write(_ row: RowContent, as kind: StoredKind, version: ShardVersion, shard: UInt16) -> StoreWrite {
         var (version, hasValue) = (version, row.hasValue)
         let key = key(shard: shard, row)
-        let value = Coder.encode(sealedWith: key, capacity: headerBytes + row.bytes.count - row.keyCount) { coder in
-            codeHeader(&version, &hasValue, &coder)
-            coder.write(row.keyCount..<row.bytes.count, of: row.bytes)
+        let value: [UInt8] = row.storage.withUnsafeBytes { bytes in
+            Coder.encode(sealedWith: key, capacity: headerBytes + bytes.count - row.keyCount) { coder in
+                codeHeader(&version, &hasValue, &coder)
+                coder.write(UnsafeRawBufferPointer(rebasing: bytes[row.keyCount...]))
+            }
         }
         return StoreWrite(kind: kind, key: key, value: value)
     }

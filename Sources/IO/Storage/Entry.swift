@@ -74,7 +74,7 @@ struct Entry {
             valueBytes: write.value.map { UInt32($0.count) } ?? Head.removal)
         batch.append(contentsOf: repeatElement(0, count: Head.byteCount))
         batch.append(write.kind)
-        batch.append(contentsOf: write.key)
+        write.key.withUnsafeBytes { batch += $0 }
         batch.withUnsafeMutableBytes { bytes in
             let entry = UnsafeMutableRawBufferPointer(rebasing: bytes[start...])
             // The head is written twice: first so that `nameSum` can cover its other fields, then with that sum.
@@ -82,7 +82,7 @@ struct Entry {
             head.nameSum = nameSum(of: UnsafeRawBufferPointer(entry), keyEnd: entry.count)
             head.write(to: entry)
         }
-        if let value = write.value { batch.append(contentsOf: value) }
+        write.value?.withUnsafeBytes { batch += $0 }
     }
 
     private static func nameSum(of entry: UnsafeRawBufferPointer, keyEnd: Int) -> UInt32 {

@@ -113,8 +113,12 @@ package final class OwnerCore {
     /// Applies one input. Its rows are written at the end of the turn.
     package func handle(_ input: OwnerInput, now: Moment) {
         context.now = now
-        if let origin = callerOfStuckShard(input) { return context.buffer.refuseStuck(origin) }
-        if !partRequests.refusesUndirected(input) { serve(input) }
+        switch input {
+        case .committed, .report: serve(input)
+        default:
+            if let origin = callerOfStuckShard(input) { return context.buffer.refuseStuck(origin) }
+            if !partRequests.refusesUndirected(input) { serve(input) }
+        }
     }
 
     private func serve(_ input: OwnerInput) {
@@ -156,11 +160,11 @@ package final class OwnerCore {
         var next: Int = 0
         while next < batch.count {
             next = events.reports.settleRun(in: batch, from: next) + 1
-            let report: LaneReport = batch[next - 1]
+            var report: LaneReport = batch[next - 1]
             switch report.offer.subject {
             case .event:
                 let isInRun: Bool = next < batch.count && batch[next].continuesRun(of: report)
-                if let ofDevice = events.reports.settle(report, isInRun: isInRun) { cards.settle(ofDevice) }
+                if !events.reports.settle(&report, isInRun: isInRun) { cards.settle(report) }
             case .dismissal: events.signOutEnds.settle(report)
             case .reminder: break
             }

@@ -4,7 +4,7 @@ import LiveActivity
 extension HeaderReader {
     /// Reads `id`, which must be there.
     mutating func requireEventID() throws(WireFault) -> EventID {
-        EventID(checked: Array(try requireName("id", limit: EventID.bytesMax)))
+        EventID(checked: try requireName("id", limit: EventID.bytesMax).withUnsafeBytes { Array($0) })
     }
 
     /// Reads an event's kind, if it is there.

@@ -104,7 +104,7 @@ final class ProducerListener {
             gateway.nanoseconds = Clock.monotonicNanoseconds()
             let connection = Connection(number: message.connection, route: message.identity)
             let request = ProducerMessage.decode(message.frames)
-            if case .success(let request) = request { lines += request.lineCost }
+            if case .success(.devices(let devices)) = request { lines += ProducerMessage.devices(devices).lineCost }
             gateway.take(request, from: connection, core, now: now) {
                 visitor(message, batch.allowed)
             }

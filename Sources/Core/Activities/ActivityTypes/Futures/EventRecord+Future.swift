@@ -12,7 +12,7 @@ package import Wire
 /// | `cancelled`, only for a start | No later than the acceptance | 0 |
 extension EventRecord {
     /// Whether the record can still be sent. It is the same as `state(isSettled:).isOpen`, but reads less.
-    @inlinable package var isOpen: Bool { expiresAtMilliseconds ?? .max > acceptedAtMilliseconds }
+    @inlinable @inline(__always) package var isOpen: Bool { expiresAtMilliseconds ?? .max > acceptedAtMilliseconds }
 
     /// `isSettled` says whether the event has an outcome, which the record does not know.
     package func state(isSettled: Bool) -> FutureState {

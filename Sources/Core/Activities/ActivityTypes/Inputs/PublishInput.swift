@@ -4,6 +4,8 @@ package import Wire
 /// An event that a producer publishes, in the form that `OwnerCore` receives.
 ///
 /// No field has a default, here or in the initializer, so that whoever adds one must decide it for every source.
+///
+/// `Optional` is spelled out, because an implicit nil would let `init` forget a field, and make it copy the value.
 package struct PublishInput: Hashable, Sendable {
     /// What a producer may have on this node.
     package struct Limits: Hashable, Sendable {
@@ -31,7 +33,7 @@ package struct PublishInput: Hashable, Sendable {
     /// The app, kind and name. The key's instance is ignored.
     package var key: Key
     /// The instance that the producer named; nil means the newest.
-    package var instance: UInt32?
+    package var instance: Optional<UInt32>
     /// Whether the event may begin the next instance if the newest one has ended, as a start does.
     package var begins: Bool
     /// The caller's event ID, 1…255 bytes.
@@ -42,16 +44,16 @@ package struct PublishInput: Hashable, Sendable {
     /// `apns-priority`, 5 or 10. See `DefaultPriority`.
     package var priority: UInt8
     /// The producer's revision of the state. The event is refused if the instance already has a higher one.
-    package var revision: Int64?
+    package var revision: Optional<Int64>
     /// The earliest time at which the event may be sent, in milliseconds since 1970.
-    package var notBeforeMilliseconds: Int64?
+    package var notBeforeMilliseconds: Optional<Int64>
     /// When the event expires, in milliseconds since 1970.
-    package var expiresAtMilliseconds: Int64?
+    package var expiresAtMilliseconds: Optional<Int64>
     /// The devices that a start is for. With nil, no device is started.
-    package var audience: StartAudience?
+    package var audience: Optional<StartAudience>
     /// The topics, recipients and translated alerts of a start that has more than a single recipient or alert. If set,
     /// it overrides the user and device of `audience`.
-    package var targets: StartTargets?
+    package var targets: Optional<StartTargets>
     /// The payload as the producer wrote it.
     package var payload: [UInt8]
     /// The positions of the timestamp and the alert in the payload.
@@ -73,12 +75,12 @@ package struct PublishInput: Hashable, Sendable {
     package var lifecycle: LifecycleOptions
     /// The lifecycle settings that are stored with the event. `LifecyclePolicy` derives them from `lifecycle` and the
     /// app's settings.
-    package var storedLifecycle: StoredLifecycle?
+    package var storedLifecycle: Optional<StoredLifecycle>
     /// The entries that replace the key's timeline; nil keeps the current timeline. The gateway has already checked
     /// them. An end carries no entries.
-    package var timeline: [TimelineEntry]?
+    package var timeline: Optional<[TimelineEntry]>
     /// When a split activity accepted the event, in milliseconds since 1970. Set only in the copy for a partition.
-    package var acceptedAtMilliseconds: Int64?
+    package var acceptedAtMilliseconds: Optional<Int64>
     package var limits: Limits
 
     /// Makes an event. A nil `priority` is chosen by `DefaultPriority`.

@@ -33,7 +33,7 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     @usableFromInline let tailCount: UInt16
 
     /// The record's version. A fresh timestamp makes a new version of the same event.
-    @inlinable package var version: Version {
+    @inlinable @inline(__always) package var version: Version {
         Version(epoch: number(at: position(.epoch)), sequence: number(at: position(.sequence)))
     }
     /// The sequence of this event's first version. It stays the same when the event gets a fresh timestamp, so it
@@ -42,7 +42,9 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     /// The instance of the key that the event belongs to, counted from 1.
     @inlinable package var instance: UInt32 { number(at: position(.instance)) }
     /// `aps.timestamp` in seconds since 1970.
-    @inlinable package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: position(.timestamp))) }
+    @inlinable @inline(__always) package var timestampSeconds: Int64 {
+        Moment.bounded(seconds: number(at: position(.timestamp)))
+    }
     @inlinable package var event: EventKind { EventKind(rawValue: bytes[position(.event)]) ?? .update }
     /// Whether the event is protected from conflation until it is sent or expires.
     @inlinable package var important: Bool { bytes[position(.important)] == 1 }
@@ -52,15 +54,17 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     /// Highest revision that a producer gave for this instance; nil when none did.
     @inlinable package var revision: Int64? { optional(at: position(.revision)) }
     /// The earliest time at which the event may be sent, in milliseconds since 1970.
-    @inlinable package var notBeforeMilliseconds: Int64? {
+    @inlinable @inline(__always) package var notBeforeMilliseconds: Int64? {
         optional(at: notBeforePosition).map(Moment.bounded(milliseconds:))
     }
     /// When the event expires, in milliseconds since 1970.
-    @inlinable package var expiresAtMilliseconds: Int64? {
+    @inlinable @inline(__always) package var expiresAtMilliseconds: Int64? {
         optional(at: expiryPosition).map(Moment.bounded(milliseconds:))
     }
     /// When the event was accepted, in milliseconds since 1970.
-    @inlinable package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPosition)) }
+    @inlinable @inline(__always) package var acceptedAtMilliseconds: Int64 {
+        Moment.bounded(milliseconds: number(at: acceptedPosition))
+    }
     /// When the event becomes due, in milliseconds since 1970: its `not_before`, but no earlier than its acceptance.
     package var dueAtMilliseconds: Int64 { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .min) }
     /// The seconds from `dueAtMilliseconds` until the automatic end; nil if there is none.
@@ -78,6 +82,9 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     package var producer: [UInt8] { Array(bytes[producerRange]) }
     /// The payload as the producer wrote it.
     package var payload: ArraySlice<UInt8> { bytes[payloadRange] }
+    package var payloadCopy: [UInt8] {
+        bytes.withUnsafeBytes { Array(UnsafeRawBufferPointer(rebasing: $0[payloadRange])) }
+    }
     /// The packed `StartAudience` of an activity's start; empty for other events.
     package var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailRange.lowerBound)]) }
 
@@ -125,24 +132,26 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     // MARK: Field offsets
 
     @inlinable func position(_ offset: EventRecordFields.Offset) -> Int { Int(start) + offset.rawValue }
-    @inlinable var notBeforePosition: Int { end(ofOptional: position(.revision)) }
-    @inlinable var expiryPosition: Int { end(ofOptional: notBeforePosition) }
-    @inlinable var acceptedPosition: Int { end(ofOptional: expiryPosition) }
+    @inlinable @inline(__always) var notBeforePosition: Int { end(ofOptional: position(.revision)) }
+    @inlinable @inline(__always) var expiryPosition: Int { end(ofOptional: notBeforePosition) }
+    @inlinable @inline(__always) var acceptedPosition: Int { end(ofOptional: expiryPosition) }
     private var eventIDRange: Range<Int> { counted(at: acceptedPosition + 8) }
     private var producerRange: Range<Int> { counted(at: eventIDRange.upperBound) }
     private var payloadRange: Range<Int> { counted(at: producerRange.upperBound + EventRecordFields.layoutBytes) }
     @inlinable var tailRange: Range<Int> { bytes.count - Int(tailCount)..<bytes.count }
 
-    @inlinable func optional(at position: Int) -> Int64? {
+    @inlinable @inline(__always) func optional(at position: Int) -> Int64? {
         bytes[position] == 0 ? nil : number(at: position + 1) as Int64
     }
     @inlinable func end(ofOptional position: Int) -> Int { position + (bytes[position] == 0 ? 1 : 9) }
-    @inlinable func counted(at position: Int) -> Range<Int> {
+    @inlinable @inline(__always) func counted(at position: Int) -> Range<Int> {
         position + 2..<position + 2 + Int(number(at: position) as UInt16)
     }
 
     @inlinable @inline(__always) func number<Number: FixedWidthInteger & BitwiseCopyable>(at position: Int) -> Number {
-        Number(bigEndian: bytes.span.bytes.unsafeLoadUnaligned(fromByteOffset: position, as: Number.self))
+        // With a `Span`, the getters are not inlined.
+        precondition(position >= 0 && position + MemoryLayout<Number>.size <= bytes.count)
+        return Number(bigEndian: bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: position, as: Number.self) })
     }
 }
 
@@ -173,8 +182,8 @@ extension EventRecord {
         let head = Int(start)..<payloadRange.upperBound
         var row: [UInt8] = []
         row.reserveCapacity(key.count + head.count + recent.stored.count + tailRange.count)
-        row += key
-        row += bytes[head]
+        key.withUnsafeBytes { row += $0 }
+        bytes.withUnsafeBytes { row += UnsafeRawBufferPointer(rebasing: $0[head]) }
         row += recent.stored
         if tailCount > 0 { row += bytes[tailRange] }
         (bytes, start) = (row, UInt16(key.count))

@@ -37,25 +37,26 @@ package import Wire
         @inlinable package static var replacement: Flags { Flags(rawValue: 64) }
     }
 
-    package var version = Version(epoch: 0, sequence: 0)
-    package var originalSequence: UInt64 = 0
-    package var instance: UInt32 = 0
-    package var timestampSeconds: Int64 = 0
-    package var event = EventKind.update
-    var important = false
-    package var flags: Flags = []
-    package var priority: UInt8 = 0
-    var revision: Int64?
-    package var notBeforeMilliseconds: Int64?
-    package var expiresAtMilliseconds: Int64?
-    package var acceptedAtMilliseconds: Int64 = 0
-    package var eventID: [UInt8] = []
-    var producer: [UInt8] = []
-    package var audience: [UInt8] = []
-    package var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
-    package var payload: [UInt8] = []
-    package var lifecycle: StoredLifecycle?
+    package var version: Version
+    package var originalSequence: UInt64
+    package var instance: UInt32
+    package var timestampSeconds: Int64
+    package var event: EventKind
+    var important: Bool
+    package var flags: Flags
+    package var priority: UInt8
+    var revision: Optional<Int64>
+    package var notBeforeMilliseconds: Optional<Int64>
+    package var expiresAtMilliseconds: Optional<Int64>
+    package var acceptedAtMilliseconds: Int64
+    package var eventID: [UInt8]
+    var producer: [UInt8]
+    package var audience: [UInt8]
+    package var layout: PayloadLayout
+    package var payload: [UInt8]
+    package var lifecycle: Optional<StoredLifecycle>
 
+    /// The properties have no initial values, not even an implicit nil, because replacing one copies the whole value.
     package init(
         version: Version = Version(epoch: 0, sequence: 0), originalSequence: UInt64 = 0, instance: UInt32 = 0,
         timestampSeconds: Int64 = 0, event: EventKind = EventKind.update, important: Bool = false, flags: Flags = [],

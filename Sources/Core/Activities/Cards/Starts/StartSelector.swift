@@ -132,8 +132,10 @@ struct StartSelector {
     func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?) -> StartChoice? {
         guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
             let device = facts.device, collector.isServed(facts, by: request.plan),
-            let token = device.token, token.isOfOtherProject || registry.mayUse(token, ifRefused: true),
-            let ordinal = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
+            let token = device.token
+        else { return nil }
+        if token.fault != nil, !token.isOfOtherProject, !registry.mayUse(token, ifRefused: true) { return nil }
+        guard let ordinal = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }

@@ -54,14 +54,18 @@ struct StartLedger: RandomAccessCollection {
         counts.filter { $0.count > 0 }.map { (status($0.code), $0.count) }
     }
 
+    @inline(__always)
     func status(at ordinal: Int) -> StoredStatus { status(entries[ordinal].code, since: entries[ordinal].since) }
 
+    /// Inlined, because a call copies the ledger.
+    @inline(__always)
     func record(at ordinal: Int) -> CardRecord { CardRecord(status(at: ordinal), storedCard(at: ordinal)) }
 
     var hasCards: Bool { !cards.isEmpty }
 
     func card(at ordinal: Int) -> Card? { storedCard(at: ordinal)?.card }
 
+    @inline(__always)
     func storedCard(at ordinal: Int) -> StoredCard? { ordinal < cards.count ? cards[ordinal] : nil }
 
     mutating func setCard(_ card: StoredCard?, at ordinal: Int) {
@@ -128,6 +132,7 @@ struct StartLedger: RandomAccessCollection {
         entries[ordinal].since = status.since
     }
 
+    @inline(__always)
     private func status(_ code: Code, since: Int64 = 0) -> StoredStatus {
         StoredStatus(state: code.state, marks: code.marks, reason: reasons[Int(code.reason)], since: since)
     }

@@ -264,7 +264,7 @@ package final class DeviceTable {
         let (row, end) = (entries[device].profile, Int(entries[device].topicsEnd))
         let candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row, topicsEnd: end)
         (candidate.slot, candidate.token) = (device, startToken(ofDevice: device, attributesType))
-        if candidate.token != nil { candidate.home = homes[device] }
+        if case .some = candidate.token { candidate.home = homes[device] }
         return candidate
     }
 

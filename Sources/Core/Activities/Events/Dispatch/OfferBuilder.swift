@@ -116,7 +116,7 @@ final class OfferBuilder {
         batch = keyState.queueOffer(after: batch)
         if subscribers.count <= Self.smallAudienceMax { context.timeSmallPush(in: keyState.shard, after: batch) }
         var item = PushItem(
-            event, of: keyState, payload: Array(event.record.payload), layout: event.record.layout,
+            event, of: keyState, payload: event.record.payloadCopy, layout: event.record.layout,
             timestamp: event.record.timestampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds

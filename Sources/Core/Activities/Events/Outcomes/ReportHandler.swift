@@ -56,28 +56,27 @@ package final class ReportHandler {
         return index
     }
 
-    /// Applies a lane's report about an update token or a channel, and returns nil. A report about a start or a
-    /// fallback notification is returned for the caller to settle.
+    /// Applies a lane's report about an update token or a channel. Returns false for one about a start or a fallback
+    /// notification, which the caller settles.
     ///
     /// `isInRun` means that the next report continues this one (`continuesRun`). The key is reviewed only after the
     /// last report of a run, so the caller must pass the next one at once.
-    package func settle(_ report: LaneReport, isInRun: Bool) -> LaneReport? {
+    package func settle(_ report: inout LaneReport, isInRun: Bool) -> Bool {
         context.outbox.counters.reports += 1
         guard let keyState = keys.states[ticket: report.ticket] else {
             context.outbox.counters.reportsUnmatched += 1
-            return nil
+            return true
         }
         monitor.watchStragglers(report, keyState)
-        var report = report
         // If APNs dates the token's death before its registration, treat the report as stale, which sends the event
         // again.
-        if rejections.disputeDeath(report, keyState) { report.outcome = .stale }
+        if !report.isAccepted, rejections.disputeDeath(report, keyState) { report.outcome = .stale }
         let token: TokenEntry? =
             report.destination.kind == .token ? tokens.active.token(reported: report.destination, for: keyState) : nil
         if report.isAccepted { rejections.noteServed(report.destination, token) }
         guard report.destination.kind == .token || report.destination.kind == .channel else {
             rejections.noteDeath(report, keyState)
-            return report
+            return false
         }
         let subscriber = subscriber(of: report, token, keyState)
         if keyState.isReplayRecalled(report, from: subscriber, now: now) {
@@ -95,7 +94,7 @@ package final class ReportHandler {
         if let subscriber, event?.isPassedOn == true { handoff.noteUnalerted(subscriber, of: keyState) }
         handoff.putBack(keyState)
         if !isInRun { settler.review(keyState) }
-        return nil
+        return true
     }
 
     /// The subscriber that an offer was made to; nil if it has left since, even if its destination has come back.

@@ -73,7 +73,7 @@ package final class Settler {
     }
 
     package func settleWhatIsOver(_ keyState: KeyState) {
-        if !keyState.unsettled.isEmpty {
+        if keyState.hasUnsettled {
             if let protected = keyState.protected, !protected.isReleased, protected.isExpired(now: now) {
                 dropProtected(keyState, as: .expired)
             }

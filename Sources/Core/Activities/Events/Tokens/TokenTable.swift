@@ -79,8 +79,7 @@ package final class TokenTable {
     /// Looks up the token of a lane's report about `keyState`. That rarely needs hashing, because most activities have
     /// one token, and the reports about a large audience come in the order of its tokens.
     func token(reported destination: Destination, for keyState: KeyState) -> TokenEntry? {
-        let next: Subscriber? = lastReported.flatMap(keyState.subscribers.token(after:))
-        if let likely = next ?? keyState.subscribers.lastToken, likely.destination == destination {
+        if let likely = keyState.subscribers.token(destination, expectedAfter: lastReported) {
             lastReported = likely as? TokenEntry
         } else {
             lastReported = self[destination]

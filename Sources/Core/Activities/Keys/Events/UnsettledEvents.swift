@@ -5,7 +5,8 @@ package struct UnsettledEvents: RandomAccessCollection {
 
     package var startIndex: Int { 0 }
     package var endIndex: Int { oldest == nil ? 0 : 1 + later.count }
-
+    package var count: Int { endIndex }
+    package var isEmpty: Bool { oldest == nil }
     package subscript(position: Int) -> StoredEvent {
         if position == 0, let oldest { oldest } else { later[position - 1] }
     }

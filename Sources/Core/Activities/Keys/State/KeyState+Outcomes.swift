@@ -4,6 +4,8 @@ import Wire
 
 /// Tracks the outcomes of a key's events, and how long its devices have lacked the newest state.
 extension KeyState {
+    package var hasUnsettled: Bool { !unsettled.isEmpty }
+
     /// Whether the event has all its results and can be settled. If all its subscribers have left, it stays open while
     /// a token that registered later may still get it.
     package func maySettle(_ event: StoredEvent) -> Bool {

@@ -68,11 +68,14 @@ package struct Subscribers {
     /// An arbitrary token, for a caller that removes all of them one by one.
     package var lastToken: Subscriber? { groups.last?.tokens.last }
 
-    /// The token after `token` in its instance's list, which is also the order of their offers.
-    package func token(after token: Subscriber) -> Subscriber? {
-        guard let group = token.instance.flatMap(group(of:)) else { return nil }
-        let next: Int = Int(token.position) + 1
-        return next < groups[group].tokens.count ? groups[group].tokens[next] : nil
+    /// The token of `destination` if it follows `former`, or is the last one; otherwise nil.
+    package func token(_ destination: Destination, expectedAfter former: Subscriber?) -> Subscriber? {
+        guard let group = former?.instance.flatMap(group(of:)) ?? groups.indices.last else { return nil }
+        let next: Int = min(Int(former?.position ?? 0) + 1, groups[group].tokens.count - 1)
+        guard next >= 0, case let likely = groups[group].tokens[next], likely.destination == destination else {
+            return nil
+        }
+        return likely
     }
 
     /// Whether the tokens of an instance can be kept beside those of the others.

@@ -29,8 +29,7 @@ final class PublishCheck {
 
     /// Checks an event, applies its lifecycle settings to it, and returns its instance.
     func admit(_ event: inout PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
-        check(event, key, keyState).flatMap { instance in
-            if let fault = timelines.fault(of: event, keyState, instance: instance) { return .failure(fault) }
+        checkWithTimeline(event, key, keyState).flatMap { instance in
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
             // A scheduled start that only adds devices cannot cancel the automatic end, so give it the activity's idle
             // time, by which it postpones that end.
@@ -57,6 +56,13 @@ final class PublishCheck {
         }
     }
 
+    /// Inlining it into `admit` would copy the event.
+    @inline(never)
+    private func checkWithTimeline(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
+        check(event, key, keyState).flatMap { instance in
+            timelines.fault(of: event, keyState, instance: instance).map { .failure($0) } ?? .success(instance)
+        }
+    }
     /// Why an event is refused, or which instance takes it.
     func check(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
         guard (1...EventRecordFields.nameBytesMax).contains(event.eventID.count),

@@ -1,7 +1,7 @@
 import Wire
 
 /// An owner's state of one shard.
-package struct OwnedShardState {
+@usableFromInline package struct OwnedShardState {
     /// Whether this node owns the shard. It may still be loading.
     var isOwned = false
     /// True while only the shard's tokens are loaded, which are read ahead of its other rows.

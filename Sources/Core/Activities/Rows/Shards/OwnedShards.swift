@@ -10,13 +10,14 @@ package import Wire
 /// - Each time a shard becomes owned, its state is reset and its `adoption` number increases. Until the next time,
 ///   `committed` never decreases.
 /// - The seed that maps keys to shards does not change while any shard is owned.
-package final class OwnedShards {
+@usableFromInline package final class OwnedShards {
     /// How many members of the cluster may own shards, including those that are down.
     package var membersCount = 1
     /// How many times `open` was called, that is, a shard was adopted or finished loading.
     package private(set) var openCount: Int = 0
     package private(set) var shardSeed: (UInt64, UInt64)
-    private var states = [OwnedShardState](repeating: OwnedShardState(), count: Int(Shard.registry) + 1)
+    @usableFromInline private(set) var states = [OwnedShardState](
+        repeating: OwnedShardState(), count: Int(Shard.registry) + 1)
     /// The channels that were deleted while only their shard's tokens were loaded. Their records must be dropped once
     /// its other rows are.
     private var deletedChannels: [UInt16: [Key]] = [:]
@@ -28,7 +29,7 @@ package final class OwnedShards {
     /// The number of owned shards, including the registry.
     package var shardCount: Int { states.count { $0.isOwned } }
 
-    package subscript(shard: UInt16) -> OwnedShardState { states[Int(shard)] }
+    @inlinable package subscript(shard: UInt16) -> OwnedShardState { states[Int(shard)] }
 
     /// Sets the seed that hashes keys to shards, for a node that started before it knew the cluster's seed. It is
     /// ignored while any shard is owned.
