@@ -181,6 +181,10 @@ package final class DeviceRegistry {
         erasures.count > 0 && precedes(time, signOutAt: erasureTime(of: device))
     }
 
+    package func isBeingErased(_ device: DeviceName, since time: Int64) -> Bool {
+        erasures.mayCover(Erasures.pseudonym(of: device, seed: context.shards.shardSeed), since: time, now: now)
+    }
+
     package func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
 
     /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the device registry, that node
@@ -204,7 +208,9 @@ package final class DeviceRegistry {
     /// Records that APNs accepted a push for a device token. This clears any fault, and refreshes the token's
     /// registration time if that is old. With `mayWait`, a mere refresh is queued.
     package func noteUse(of destination: Destination, mayWait: Bool = true) {
-        guard let token = table.token(destination), needsRenewal(token) else { return }
+        guard let token = table.token(destination),
+            needsRenewal(registeredAt: token.registeredAtMilliseconds, fault: token.fault)
+        else { return }
         if mayWait, token.fault == nil { return renewals.add(destination) }
         noteResponse(for: token, isTaken: true)
         startTrials[destination.app]?.trust(destination)
@@ -219,8 +225,8 @@ package final class DeviceRegistry {
         startTrials[token.destination.app]?.answered(isTaken: isTaken, now: now.bootMilliseconds)
     }
 
-    package func needsRenewal(_ token: DeviceToken) -> Bool {
-        token.fault != nil || now.age(ofStored: token.registeredAtMilliseconds) >= useMilliseconds
+    package func needsRenewal(registeredAt time: Int64, fault: TokenFault?) -> Bool {
+        fault != nil || now.age(ofStored: time) >= useMilliseconds
     }
 
     package func renewUsedTokens() {
@@ -345,7 +351,7 @@ package final class DeviceRegistry {
         if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
         table = DeviceTable(tableVersion: tableVersion + 1)
         (signOuts, unconfirmed, isReplaced) = (SignOuts(), UnconfirmedRows(), true)
-        erasures.removeAll()
+        erasures.removeAll(now: now)
         context.unread.dropDevices()
     }
 
@@ -424,7 +430,11 @@ package final class DeviceRegistry {
             let signOut = SignOut.decode(row)
             guard signOut != nil || !row.hasValue else { return false }
             let name = RegistryKey(row.bytes).name(app: app)
-            if kind == .erasure { erasures.set(signOut, of: name) } else { signOuts.set(signOut, of: name) }
+            switch (kind, signOut) {
+            case (.erasure, nil): erasures.remove(name, now: now)
+            case (.erasure, _): erasures.set(signOut, of: name)
+            default: signOuts.set(signOut, of: name)
+            }
         default:
             guard !row.hasValue || DeviceTokenRow.hasValidValue(row) else { return false }
             apply(token: row, app: app)

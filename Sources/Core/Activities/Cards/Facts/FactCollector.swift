@@ -161,6 +161,11 @@ final class FactCollector {
             wanted.startToken = .init(registeredAt: token.registeredAtMilliseconds, fault: token.fault)
             if wanted.mayTryToken, token.fault != nil { wanted.mayTryToken = registry.isWorthATrial(token) }
         }
+        if wanted.stage == .running, !wanted.isFirstPass, let time = wanted.startToken?.registeredAt,
+            registry.isBeingErased(name, since: time)
+        {
+            wanted.stage = .paused
+        }
         wanted.isUserRevoked = !plan.ledger.revokedUsers.isEmpty && plan.ledger.revokedUsers[name.user] != nil
         if sent.phase.isVacant, let card = sent.card {
             wanted.hasSignedOut = registry.hasEndedCards(of: name, since: card.sentAt - Self.lagMilliseconds)
@@ -226,15 +231,16 @@ final class FactCollector {
 
     /// Replaces the stored list in `seen` with the device's routine list, if that is newer.
     private func applyRoutineList(of name: DeviceName, _ sent: CardRecord, in plan: StartPlan, to seen: inout Seen) {
-        guard let entry = plan.ledger.ordinal(of: name).flatMap({ plan.routineLists[$0] }),
-            entry.reportedAt > seen.reportedAt
-        else { return }
+        guard let entry = plan.ledger.ordinal(of: name).flatMap({ plan.routineLists[$0] }) else { return }
+        // A routine list is dated back by its time in transit, so only its card shows that it came just after another.
+        let hasNewerCard: Bool = entry.generation > seen.highestGeneration && entry.reportedAt > seen.reportedAt - 2_000
+        guard entry.reportedAt > seen.reportedAt || hasNewerCard else { return }
         let card: ReportedCard = ReportedCard(
             instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
         seen.contradictsStoredList =
             seen.reportedAt >= sent.since && !seen.cards.contains { $0.generation == entry.generation }
         (seen.reportedAt, seen.cards, seen.isComplete, seen.mayLackLaterList) = (
-            entry.reportedAt, entry.generation > 0 ? [card] : [], true, false
+            max(entry.reportedAt, seen.reportedAt), entry.generation > 0 ? [card] : [], true, false
         )
     }
 

@@ -30,8 +30,8 @@ struct Wanted {
 
     enum Stage {
         case scheduled, running, ended
-        /// Nothing can be started now, because no start includes the device, or the one that does may not be sent
-        /// again.
+        /// Nothing can be started now, because no start includes the device, the one that does may not be sent again,
+        /// or the device is being erased.
         case paused
     }
 

@@ -174,7 +174,10 @@ final class StartSender {
         for choice in group {
             let attempt = StartPlan.Attempt(
                 request: request, ordinal: choice.ordinal, offer: item.offer.number, offeredAt: now.bootMilliseconds,
-                state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token),
+                state: state,
+                renewsToken: !request.hasTopics
+                    || registry.needsRenewal(
+                        registeredAt: choice.token.registeredAtMilliseconds, fault: choice.token.fault),
                 purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.ordinal), card: card,
                 channelStartExpiresAt: isOnChannel ? item.expirationSeconds * 1_000 : nil)
             assert(!plan.attempts.contains(choice.key), "a token has two starts in flight")
@@ -202,16 +205,20 @@ final class StartSender {
         guard let plan = busy[report.ticket] else { return nil }
         let key = StartPlan.Token(report.destination)
         guard report.isFinal else { return plan.attempts[key]?.request }
-        guard
-            let attempt = plan.attempts.removeValue(forKey: key, if: { $0.offer == report.offer.number })
-        else { return nil }
+        let offer: UInt64 = report.offer.number
+        guard let attempt = plan.attempts.removeValue(forKey: key, if: { $0.offer == offer }) else { return nil }
         if plan.attempts.isEmpty {
             busy.removeValue(forKey: report.ticket)
             plan.attempts = LargeMap()
         }
         if attempt.renewsToken, report.isAccepted { noteUse(of: report.destination, by: attempt.request) }
-        var report = report
-        if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
+        guard report.mayHaveArrived, !report.isAccepted else { return conclude(attempt, by: report, in: plan) }
+        var doubtful: LaneReport = report
+        doubtful.outcome = .unknown
+        return conclude(attempt, by: doubtful, in: plan)
+    }
+
+    private func conclude(_ attempt: StartPlan.Attempt, by report: LaneReport, in plan: StartPlan) -> StartRequest {
         let provider: PushProvider = report.destination.provider
         plan.attemptCounts[provider] -= 1
         attempt.request.windows[provider].giveBack(
