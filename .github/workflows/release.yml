@@ -1,4 +1,4 @@
-# Tests and builds a tag such as v0.5.0, publishes its image, and attaches its files to a draft release.
+# Tests and builds a tag such as v0.6.0, publishes its image, and attaches its files to a draft release.
 # Started by hand, it is a rehearsal: the image goes to a throwaway registry, and the files stay with the run.
 # This workflow is checked with actionlint, but it has never run.
 name: Release
@@ -67,7 +67,7 @@ jobs:
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
             --label "org.opencontainers.image.revision=$GITHUB_SHA" \
             --label "org.opencontainers.image.version=$VERSION" .
-          PYTHONPATH=Tests python3 Tests/Deploy/container.py docker --image "carillon:$VERSION"
+          PYTHONPATH=Tests python3 Tests/System/Deploy/container.py docker --image "carillon:$VERSION"
           mkdir release
           docker save "carillon:$VERSION" |
             gzip >"release/carillon-image_${VERSION}_$(dpkg --print-architecture).tar.gz"
