@@ -41,14 +41,17 @@ import Testing
 
     @Test func aLeaseRunsOutByItself() throws {
         let bodies = Lock<[String]>([])
-        let deadline = Clock.bootMilliseconds() + 300
-        let bench = try ServiceBench(change: { $0.leasedUntilBootMilliseconds = deadline }) { turn in
+        let bench = try ServiceBench(change: { $0.leasedUntilBootMilliseconds = .max }) { turn in
             for request in turn.requests {
                 bodies.withLock { $0.append(request.bodyText) }
                 turn.respond(request)
             }
         }
-        var sequence: UInt64 = 0
+        var sequence: UInt64 = 1
+        bench.offer(0..<1, sequence: sequence)
+        expectSoon("the connection is open") { bench.acceptedCount == 1 }
+        let deadline = Clock.bootMilliseconds() + 300
+        bench.service.lease(SendingLease(untilBootMilliseconds: deadline))
         expectSoon("the lease is over") {
             sequence += 1
             bench.offer(0..<1, sequence: sequence)

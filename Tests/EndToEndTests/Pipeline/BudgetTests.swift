@@ -57,10 +57,13 @@ extension EndToEnd {
         ) async throws -> Target {
             let target = Event.target(activity: name)
             let added = try control.addDevices(tokens, app: Trial.bundle, .activityTokens(), schema: "Score")
-            try await withThrowingDiscardingTaskGroup { group in
-                for token in added.tokens.compactMap({ PushToken($0) }) {
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                for (index, token) in added.tokens.compactMap({ PushToken($0) }).enumerated() {
+                    // A request's time limit also runs while it waits behind the others.
+                    if index >= 32 { try await group.next() }
                     group.addTask { _ = try await client.register(Registration(target: target, token: token)) }
                 }
+                try await group.waitForAll()
             }
             return target
         }
