@@ -1,9 +1,13 @@
+import Glibc
 import Testing
 
 @testable import CarillonSimulatedCluster
 
 /// Whole clusters in virtual time. `carillon simulate` runs many more of them.
 @Suite struct SimulationTests {
+    /// `Tests/Scripts/soak.sh --scenarios` plays every plan.
+    private static let isSoak = getenv("CARILLON_SEEDS") != nil
+
     private func options(nodes: Int, chaos: Int64 = 15_000) -> SimulationOptions {
         var options = SimulationOptions()
         options.nodes = nodes
@@ -20,7 +24,8 @@ import Testing
     }
 
     /// Whatever a world has in mind, the promises hold.
-    @Test(arguments: NemesisPlan.allCases) func promisesHoldThroughPlans(plan: NemesisPlan) {
+    @Test(arguments: isSoak ? NemesisPlan.allCases : [.drains, .tokens, .fallbacks, .lifecycle, .futures])
+    func promisesHoldThroughPlans(plan: NemesisPlan) {
         var options = options(nodes: plan.nodesMin)
         options.plan = plan
         let report = Simulation.run(seed: 1, options: options)
@@ -47,7 +52,8 @@ import Testing
         #expect(hasToken == [true, false] && guests > 0 && report.startsOwed > 0)
     }
 
-    @Test(arguments: [.audiences] + NemesisPlan.stories) func promisesHoldInSplitAudiences(plan: NemesisPlan) {
+    @Test(arguments: [.audiences] + (isSoak ? NemesisPlan.stories : [.renewal]))
+    func promisesHoldInSplitAudiences(plan: NemesisPlan) {
         var options = options(nodes: 3)
         (options.plan, options.splitThreshold, options.names) = (plan, 4, 2)
         let report = Simulation.run(seed: 2, options: options)
@@ -61,6 +67,14 @@ import Testing
         let report = Simulation.run(seed: 3, options: options)
         #expect(report.violations.isEmpty, "\(report.violations.map(\.text))")
         #expect(report.androidMessages > 20)
+    }
+
+    /// A failover takes back an erasure; an Android phone's start is accepted before its sign-out reaches the owner.
+    @Test(arguments: [(8_200_275, .erasure), (9_200_004, .renewal)] as [(UInt64, NemesisPlan)])
+    func aUserWhoLeavesIsLeftAlone(seed: UInt64, plan: NemesisPlan) {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (5, plan)
+        #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
     }
 
     /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.

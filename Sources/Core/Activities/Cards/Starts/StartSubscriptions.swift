@@ -69,11 +69,18 @@ struct StartSubscriptions {
             context.outbox.counters.startsDropped += 1
             return nil
         }
-        // A token that has left its device keeps the time of the start, so that a sign-out since then covers it.
         let isCurrent: Bool = registry.table.owner(of: device) == name
+        // A sign-out or erasure covers the subscribers from before it. So this one is dated back to when the device was
+        // last known to be signed in, allowing for a lagging registry and for this node's clock.
+        let (lag, skew): (Int64, Int64) = (5_000, 4_000)
+        let signedOutAt: Int64 = registry.signOuts.covering(name)?.stopsUpTo ?? 0
+        var signedInAt: Int64 = card.sentAt - (registry.table.slot(of: name) == nil ? lag + skew : 0)
+        if isCurrent, let registeredAt = registry.table.token(device)?.registeredAtMilliseconds {
+            let knownUntil: Int64 = min(context.now.wallMilliseconds, max(card.sentAt - lag, context.devicesKnownUntil))
+            signedInAt = max(knownUntil - skew, registeredAt, signedOutAt + 1)
+        }
         var row: TokenRow = TokenRow(
-            activity: keyState.rowKey, instance: plan.instance,
-            registeredAtMilliseconds: isCurrent ? registry.timeAfterSignOut(of: name) : card.sentAt, user: name.user,
+            activity: keyState.rowKey, instance: plan.instance, registeredAtMilliseconds: signedInAt, user: name.user,
             device: name.device)
         row.producer = start.storedEvent.record.producer
         row.isReplaced = !CardRules.keepsSubscriber(of: address.generation, plan.ledger.record(at: ordinal))
