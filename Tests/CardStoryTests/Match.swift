@@ -37,6 +37,7 @@ final class Match {
     var withheld: Set<Int> = []
     /// The users whose cards the backend has ended, and whether the server surely had a device of theirs to end.
     var endedFor: [String: Bool] = [:]
+    var restartedAt: Int64 = .min
 
     init(number: Int, name: String) { (self.number, self.name) = (number, name) }
 

@@ -39,6 +39,7 @@
     private var recent: [(at: Int64, match: Match?)] = []
     /// Since when all starts surely count towards one hourly limit.
     private var countedSince: Int64?
+    var ownerChangedAt: Int64 = .min
     private var limitEnd: Int64 = 0
     private(set) var listedAt: Int64 = 0
     /// The cards that have filled the phone in its last lists, and when they were first listed together.
@@ -108,6 +109,9 @@
     /// The starts of a topic that was left no longer count towards the hourly limit.
     func noteUnfollow() { countedSince = nil }
 
+    /// The next owner cannot know that the start never left, so it counts towards the hourly limit.
+    func noteLostStart() { countTowardsLimit(nil) }
+
     func noteList(runningCount: Int) {
         let cards = Set(screen.shownCards.filter { $0.stage == .running }.map(\.id))
         listedAt = timeline.now
@@ -159,9 +163,16 @@
             referee.report(.unwantedStart, of: match, "is sent a start of \(match.name), which was swiped away")
         }
         if isKnownFull(among: matches) {
-            referee.fail("is sent a start of \(match.name), although it is listed as full")
+            let text = "is sent a start of \(match.name), although it is listed as full"
+            if mayTakeCardForEnded(among: matches) { referee.count(.allowPrompt) } else { referee.fail(text) }
         }
         checkNeed(of: match)
+    }
+
+    /// A new owner does not know that a restarted card never had a token, and so that no end has reached it.
+    private func mayTakeCardForEnded(among matches: [Match]) -> Bool {
+        ownerChangedAt >= listedAt
+            && screen.shownCards.contains { $0.link == .missing && matches[$0.match - 1].restartedAt > $0.startedAt }
     }
 
     private func checkNeed(of match: Match) {

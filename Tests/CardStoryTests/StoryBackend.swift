@@ -235,6 +235,7 @@ import Foundation
         if action == "restart" {
             match.endedFor[user] = nil
             restarts["\(match.number) \(user)"] = timeline.now
+            match.restartedAt = timeline.now
         } else {
             match.endedFor[user] = known > 0 || match.endedFor[user] == true
         }

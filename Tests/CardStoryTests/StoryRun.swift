@@ -66,6 +66,10 @@ import CarillonPrimitives
             return isKnown || !story.traits.contains(.refusesDeadTokens)
                 ? .accepted : .gone(status: 404, reason: "UNREGISTERED", sinceMilliseconds: nil)
         }
+        node.onLost = { [weak backend] destination in
+            let holder = backend?.holders.first { $0.screen.startToken.utf8.elementsEqual(destination.address) }
+            holder?.inspector.starts.noteLostStart()
+        }
         apns.onAccepted = { holders[$1.index].inspector.checkAccepted($0, among: backend.matches) }
         for handset in handsets {
             (holders[handset.index] as? Holder)?.onOnline = { [weak apns] in apns?.deliverStored(to: handset) }
