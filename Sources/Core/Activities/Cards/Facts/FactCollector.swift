@@ -187,6 +187,8 @@ final class FactCollector {
         if device != nil, !plan.routineLists.isEmpty { applyRoutineList(of: name, sent, in: plan, to: &seen) }
         seen.highestGeneration = seen.cards.reduce(seen.highestGeneration) { max($0, $1.generation) }
         seen.phone = Seen.Capabilities(provider)
+        // Only its activity's end ends an Android card, so this one is of a forgotten activity of the same name.
+        if provider.subscribesAtStart, wanted.stage != .ended { seen.cards.removeAll { $0.status == .ended } }
         var draft: Draft = Draft(
             wanted: wanted, seen: seen, device: device, formerNames: profile?.formerNames ?? [], provider: provider)
         addToken(of: name, sent, request, in: plan, to: &draft)

@@ -189,8 +189,10 @@ extension CardRules {
     /// Whether there is evidence of the card. Without any, the user has probably removed it or never had it.
     private func hasSign(of card: Card, _ sighting: Sighting) -> Bool {
         if card.isOnChannel || seen.hasToken || card.isRenewing { return true }
-        // The card has waited on a full phone until iOS ended it, and APNs has refused its token since.
-        let hasRunOut: Bool = sighting == .arrived && now >= card.sentAt + seen.lifetime
+        // The card has waited on a crowded phone until iOS ended it, and APNs has refused its token since.
+        let overdue: Int64 = now - card.sentAt - seen.lifetime
+        let hasJustWaited: Bool = sighting == .running && seen.isCrowded && overdue < Self.freshMilliseconds
+        let hasRunOut: Bool = overdue >= 0 && (sighting == .arrived || hasJustWaited)
         return hasRunOut || card.wasSeen && sent.phase != .showing(.token)
     }
 

@@ -29,7 +29,8 @@ enum Sighting: Equatable {
     private static func read(_ card: Card, _ sent: CardRecord, _ seen: Seen, _ lead: Int64?) -> Sighting {
         let noticedAt: Int64 = sent.phase == .closed(.ended) ? min(sent.since, seen.reportedAt) : seen.reportedAt
         let timeLeft: Int64 = card.sentAt + seen.lifetime - lifetimeMarginMilliseconds - noticedAt
-        let (isOld, isPredecessorOld): (Bool, Bool) = (timeLeft <= 0, timeLeft <= lead ?? .min)
+        let earlier: Int64 = max(lead ?? .min, card.predecessor.map { card.sentAt - $0.sentAt } ?? .min)
+        let (isOld, isPredecessorOld): (Bool, Bool) = (timeLeft <= 0, timeLeft <= earlier)
         // Generation 0 is a card that the app has started itself.
         let current: [ReportedCard] = seen.cards.filter {
             $0.generation >= card.generation || $0.generation == 0 && !card.isReplacing
