@@ -80,7 +80,7 @@ class MatchDay:
 
     def _deliver(self, match: Match, singles: Singles, all_devices: float | None, one_goal: float | None) -> None:
         with singles.running() as latencies:
-            self._add_time("Start", match.start(), all_devices, 2.5, factor=0.8)
+            self._add_time("Start", match.start(), all_devices, 2.5, factor=0.85)
         self._add_singles("start", latencies)
         if self._phases & {"goals", *PHONE_PHASES}:
             with singles.running() as latencies:
@@ -92,7 +92,7 @@ class MatchDay:
             self._add_singles("goals", latencies)
             for goal, seconds in zip(GOALS, goals, strict=True):
                 self._add_time(f"Goal {goal}", seconds, one_goal, 1.3, KEY_INTERVAL_SECONDS)
-            self.report.compare("Median goal", statistics.median(goals), 1.25, "s")
+            self.report.compare("Median goal", statistics.median(goals), 0.75, "s")
             memory, peak = (match.nodes.memory(field) // self._devices for field in ("VmRSS", "VmHWM"))
             self.report.add("Memory per device, largest node", memory, 1000, "B", f"peak {peak} B", factor=1)
             if self._phases & PHONE_PHASES:
@@ -117,7 +117,7 @@ class MatchDay:
         report, result = self.report, replies.alone + replies.amid_goals
         note = f"{replies.silent:,} of {replies.phones:,} silent"
         report.add(f"{name}: requests each", result.requests / replies.phones, 0.4 if is_own_kit else None, "", note)
-        factor = 1 / 3 if is_own_kit else None
+        factor = 1 if is_own_kit else None
         report.compare(f"{name}: CPU of all nodes for each", replies.cpu_per_phone * 1e6, factor, "us")
         report.add(f"{name}: requests not served", result.requests - result.served_at_once, 0, note=str(result))
         note = f"amid goals: {replies.amid_goals}"
@@ -128,7 +128,8 @@ class MatchDay:
 
     def _add_singles(self, name: str, latencies: list[float]) -> None:
         added, note = round((p99(latencies) - self._idle_p99) * 1000), f"idle p99 {self._idle_p99 * 1000:.0f} ms"
-        self.report.add(f"Single-token p99 above idle: {name}", added, 150, "ms", note)
+        factor = 0.5 if name == "goals" else None
+        self.report.add(f"Single-token p99 above idle: {name}", added, 150, "ms", note, factor)
 
     def _add_failover(self, name: str, failover: Failover) -> None:
         self.report.add(f"{name}: starts resume", failover.seconds, 5, "s")

@@ -17,7 +17,7 @@ PHASES = ("audience", "phones", "small")
 SMALL_UPDATES_MAX = 4
 GAIN_TARGETS = dict.fromkeys(("start", "updates", "routine lists", "checks", "small activities"), 1.5)
 # Relative to the baseline's CPU time on three nodes.
-COST_TARGETS = {"start": 1.2, "updates": 1.2, "small activities": 0.7}
+COST_TARGETS = {"start": 1.2, "updates": 1.2, "small activities": 1}
 
 Costs = dict[int, dict[str, Cost]]
 

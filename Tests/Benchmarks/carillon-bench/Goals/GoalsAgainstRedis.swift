@@ -57,6 +57,7 @@ extension GoalsBenchmark {
         ]
         var ours: [AckSample] = []
         var theirs: [AckSample] = []
+        var gathering: [AckSample] = []
         var undelivered = 0
         for _ in 0..<rounds {
             let cpu = bench.cpuMicroseconds
@@ -69,15 +70,18 @@ extension GoalsBenchmark {
                     p50: NodeBench.percentile(times, 0.5) / 1e6, p99: NodeBench.percentile(times, 0.99) / 1e6,
                     nodeCPU: (bench.cpuMicroseconds - cpu) / Double(times.count)))
             if let run = try redis.round(arguments, seconds: seconds) { theirs.append(run) }
+            // Carillon saves CPU by gathering, which the producers of a Redis could do too.
+            if let run = try redis.round(["-gather", "\(gather ?? 10)"] + arguments, seconds: seconds) {
+                gathering.append(run)
+            }
         }
         func add(_ measured: String, _ goal: GoalReport.Goal?, _ value: (AckSample) -> Double) {
             report.add(measured, ours.map(value), against: "Redis ×\(nodes), Go", theirs.map(value), goal: goal)
         }
         add("CPU µs/push", .ratioAtMost(cpuRatio), \.nodeCPU)
-        // Carillon saves CPU by gathering, which the producers of a Redis could do too.
-        if let run = try redis.round(["-gather", "\(gather ?? 10)"] + arguments, seconds: seconds) {
-            report.add("CPU µs/push", ours.map(\.nodeCPU), against: "the same, gathering", [run.nodeCPU], goal: nil)
-        }
+        report.add(
+            "CPU µs/push", ours.map(\.nodeCPU), against: "the same, gathering", gathering.map(\.nodeCPU),
+            goal: .ratioAtMost(nodes > 1 && rate <= 1000 ? 1.2 : 1))
         add("p50 ms above APNs' \(Int(delay))", nil) { $0.p50 - delay }
         add("p99 ms above APNs' \(Int(delay))", lateness) { $0.p99 - delay }
         if undelivered > 0 { report.add("events not seen delivered", [Double(undelivered)], goal: .atMost(0)) }
