@@ -10,7 +10,16 @@ carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
 PATH="$(dirname "$(realpath "$carillon")"):$PATH"
 use_clients_from_source
-if [ $# -eq 0 ]; then set -- Tests/Fixtures/releases/*/guides/*.md; fi
+if [ $# -eq 0 ]; then
+    # From 0.6 on, the tutorials share a node. While they equal today's, guides.sh plays them already.
+    for pages in Tests/Fixtures/releases/*/tutorials; do
+        if (cd "$pages" && find . -type f -exec sha256sum {} +) | sha256sum --check --status; then continue; fi
+        for page in tutorials "$pages/Docs/Recipes.md"; do
+            CARILLON_PAGES=$pages python3 Tests/System/Guides/play.py "$page"
+        done
+    done
+    set -- Tests/Fixtures/releases/*/guides/*.md
+fi
 
 isolate=(unshare --net)
 if [ "$(id -u)" -ne 0 ]; then isolate+=(--map-root-user); fi

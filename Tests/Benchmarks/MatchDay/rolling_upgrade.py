@@ -1,4 +1,4 @@
-"""Upgrades three nodes of 0.4 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
+"""Upgrades three nodes of 0.5 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
 import itertools
@@ -61,10 +61,11 @@ class Match:
         self._producer.publish(phones.ACTIVITY, workload.update(self._goals + 1))
         self._await_goal()
 
-    def score_by_timeline(self, retry_seconds: float) -> None:
+    def score_by_timeline(self, retry_seconds: float, id_bytes: int = 64) -> None:
         entry = {"at_ms": int((time.time() + TIMELINE_SECONDS) * 1000), "payload": workload.update(self._goals + 1)}
         body = workload.encode({"payload": workload.update(self._goals), "timeline": [entry]})
-        self._producer.request(f"activities/{phones.ACTIVITY}/events", body, f"timeline-{self._goals}", retry_seconds)
+        event_id = f"timeline-{self._goals}".ljust(id_bytes, "x")
+        self._producer.request(f"activities/{phones.ACTIVITY}/events", body, event_id, retry_seconds)
         self._await_goal()
 
     def _await_funnel(self, field: str, count: int) -> None:
@@ -77,11 +78,11 @@ class Match:
         print(f"ok: goal {goals} reached {fans} fans", flush=True)
 
 
-def accepted_timelines(match: Match) -> int:
+def accepted_long_ids(match: Match) -> int:
     accepted = 0
     for _ in NAMES:
         with contextlib.suppress(Refused):
-            match.score_by_timeline(retry_seconds=0)
+            match.score_by_timeline(retry_seconds=0, id_bytes=255)
             accepted += 1
     return accepted
 
@@ -106,14 +107,15 @@ def replace(nodes: Nodes, name: str, binary: Path) -> None:
 def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
     """The first node is rolled back once, with its data."""
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        check(accepted_timelines(match) == 0, "timelines are refused while a node runs 0.4")
+        check(accepted_long_ids(match) == 0, "IDs of 255 bytes are refused while a node runs 0.5")
         replace(nodes, name, binary)
         print(f"{name} runs {binary}", flush=True)
         match.score()
         nodes.wait_until_healthy()
         check(served_reports(nodes), "phones' lists and checks are served")
-    match.score_by_timeline(retry_seconds=30)
-    print("ok: timelines work after the upgrade")
+        match.score_by_timeline(retry_seconds=30)
+    match.score_by_timeline(retry_seconds=30, id_bytes=255)
+    print("ok: IDs of 255 bytes work after the upgrade")
 
 
 def main(old: Path, new: Path) -> None:
@@ -137,9 +139,9 @@ def main(old: Path, new: Path) -> None:
         check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
         replace(nodes, "n3", old)
-        wait_for("0.4 to exit", lambda: "n3" not in nodes.pids)
+        wait_for("0.5 to exit", lambda: "n3" not in nodes.pids)
         match.score()
-        print("ok: 0.4 refuses to start on the upgraded node, and the cluster still delivers")
+        print("ok: 0.5 refuses to start on the upgraded node, and the cluster still delivers")
 
 
 if __name__ == "__main__":

@@ -111,6 +111,10 @@ class Release05(Release04):
     release: Path = RELEASES / "0.5"
 
 
+class Release06(Release05):
+    release: Path = RELEASES / "0.6"
+
+
 class Release01(unittest.TestCase):
     def test_deprecated_fields(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))

@@ -22,8 +22,10 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-SETUP, README, LIBRARIES = (ROOT / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
-DELIVERY, *OTHERS = (ROOT / f"Docs/Guides/{name}.md" for name in ["Delivery", "Sports", "Parking", "Home", "Flight"])
+# released-guides.sh names the pages of an earlier release.
+PAGES = Path(os.environ.get("CARILLON_PAGES", ROOT)).resolve()
+SETUP, README, LIBRARIES = (PAGES / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
+DELIVERY, *OTHERS = (PAGES / f"Docs/Guides/{name}.md" for name in ["Delivery", "Sports", "Parking", "Home", "Flight"])
 SECRETS = {"PRODUCER_TOKEN": "token", "PHONE_SECRET": "phone-secret", "CONSOLE_PASSWORD": "console-password"}
 CARDS_ARE_CURRENT = """
 def cards_are_current():
@@ -198,7 +200,7 @@ def play_tutorials(pages, home, options, stack):
     node = ContainerNode(home, options.engine, options.image) if options.engine else DebianNode(home)
     stack.callback(node.close)
     node.start()
-    shutil.copy(ROOT / "Docs/Examples/phones.py", home)
+    shutil.copy(PAGES / "Docs/Examples/phones.py", home)
     reader = [options.engine, "run", "--rm", "-i", "--network", "host", "-v", f"{home}:/t", "-w", "/t", options.reader]
     shell = Shell(home, reader if options.engine else ())
     stack.callback(shell.close)
