@@ -166,7 +166,7 @@ package final class OwnerCore {
                 let isInRun: Bool = next < batch.count && batch[next].continuesRun(of: report)
                 if !events.reports.settle(&report, isInRun: isInRun) { cards.settle(report) }
             case .dismissal: events.signOutEnds.settle(report)
-            case .reminder: break
+            case .reminder: cards.settle(report)
             }
         }
     }

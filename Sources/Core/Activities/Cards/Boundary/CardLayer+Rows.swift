@@ -71,9 +71,12 @@ extension CardLayer {
         channels.unloadMoved()
     }
 
-    /// Forgets the fallback notifications of keys that this node no longer serves. Call it after withdrawing their
-    /// offers from the lanes.
-    package func dropWithdrawn() { fallbacks.dropUnserved() }
+    /// Forgets the fallback notifications and repeats of keys that this node no longer serves. Call it after
+    /// withdrawing their offers from the lanes.
+    package func dropWithdrawn() {
+        fallbacks.dropUnserved()
+        repeater.dropUnserved()
+    }
 
     // MARK: Deletion
 

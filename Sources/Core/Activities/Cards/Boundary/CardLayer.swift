@@ -168,8 +168,9 @@ package final class CardLayer {
     /// Whether any lane has a start or a fallback notification from this owner.
     package var isSending: Bool { sender.isSending || !fallbacks.inFlight.isEmpty }
 
-    /// Applies a lane's report about a start or a fallback notification.
+    /// Applies a lane's report about a start, a fallback notification or a repeated end.
     package func settle(_ report: LaneReport) {
+        guard report.offer.subject != .reminder else { return repeater.settle(report) }
         guard report.destination.kind == .startToken else { return fallbacks.settle(report) }
         reconciler.settle(report)
     }

@@ -39,6 +39,9 @@ struct BroadcastSchedule: Hashable {
 
     mutating func postpone(to time: Int64) { dueAt = dueAt.map { max($0, time) } }
 
+    /// Notes that a repeat was not sent after all.
+    mutating func retry(at time: Int64) { dueAt = min(dueAt ?? .max, time) }
+
     mutating func stop() { dueAt = nil }
 
     /// A card that missed an update gets the next one, but nothing follows an end. So an end is repeated for as long as

@@ -35,6 +35,8 @@ final class BroadcastRepeater {
 
     /// By `BroadcastSchedule.dueAt`, in milliseconds since boot. An entry whose time has changed is skipped.
     private var timers: TimeLine<Repeats> = TimeLine()
+    /// The channels whose lanes have the repeat of an end.
+    private var inLanes: [Destination: Repeats] = [:]
     private let context: OwnerContext
     private let channels: ActivityChannels
     private let scheduler: SendScheduler
@@ -118,6 +120,17 @@ final class BroadcastRepeater {
         }
     }
 
+    /// Applies a lane's report about a repeat. A lane gives back an item that has waited too long, as in an outage.
+    func settle(_ report: LaneReport) {
+        guard report.isFinal, report.outcome != .superseded,
+            let repeats = inLanes.removeValue(forKey: report.destination)
+        else { return }
+        guard report.outcome == .stale || report.outcome == .overloaded else { return }
+        change(repeats) { $0.retry(at: now + Self.retryMilliseconds) }
+    }
+
+    func dropUnserved() { inLanes = inLanes.filter(\.value.keyState.isUsed) }
+
     /// When the channels' budget has gained a broadcast since their last one, in milliseconds since boot.
     private func budgetAllows(_ repeats: Repeats) -> Int64 {
         guard let account = repeats.keyState.channels(of: repeats.instance).first?.account,
@@ -142,7 +155,10 @@ final class BroadcastRepeater {
             state.expiresAtMilliseconds ?? .max > context.now.wallMilliseconds, !own.isEmpty
         else { return finish(repeats) }
         if state.event == .end {
-            for channel in own { offer(state, to: channel, of: keyState) }
+            for channel in own {
+                inLanes[channel.destination] = repeats
+                offer(state, to: channel, of: keyState)
+            }
         } else {
             channels.repeatState(of: keyState)
         }
