@@ -34,6 +34,14 @@ import Wire
         other("switched off", true) { $0.wanted.activitiesEnabled = false }
     }
 
+    @Test func anEventJustAfterAReinstall() {
+        let row = events(.onChannel.with { $0.apply(.movedAway) })
+        row("the former installation had the card", true) { $0.wanted.startToken?.registeredAt = now }
+        let crossed: (inout CardRules) -> Void = { $0.wanted.startToken?.registeredAt = now - hour + second }
+        row("not if its start may have reached the new one", false, given: crossed)
+        row("unless the new one lists no card", true) { $0 = $0.with(crossed).with { $0.list([:]) } }
+    }
+
     @Test func anEventForAPhoneThatWasStarted() {
         let row = events(.started)
         row("while its token may come", true)

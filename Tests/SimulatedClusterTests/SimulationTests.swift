@@ -77,6 +77,14 @@ import Testing
         #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
     }
 
+    /// A failover takes back a reinstall; the repeat of an end waits in its lane through an outage.
+    @Test(arguments: [(9_200_187, .transfer), (13_000_418, .audiences)] as [(UInt64, NemesisPlan)])
+    func aCardIsRightAfterAFault(seed: UInt64, plan: NemesisPlan) {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (5, plan)
+        #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
+    }
+
     /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.
     @Test func aBackupFromJustAfterAnErasureDoesNotBringTheUserBack() {
         var options = SimulationOptions()

@@ -5,8 +5,8 @@ import Wire
 /// The recent erasures of the cluster. Each is stored like a sign-out, but under a keyed hash of the user's ID, or
 /// of the device ID that the user had as a guest.
 package struct Erasures {
-    /// For how long an erasure that a failover has taken back is expected to be requested again.
-    private static let retryMilliseconds: Int64 = 120_000
+    /// For how long an erasure or other change that a failover has taken back is expected to be requested again.
+    package static let retryMilliseconds: Int64 = 120_000
 
     private var times: SignOuts = SignOuts()
     /// The times of the latest erasures in former copies of the registry. One that was never acknowledged can be

@@ -162,7 +162,7 @@ final class FactCollector {
             if wanted.mayTryToken, token.fault != nil { wanted.mayTryToken = registry.isWorthATrial(token) }
         }
         if wanted.stage == .running, !wanted.isFirstPass, let time = wanted.startToken?.registeredAt,
-            registry.isBeingErased(name, since: time)
+            registry.isBeingErased(name, since: time) || isBeingMoved(name, sent, registeredAt: time, in: plan)
         {
             wanted.stage = .paused
         }
@@ -193,6 +193,12 @@ final class FactCollector {
             wanted: wanted, seen: seen, device: device, formerNames: profile?.formerNames ?? [], provider: provider)
         addToken(of: name, sent, request, in: plan, to: &draft)
         return draft
+    }
+
+    /// Whether a failover has just taken back the phone's move to another name, which may have had a start already.
+    private func isBeingMoved(_ name: DeviceName, _ sent: CardRecord, registeredAt: Int64, in plan: StartPlan) -> Bool {
+        guard sent.phase == .withdrawn, now - sent.since < Erasures.retryMilliseconds else { return false }
+        return registeredAt <= plan.ledger.ordinal(of: name).flatMap { plan.movedAt[$0] } ?? .min
     }
 
     /// Adds what follows from the device's update token, or from its subscriber on Android.

@@ -52,7 +52,9 @@ extension CardRules {
     /// Whether the event goes to a token or channel that a running card of the device follows.
     private var reachesCard: Bool {
         if hasActivitiesOff || sent.phase.isClosed { return false }
-        if sent.phase.isVacant { return hasLiveToken || seen.cards.contains(where: mayFollowChannel) }
+        if sent.phase.isVacant {
+            return hasLiveToken || mayHaveFormerStart || seen.cards.contains(where: mayFollowChannel)
+        }
         if sighting == .running, hasLostPredecessor { return false }
         return hasLiveToken || followsChannel && !isPastTimeLimit
     }
@@ -62,6 +64,12 @@ extension CardRules {
     private var hasLiveToken: Bool {
         guard let since = seen.tokenSince, !seen.hasLateToken || sent.card?.generation ?? 0 > 1 else { return false }
         return !identifiesCards || now < since + seen.lifetime
+    }
+
+    /// Whether a start on a channel for the app's former installation may have arrived at the new one.
+    private var mayHaveFormerStart: Bool {
+        guard let card = sent.card, card.isOnChannel, card.isRetired, !seen.listsCards else { return false }
+        return wanted.startToken.map { abs($0.registeredAt - card.sentAt) < Self.arrivalMilliseconds } ?? false
     }
 
     /// An app can put a card that it starts itself on any channel, and a withdrawn card stays on its own.

@@ -9,7 +9,7 @@ extension CardRules {
     /// For how long a phone counts as online after it has listed its cards.
     private static let freshMilliseconds: Int64 = 600_000
     /// The least time between sending a start and repeating it because the phone's list lacks its card.
-    private static let arrivalMilliseconds: Int64 = 15_000
+    static let arrivalMilliseconds: Int64 = 15_000
     /// How many times a lost start is repeated quickly. Further repeats wait for `repeatPauseMilliseconds`, because iOS
     /// allows only about ten starts in a short time.
     private static let quickRepeatsMax: UInt8 = 3

@@ -31,7 +31,7 @@ struct Wanted {
     enum Stage {
         case scheduled, running, ended
         /// Nothing can be started now, because no start includes the device, the one that does may not be sent again,
-        /// or the device is being erased.
+        /// or the device is being erased or renamed.
         case paused
     }
 

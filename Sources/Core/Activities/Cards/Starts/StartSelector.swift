@@ -204,6 +204,7 @@ struct StartSelector {
             heir = editor.apply(.revoked(scope), to: facts.name, at: known, marks: facts.sent.marks, in: plan)
         }
         editor.apply(.movedAway, at: former, in: plan)
+        if let token = facts.wanted.startToken { plan.movedAt.updateValue(token.registeredAt, forKey: former) }
         return editor.apply(event, to: facts.name, at: heir, in: plan)
     }
 }
