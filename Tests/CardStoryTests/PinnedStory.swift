@@ -32,6 +32,12 @@ struct PinnedStory {
 
     private static let accounts = [
         PinnedStory(
+            "an erasure leaves a later end for its user alone", on: ["iOS 18, iOS 17"],
+            """
+            bruno is erased; phone 0 signs in as bruno; phone 0 follows red; a1 starts for topic red
+            a1 is ended for bruno; phone 0 signs out; a node hands off; phone 1 signs in as bruno; phone 1 follows red
+            """),
+        PinnedStory(
             "a guest keeps a card with a token at sign-in", on: everyPhone + ["iOS 17, split at 1"],
             "\(guestWithCard); phone 0 signs in as bruno; a1 updates"),
         PinnedStory(

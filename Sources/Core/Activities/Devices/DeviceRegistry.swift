@@ -21,7 +21,7 @@ package final class DeviceRegistry {
     /// milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
     /// How far the clocks of two owners may differ.
-    private static let skewMilliseconds: Int64 = 4_000
+    package static let skewMilliseconds: Int64 = 4_000
     private static let freedPerTurn = 2_000
     private static let erasureKeepMilliseconds: Int64 = 86_400_000
 

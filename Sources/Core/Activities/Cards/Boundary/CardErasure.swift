@@ -91,10 +91,12 @@ package struct CardErasure {
     }
 
     /// Whether a device's start record is to be erased. One dated after the erasure is erased too, unless the device is
-    /// registered, because a failover or timeout can advance that date.
+    /// registered, because a failover or timeout can advance that date. A producer's later end for the user stays.
     private func covers(_ start: DeviceStart) -> Bool {
         guard let time = registry.erasureTime(of: start.name) else { return false }
-        return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil
+        let endedAt: Int64? = start.card?.revocation == .user ? start.card?.card.sentAt : nil
+        let isLaterEnd: Bool = endedAt ?? .min > time + DeviceRegistry.skewMilliseconds
+        return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil && !isLaterEnd
     }
 
     /// Removes all but `recipients` from a published start's audience, and rewrites the rows that hold the start.
