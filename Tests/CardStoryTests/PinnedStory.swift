@@ -32,6 +32,12 @@ struct PinnedStory {
 
     private static let accounts = [
         PinnedStory(
+            "a new owner does not repeat a start that the first list has crossed", on: ["Android, delays 12500230"],
+            """
+            after 3 min, phone 0 signs in as bruno; after 0 s, phone 0 follows red
+            after 100 ms, a1 starts for user bruno; a node hands off
+            """),
+        PinnedStory(
             "an erasure leaves a later end for its user alone", on: ["iOS 18, iOS 17"],
             """
             bruno is erased; phone 0 signs in as bruno; phone 0 follows red; a1 starts for topic red

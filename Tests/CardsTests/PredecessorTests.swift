@@ -73,11 +73,13 @@ import Wire
     @Test func startsThatAPNsNeverAcceptedGetMoreQuickRepeats() {
         let lost = CardRules.started.with {
             ($0.card.generation, $0.card.repeats, $0.card.sentAt) = (4, 3, now - minute)
+            $0.since = now - minute
             $0.list([:], ago: 10 * second)
         }
         let row = decisions(lost)
         row("accepted", .wait(.startLost))
         row("never accepted", .start(.repeated, .startLost)) { $0.phase = .sent(.unknown) }
+        row("stored, but lost in a failover", .start(.repeated, .startLost)) { $0.since = now - 2 * minute }
         row("six in all", .wait(.startLost)) { ($0.phase, $0.card.repeats) = (.sent(.unknown), 6) }
     }
 

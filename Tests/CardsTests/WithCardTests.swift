@@ -102,9 +102,9 @@ import Wire
         let recent = decisions(.started.with { $0.card.sentAt = now - 10 * second }.with { $0.list([:], ago: 9_000) })
         recent("15 seconds after its start", .wait(.startLost, until: now + 5 * second)) { $0.card.repeats = 2 }
         recent("the fourth time after 15 minutes", .wait(.startLost, until: now + 5 * minute)) {
-            ($0.card.repeats, $0.card.sentAt) = (3, now - 10 * minute)
+            ($0.card.repeats, $0.card.sentAt, $0.since) = (3, now - 10 * minute, now - 10 * minute)
         }
-        recent("if the list is still fresh by then", .wait(.startLost)) { $0.card.repeats = 3 }
+        recent("if the list is still fresh by then", .wait(.startLost)) { ($0.card.repeats, $0.since) = (3, now) }
     }
 
     @Test func aFullPhoneIsTheReasonForAMissingCard() {

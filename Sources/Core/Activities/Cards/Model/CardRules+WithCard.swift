@@ -165,9 +165,10 @@ extension CardRules {
         let hasHadCard: Bool = card.generation > UInt16(card.repeats) + 1
         let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
         guard !wanted.isClosed || hasHadCard, renews || wouldRemember else { return nil }
-        if seen.mayLackLaterList, wasListedWithoutToken || wasSeenOnChannelSinceList { return nil }
+        if seen.mayLackLaterList, mayHaveBeenListedSince { return nil }
         // Starts that APNs has not accepted were probably lost in a failover, and so have used none of iOS's budget.
-        let quickMax: UInt8 = Self.quickRepeatsMax * (sent.phase == .sent(.unknown) ? 2 : 1)
+        let isUnaccepted: Bool = sent.phase == .sent(.unknown) || sent.phase.isSent && sent.since < card.sentAt
+        let quickMax: UInt8 = Self.quickRepeatsMax * (isUnaccepted ? 2 : 1)
         let isQuick: Bool = card.repeats < quickMax || obstacle == .phoneFull
         let pause: Int64 = isQuick ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
@@ -245,7 +246,12 @@ extension CardRules {
         }
     }
 
-    private var wasSeenOnChannelSinceList: Bool { sent.phase == .showing(.channel) && sent.since > seen.reportedAt }
+    /// Whether the record suggests that a later list had the card, which the stored list lacks.
+    private var mayHaveBeenListedSince: Bool {
+        if sent.phase == .showing(.channel) { return sent.since > seen.reportedAt }
+        guard seen.phone.subscribesAtStart, seen.hasToken else { return wasListedWithoutToken }
+        return sent.marks.contains(.accepted) && mayHaveCrossedList
+    }
 
     /// Whether a list has confirmed a card that has no token. The record keeps this even if a failover loses the list.
     private var wasListedWithoutToken: Bool {
