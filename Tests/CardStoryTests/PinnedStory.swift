@@ -132,6 +132,12 @@ struct PinnedStory {
 
     private static let topics = [
         PinnedStory(
+            "a card beside its successor does not make a phone crowded", on: ["iOS 17"],
+            """
+            \(aliceFollows); a1 starts for user alice; a2 starts for topic red; after 7 h, a1 updates; a2 updates
+            phone 0 unfollows red; after 40 min, phone 0 follows red; after 18 min 10 s, a1 updates
+            """),
+        PinnedStory(
             "the end of a guest's card is no swipe of the user",
             "\(guestWithCard); phone 0 unfollows red and ends its cards; phone 0 signs in as alice; phone 0 follows red"
         ),

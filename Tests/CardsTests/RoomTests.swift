@@ -34,6 +34,10 @@ import Wire
         waiting("a successor goes first", .wait(.phoneFull, until: now + 4 * second)) {
             ($0.seen.isFull, $0.seen.reportedAt) = (false, now - second)
         }
+        waiting("room, but switched off", .wait(.activitiesOff)) {
+            ($0.seen.isFull, $0.seen.reportedAt, $0.wanted.activitiesEnabled) = (false, now - second, false)
+            $0.card = Card(generation: 1).retired(as: .withdrawn)
+        }
         waiting("room, but over the hourly limit", .wait(.limited, until: now + 5 * minute)) {
             ($0.seen.isFull, $0.wanted.isLimited) = (false, true)
         }
@@ -193,6 +197,10 @@ import Wire
             ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute)
         }
         row("its successor was dropped", false) { ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute) }
+        row("a restart since that list does not remove it from a channel", false) {
+            ($0.card.generation, $0.card.isOnChannel, $0.seen.reportedAt) = (2, true, now - 5 * minute)
+            $0.apply(.restarted)
+        }
         row("and it can be eight hours old", true) {
             ($0.card.generation, $0.seen.reportedAt, $0.now) = (2, now - 5 * minute, now + 7 * hour + minute)
         }

@@ -309,7 +309,7 @@ final class FactCollector {
             cards: isCurrent ? cards : cards.filter { $0.generation == 0 },
             highestGeneration: cards.reduce(0) { max($0, $1.generation) },
             isComplete: profile.cards.count < ReportedCard.countMax,
-            isCrowded: profile.cards.count(where: \.isCurrent) >= 3)
+            isCrowded: profile.cards.count >= 3 && Set(profile.cards.filter(\.isCurrent).map(\.activity)).count >= 3)
     }
 
     /// Whether an update token shows that the app has started this instance on the device itself.

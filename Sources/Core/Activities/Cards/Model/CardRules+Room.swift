@@ -99,7 +99,9 @@ extension CardRules {
         let limit: Int64 = (isOld ? old.sentAt : card.sentAt) + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
         let hasHadTimeToGo: Bool = listedAt + overdueMilliseconds <= now
         if limit <= now, listedAt < limit || hasHadTimeToGo { return true }
-        if isOld { return hasHadTimeToGo && (listed.hasSuccessor || card.hasRetired(generation) && isToldToGo()) }
+        // Only the app removes a card on a channel, and it may not have run since the restart.
+        let mayBeTold: Bool = card.hasRetired(generation) && !(card.isOnChannel && card.fate == .restarted)
+        if isOld { return hasHadTimeToGo && (listed.hasSuccessor || mayBeTold && isToldToGo()) }
         guard generation == card.generation else { return false }
         let wasEnded: Bool = !sent.phase.mayHaveCard && sent.phase != .sending && !card.isOnChannel
         guard wasEnded, sent.phase.isClosed || !neverHadToken(sent) else { return false }

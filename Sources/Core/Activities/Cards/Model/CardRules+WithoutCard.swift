@@ -28,7 +28,7 @@ extension CardRules {
 
     private var firstStart: CardDecision {
         // The phone has room now, but another card may have been ended to make it. Let that card's successor go first.
-        if awaitsRoom, !seen.isFull, abs(now - seen.reportedAt) < Self.graceMilliseconds {
+        if awaitsRoom, obstacle == nil, !seen.isFull, abs(now - seen.reportedAt) < Self.graceMilliseconds {
             return .wait(.phoneFull, until: seen.reportedAt + Self.graceMilliseconds)
         }
         return start(.first, isQuiet: wanted.isMuted || !deservesAlert, .starting)

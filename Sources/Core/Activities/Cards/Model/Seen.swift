@@ -38,7 +38,7 @@ struct Seen {
     /// Whether the list has as many running cards, of any activity, as the phone can show.
     var isFull: Bool = false
 
-    /// Whether the list has three or more cards that run, or have only just stopped.
+    /// Whether the list has cards of three or more activities that run, or have only just stopped.
     var isCrowded: Bool = false
     /// Whether the card is known only from a list that is not stored, while the stored one says that it is missing.
     var contradictsStoredList: Bool = false
