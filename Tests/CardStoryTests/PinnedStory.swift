@@ -138,6 +138,12 @@ struct PinnedStory {
             phone 0 unfollows red; after 40 min, phone 0 follows red; after 18 min 10 s, a1 updates
             """),
         PinnedStory(
+            "a swipe counts although the app has yet to miss the card of the run before", on: ["iOS 18"],
+            """
+            \(aliceFollows); a1 starts for topic red; phone 0 opens the app; after 5 min, a1 ends
+            phone 0 terminates the app; after 10 h, a1 starts for topic red; after 1 s 500 ms, phone 0 swipes a1 away
+            """),
+        PinnedStory(
             "the end of a guest's card is no swipe of the user",
             "\(guestWithCard); phone 0 unfollows red and ends its cards; phone 0 signs in as alice; phone 0 follows red"
         ),

@@ -220,7 +220,12 @@ public import Foundation
         store.state.note(response, to: report, now: phone.now)
         if response.outcome == .refused { store.state.choices?.removeAll { $0 == report } }
         guard response.outcome == .accepted else { return }
-        if let id = report.checkedID { await tracker?.follow(CardVerdict(response: response.body), for: id) }
+        if let id = report.checkedID {
+            let wasFull: Bool = store.state.cards.isFull
+            await tracker?.follow(CardVerdict(response: response.body), for: id)
+            // The card's successor waits for a list that shows room, and the background time may be nearly over.
+            if wasFull, !store.state.cards.isFull { queueList(withChecks: false) }
+        }
         guard report.body.cards?.isEmpty == false || report.body.endTopics != nil else { return }
         if report.body.endTopics != nil { checkedWithList = [] }
         checkTimer.schedule { [weak self] in

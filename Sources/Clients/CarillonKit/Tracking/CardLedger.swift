@@ -50,6 +50,9 @@ struct CardLedger: Codable, Equatable {
     /// For each name, the newest running card, or else the one that stopped last.
     var current: [Entry] { Self.lastOfEachName(entries.filter { $0.status != .replaced && $0.status != .disowned }) }
 
+    /// Whether iOS would drop another start.
+    var isFull: Bool { entries.filter { $0.status == .running }.count >= 5 }
+
     /// Whether a card that counts as running is not in iOS's list.
     var hasMissing: Bool { entries.contains { $0.status == .running && $0.isMissing == true } }
 
@@ -129,7 +132,8 @@ struct CardLedger: Codable, Equatable {
         guard let index = index(id), entries[index].status == .running else { return }
         let entry = entries[index]
         let hasPredecessor: Bool = entries[..<index].contains {
-            $0.status == .running && $0.card.activity == entry.card.activity
+            let isOfEarlierRun: Bool = $0.card.instance ?? .max < entry.card.instance ?? 0
+            return $0.status == .running && $0.card.activity == entry.card.activity && !isOfEarlierRun
         }
         if cause == .closed || cause == .replaced {
             entries[index].status = cause
