@@ -15,8 +15,10 @@
     private var unobserved: [Int: Int64] = [:]
     /// The cards whose tokens the backend has registered for the user in the phone's last step.
     private var mergedCards: [Handset.Card] = []
-    /// Whether starts still go to the former user of a merged account, until the app runs.
+    /// Whether starts still go to the former user, as of a merged account, until the app runs while it is online.
     private var hasFormerName = false
+    /// The choices of the former installation's user, while the server has not heard of the present one.
+    private var unlinked: (user: String, topics: Set<String>, mutes: Set<String?>)?
     private var tunnelCount = 0
 
     init(_ timeline: Timeline, _ story: Story, _ handset: Handset, _ backend: StoryBackend) {
@@ -94,7 +96,8 @@
     private func noteAppRuns() {
         for (match, time) in unobserved where timeline.now > time { excuseUnobserved(match) }
         if hasFormerName { inspector.starts.forget() }
-        (unobserved, hasFormerName) = ([:], false)
+        (unobserved, hasFormerName) = ([:], hasFormerName && !handset.isOnline)
+        if handset.isOnline, person.user != nil { unlinked = nil }
     }
 
     func perform(_ action: PhoneAction) async {
@@ -216,13 +219,16 @@
     private func reinstall(for user: String, keepsTokens: Bool) {
         // Choices that the old installation has not sent go with it.
         let keepsTokens = keepsTokens && person.knownSince != nil
+        let former = person.user.map { (user: $0, topics: person.topics, mutes: person.mutes) }
         inspector.disturb(isChoice: true)
+        unlinked = nil
         if !keepsTokens || person.user != user && person.user != "" {
             person.signOut()
             inspector.alerts.forget()
         }
         replaceApp(keepsTokens: keepsTokens)
         if person.user != user { noteSignIn(user) }
+        if keepsTokens, former?.user != user { unlinked = former }
         app.signIn(user)
         open()
     }
@@ -256,7 +262,13 @@
 
     private func noteSignIn(_ user: String) {
         inspector.noteSignIn(user)
+        hasFormerName = hasFormerName || !handset.isOnline
         person.signIn(user)
+        // The server never hears of a session that began and ended offline, so it sees a plain reinstall.
+        if let unlinked, unlinked.user == user {
+            for topic in unlinked.topics { person.follow(topic) }
+            person.mutes = unlinked.mutes
+        }
         inspector.disturb(isChoice: true)
     }
 

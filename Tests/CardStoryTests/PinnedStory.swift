@@ -32,6 +32,12 @@ struct PinnedStory {
 
     private static let accounts = [
         PinnedStory(
+            "a session that the server never hears of changes nothing", on: ["iOS 17"],
+            """
+            phone 0 signs in as bruno; phone 0 follows red; a1 starts for topic red; phone 0 goes offline for 45 min
+            phone 0 reinstalls the app as alice with the same tokens; phone 0 signs in as bruno
+            """),
+        PinnedStory(
             "a new owner does not repeat a start that the first list has crossed", on: ["Android, delays 12500230"],
             """
             after 3 min, phone 0 signs in as bruno; after 0 s, phone 0 follows red
@@ -42,6 +48,13 @@ struct PinnedStory {
             """
             bruno is erased; phone 0 signs in as bruno; phone 0 follows red; a1 starts for topic red
             a1 is ended for bruno; phone 0 signs out; a node hands off; phone 1 signs in as bruno; phone 1 follows red
+            """),
+        PinnedStory(
+            "a phone that changes its user offline gets the generations of both", on: ["iOS 17"],
+            """
+            phone 0 signs in as alice; phone 0 goes offline for 60 min and then opens the app
+            phone 0 signs in as a guest; phone 0 follows blue; a1 starts for user alice
+            after 1 h, a1 starts for topic blue
             """),
         PinnedStory(
             "a guest keeps a card with a token at sign-in", on: everyPhone + ["iOS 17, split at 1"],
