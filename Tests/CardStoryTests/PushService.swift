@@ -38,6 +38,15 @@ struct Push {
     var alert: String? { content.alert.flatMap { $0.title.isEmpty ? nil : $0.title } }
 }
 
+extension Push.Content {
+    init?(payload: [UInt8]) {
+        guard let content = try? JSONDecoder().decode([String: Self].self, from: Data(payload))["aps"] else {
+            return nil
+        }
+        self = content
+    }
+}
+
 /// APNs: it delays and reorders pushes, and stores one for a phone that is offline.
 @MainActor final class PushService {
     var onAccepted: (Push, Handset) -> Void = { _, _ in }
@@ -58,7 +67,7 @@ struct Push {
         let address = String(decoding: destination.address, as: UTF8.self)
         timeline.trace(
             "APNs gets \(destination.kind) \(address) at \(item.priority) \(String(decoding: body, as: UTF8.self))")
-        guard let content = try? JSONDecoder().decode([String: Push.Content].self, from: Data(body))["aps"] else {
+        guard let content = Push.Content(payload: body) else {
             timeline.fail("a push cannot be decoded")
             return .failed(status: 400, reason: "BadPayload")
         }

@@ -33,6 +33,8 @@
     private let referee: Referee
     private let nodeCount: Int
     private var latest: [Int: Start] = [:]
+    /// The matches whose start a crash has kept from the provider, until a later one arrives.
+    private var lostInCrashes: Set<Int> = []
     private var causes: [Cause] = []
     private var generations: Set<String> = []
     /// The last hour's starts, and their fallbacks without a match.
@@ -110,7 +112,10 @@
     func noteUnfollow() { countedSince = nil }
 
     /// The next owner cannot know that the start never left, so it counts towards the hourly limit.
-    func noteLostStart() { countTowardsLimit(nil) }
+    func noteLostStart(of match: Int?) {
+        countTowardsLimit(nil)
+        if let match { lostInCrashes.insert(match) }
+    }
 
     func noteList(runningCount: Int) {
         let cards = Set(screen.shownCards.filter { $0.stage == .running }.map(\.id))
@@ -125,6 +130,7 @@
     }
 
     func noteArrival(of match: Int) {
+        lostInCrashes.remove(match)
         latest[match]?.lostCount = 0
         latest[match]?.arrivedAt = timeline.now
         arrivals = arrivals.suffix(30) + [timeline.now]
@@ -138,6 +144,9 @@
         for (match, start) in latest where start.lostCount > 0 {
             let end = max(limitEnd, start.lostCount > 3 ? start.at + Self.repeatPause : 0)
             if time < end { referee.grant(.rateLimit, for: match, until: .firstReport(after: end)) }
+        }
+        for match in lostInCrashes.sorted() where time < limitEnd {
+            referee.grant(.rateLimit, for: match, until: .firstReport(after: limitEnd))
         }
     }
 

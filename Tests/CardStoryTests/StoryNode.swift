@@ -23,7 +23,7 @@ import Wire
     /// Takes a push to APNs, and returns the response.
     var send: (PushItem, Destination) -> LaneReport.Outcome = { _, _ in .accepted }
     /// Called for a push that a crash has kept from APNs.
-    var onLost: (Destination) -> Void = { _ in }
+    var onLost: (PushItem, Destination) -> Void = { _, _ in }
     /// False during a failover or handoff, when the story's backend pauses.
     var isUp = false
     private(set) var crashCount = 0
@@ -336,7 +336,7 @@ import Wire
         let arrival = max(timeline.now, member.lanes[destination] ?? 0) + timeline.draw(10...100)
         (member.lanes[destination], lastInputAt) = (arrival + 50, timeline.now)
         timeline.after(arrival - timeline.now) { [self] in
-            guard member.core === core else { return onLost(destination) }
+            guard member.core === core else { return onLost(item, destination) }
             tell(.report([LaneReport(item, to: destination, send(item, destination))]), to: member, core, after: 50)
         }
     }

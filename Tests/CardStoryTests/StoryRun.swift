@@ -66,9 +66,9 @@ import CarillonPrimitives
             return isKnown || !story.traits.contains(.refusesDeadTokens)
                 ? .accepted : .gone(status: 404, reason: "UNREGISTERED", sinceMilliseconds: nil)
         }
-        node.onLost = { [weak backend] destination in
+        node.onLost = { [weak backend] item, destination in
             let holder = backend?.holders.first { $0.screen.startToken.utf8.elementsEqual(destination.address) }
-            holder?.inspector.starts.noteLostStart()
+            holder?.inspector.starts.noteLostStart(of: Push.Content(payload: item.payload)?.attributes?.run)
         }
         apns.onAccepted = { holders[$1.index].inspector.checkAccepted($0, among: backend.matches) }
         for handset in handsets {
