@@ -94,6 +94,8 @@ import CarillonPrimitives
             for holder in holders { holder.inspector.noteCrash(backend.matches) }
             await timeline.run(for: timeline.draw(500...5_000))
             await startNode()
+            // Until its shards were loaded, the node has lost routine lists.
+            for holder in holders { holder.inspector.noteHandoff() }
         case .handOff:
             for holder in holders { holder.inspector.noteHandoff() }
             node.isUp = false
