@@ -117,7 +117,8 @@
             // A repeat of the end removes a card on a channel, whether or not its app wakes.
             let needsApp =
                 card.seenAt == nil && (card.link != .channel || match.isOpen(at: timeline.now) || card.wasStored)
-            let excuse: Excuse? = needsApp ? .asleep : awaitsCheck(match, card) ? .allowPrompt : nil
+            let lackedToken = awaitsCheck(match, card) || match.isForgotten && card.link != .channel
+            let excuse: Excuse? = needsApp ? .asleep : lackedToken ? .allowPrompt : nil
             referee.report(.surplusCard, of: match, "shows an unwanted card of \(match.name)", visible: excuse)
         } else if let card = cards.first {
             referee.count(.cards)

@@ -143,7 +143,9 @@ import Foundation
             mayConflict: mayConflict
         ) {
             [timeline] response in
-            if response.status == 409 { match.starts.removeLast() } else { match.lastEventAt = timeline.now }
+            guard response.status != 409 else { return _ = match.starts.removeLast() }
+            // A start that is scheduled for a running match counts only once it is due, and an erasure may drop it.
+            if delay == 0 || running == nil { match.lastEventAt = timeline.now }
         }
     }
 
@@ -272,6 +274,7 @@ import Foundation
                 match === matches.last(where: { $0.name == match.name })
             {
                 abandoned.insert(match.name)
+                for run in matches where run.name == match.name { run.isForgotten = true }
             }
         }
         await timeline.run(for: 2 * Time.minute)
