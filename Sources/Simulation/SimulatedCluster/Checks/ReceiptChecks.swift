@@ -45,13 +45,13 @@ struct ReceiptChecks: Sendable {
     private static let ownReasons: Set = ["followers-left", "no-follower", "no-start-token", "refused", "limited"]
 
     private var owners: [EventMark: Owner] = [:]
-    /// The events that were acknowledged, if only as repeats.
-    private var stored: Set<EventMark> = []
+    /// The events that a node has read. Some partitions can have one long before it is acknowledged.
+    private var offered: Set<EventMark> = []
     private var forwarded: Set<EventMark> = []
     private var outcomes: [EventMark: Outcome] = [:]
     /// Events that their first owner has let go of unsettled, so that a later one gives their outcome.
     var moved: [EventMark: Move] = [:]
-    /// Events whose activity may have had a partition change its owner since they were acknowledged.
+    /// Events whose activity may have had a partition change its owner since they were read.
     private var outlivedParts: Set<EventMark> = []
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
@@ -73,7 +73,8 @@ struct ReceiptChecks: Sendable {
     private var unanswered: [UInt64: Int] = [:]
 
     /// A node reads an event.
-    mutating func asked(_ sequence: Int64, over line: UInt64) {
+    mutating func asked(_ sequence: Int64, of mark: EventMark?, over line: UInt64) {
+        if let mark, Self.areWanted(mark) { offered.insert(mark) }
         asked.insert(sequence)
         unanswered[line, default: 0] += 1
     }
@@ -121,10 +122,8 @@ struct ReceiptChecks: Sendable {
         if isForwarded { forwarded.insert(mark) }
     }
 
-    mutating func noteStored(_ mark: EventMark) { if Self.areWanted(mark) { stored.insert(mark) } }
-
     /// A shard has a new owner in a world that splits audiences. That owner may say `unknown` for its partitions.
-    mutating func partsMoved() { outlivedParts.formUnion(stored.filter { outcomes[$0] == nil }) }
+    mutating func partsMoved() { outlivedParts.formUnion(offered.filter { outcomes[$0] == nil }) }
 
     /// A retry was accepted as a new event because its name had been forgotten. Its outcome says nothing about what
     /// became of the first attempt.

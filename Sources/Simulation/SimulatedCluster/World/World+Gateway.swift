@@ -34,7 +34,10 @@ extension World {
         if case .failure(let fault) = read {
             return fail(.responsesAreTrue, node, "a producer's request cannot be read: \(fault.detail)")
         }
-        if case .publish = request { checks.receipts.asked(request.sequence, over: node.lines[producer] ?? 0) }
+        if case .publish(let publish) = request {
+            let mark: EventMark? = EventMark(eventID: publish.id.bytes).map { half($0, isChannel: false) }
+            checks.receipts.asked(request.sequence, of: mark, over: node.lines[producer] ?? 0)
+        }
         let connection = Connection(number: node.lines[producer] ?? 0)
         node.gateway.take(read, from: connection, node.core, now: now) {
             Visitor(user: Seat.user(producer), credential: Seat.credential(producer), role: .producer)
@@ -220,7 +223,6 @@ extension World {
     ) {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
         checkReplicas(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)
-        checks.receipts.noteStored(mark)
         if !ack.isRepeated {
             if checks.deliveries.isForgotten(mark) { checks.receipts.beginAgain(mark) }
             checks.receipts.acknowledged(
