@@ -29,7 +29,7 @@ struct LifecycleChecks {
         let sentAt: Int64 = activity.events[number].sentAt
         let hasCard: Bool = phone.cards.contains { card in
             guard card.activity == activity.index, card.startedAt < sentAt else { return false }
-            let hasToken: Bool = card.registeredAt ?? .max < sentAt && !phone.mayBeEndedForRestart(card)
+            let hasToken: Bool = card.registeredAt ?? .max < sentAt && !phone.mayBeEndedForSuccessor(card)
             return !card.hasEnded && (card.isOnChannel || hasToken)
         }
         return hasCard && phone.role != .usesOtherEnvironment

@@ -94,8 +94,12 @@ final class StoryPhone {
         }
     }
 
-    /// On a full phone, a restart ends the old card first. It gets no alerts while that end is on its way.
-    func mayBeEndedForRestart(_ card: Card) -> Bool {
+    /// Whether an end may be on its way to the card, which then gets no alerts. On a full phone, a restart ends the old
+    /// card first. So does a reinstall, if a start for the former installation arrives at the new one.
+    func mayBeEndedForSuccessor(_ card: Card) -> Bool {
+        if device == "e", cards[firstCard...].first(where: { $0.activity == card.activity })?.address == card.address {
+            return card.generation < offeredGenerations[card.activity] ?? 0
+        }
         guard role == .isRestarted, isActing, card.activity == 0, wasListedFull else { return false }
         return card.startedAt < actedAt ?? .max || card.generation < offeredGenerations[0] ?? 0
     }
