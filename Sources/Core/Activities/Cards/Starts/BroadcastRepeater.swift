@@ -125,8 +125,12 @@ final class BroadcastRepeater {
         guard report.isFinal, report.outcome != .superseded,
             let repeats = inLanes.removeValue(forKey: report.destination)
         else { return }
-        guard report.outcome == .stale || report.outcome == .overloaded else { return }
-        change(repeats) { $0.retry(at: now + Self.retryMilliseconds) }
+        if [.stale, .overloaded, .unknown].contains(report.outcome) {
+            change(repeats) { $0.retry(at: now + Self.retryMilliseconds) }
+        }
+        let keyState: KeyState = repeats.keyState
+        let isLast: Bool = keyState.channels(of: repeats.instance).allSatisfy { inLanes[$0.destination] == nil }
+        if isLast, repeats.schedule.dueAt == nil, context.shards.releases(keyState.shard) { finish(repeats) }
     }
 
     func dropUnserved() { inLanes = inLanes.filter(\.value.keyState.isUsed) }
@@ -164,7 +168,6 @@ final class BroadcastRepeater {
         }
         change(repeats) { $0.noteRepeat(isEnd: state.event == .end, now: now) }
         repeats.broadcastAt = now
-        if repeats.schedule.dueAt == nil { finish(repeats) }
     }
 
     private func offer(_ end: EventRecord, to channel: ChannelSubscriber, of keyState: KeyState) {
