@@ -42,6 +42,8 @@ struct Card: Hashable, Sendable {
     var fate: Fate = .unchanged
 
     var isRetired: Bool { fate != .unchanged }
+    /// False if the app started the card, or if it only records a producer's end and the generations of a former name.
+    var wasSent: Bool { generation > 0 && request != 0 }
     var isRenewing: Bool { attempts > 0 }
     var isReplacing: Bool { isRenewing || hasPredecessor }
     /// Whether this generation is confirmed to have reached the phone, or is the first attempt to replace an earlier

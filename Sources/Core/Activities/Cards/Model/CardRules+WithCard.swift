@@ -132,6 +132,7 @@ extension CardRules {
         }
         if let time = repeatTime(ofUnsubscribed: card) ?? (sighting == .missing ? repeatTime(ofMissing: card) : nil) {
             guard time <= now else { return .wait(obstacle == .phoneFull ? .phoneFull : .startLost, until: time) }
+            if obstacle == .limited, present == .shown { return .wait(.shown, until: retryTime) }
             return obstacle == .phoneFull ? .record(.dropped, .phoneFull) : start(.repeated, .startLost)
         }
         if needsOtherChannel(card) { return start(.replacement, .replacing) }

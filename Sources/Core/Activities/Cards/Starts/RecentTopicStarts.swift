@@ -104,7 +104,8 @@ final class RecentTopicStarts {
         guard request.closure == nil, let ordinal = request.plan.ledger.ordinal(of: device) else { return nil }
         var status: StoredStatus = request.plan.ledger.status(at: ordinal)
         // Take the time from the `Card`, because repeats and renewals do not change the status.
-        if status.state != .sending, let card = request.plan.ledger.card(at: ordinal), card.generation > 0 {
+        let awaitsOffer: Bool = status.state == .sending && !status.marks.contains(.sent)
+        if !awaitsOffer, let card = request.plan.ledger.card(at: ordinal), card.wasSent {
             // A start that named the user is already counted in `StartHistory`.
             if request.plan.requests[card.request]?.hasTopics == false { return nil }
             (status.since, status.marks) = (card.sentAt, status.marks.union(.sent))

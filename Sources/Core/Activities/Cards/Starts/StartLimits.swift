@@ -83,7 +83,7 @@ final class StartLimits {
     /// `former` if it was within the hour, because the new card is about to overwrite that time.
     private func timesForHistory(_ request: StartRequest, after former: Card?) -> [Int64] {
         let own: [Int64] = request.hasTopics ? [] : [now.wallMilliseconds]
-        guard let former, former.generation > 0, (request.plan.requests[former.request] ?? request).hasTopics else {
+        guard let former, former.wasSent, (request.plan.requests[former.request] ?? request).hasTopics else {
             return own
         }
         return now.isWithin(StartHistory.hour, ofStored: former.sentAt) ? [former.sentAt] + own : own
