@@ -117,7 +117,7 @@
             // A repeat of the end removes a card on a channel, whether or not its app wakes.
             let needsApp =
                 card.seenAt == nil && (card.link != .channel || match.isOpen(at: timeline.now) || card.wasStored)
-            let lackedToken = awaitsCheck(match, card) || match.isForgotten && card.link != .channel
+            let lackedToken = awaitsCheck(match, card) || match.forgottenPhones.contains(screen.index)
             let excuse: Excuse? = needsApp ? .asleep : lackedToken ? .allowPrompt : nil
             referee.report(.surplusCard, of: match, "shows an unwanted card of \(match.name)", visible: excuse)
         } else if let card = cards.first {

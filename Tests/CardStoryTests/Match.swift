@@ -26,8 +26,8 @@ final class Match {
     var isCancelled = false
     /// Whether the next run has cut it short, so that no card may stay.
     var isReplaced = false
-    /// Whether an erasure has removed its name, so that nothing is left to end a card that reports its token only now.
-    var isForgotten = false
+    /// The phones whose card had no token yet when an erasure removed a later run, and with it this one's end.
+    var forgottenPhones: Set<Int> = []
     /// The entries of its timeline that are still to come.
     var entries: [Plan.Entry] = []
     var pastEntries: [Plan.Entry] = []

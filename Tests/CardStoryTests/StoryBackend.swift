@@ -274,7 +274,10 @@ import Foundation
                 match === matches.last(where: { $0.name == match.name })
             {
                 abandoned.insert(match.name)
-                for run in matches where run.name == match.name { run.isForgotten = true }
+                for run in matches where run.name == match.name && run !== match {
+                    let tokenless = holders.filter { $0.screen.runningCards(of: run).contains { $0.link == .missing } }
+                    run.forgottenPhones.formUnion(tokenless.map(\.screen.index))
+                }
             }
         }
         await timeline.run(for: 2 * Time.minute)

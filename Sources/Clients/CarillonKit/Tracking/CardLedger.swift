@@ -47,7 +47,7 @@ struct CardLedger: Codable, Equatable {
     /// Ordered by instance, then generation, then arrival.
     private(set) var entries: [Entry] = []
 
-    /// For each name, the newest running card, or else the one that stopped last.
+    /// For each name, the newest card that no other has replaced.
     var current: [Entry] { Self.lastOfEachName(entries.filter { $0.status != .replaced && $0.status != .disowned }) }
 
     /// Whether iOS would drop another start.

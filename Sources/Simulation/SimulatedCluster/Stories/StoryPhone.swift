@@ -62,6 +62,8 @@ final class StoryPhone {
     private var device: String = "d"
     /// The cards before this index belong to an earlier installation.
     private var firstCard: Int = 0
+    /// `offeredGenerations` until the cluster has confirmed a reinstall.
+    private var formerGenerations: [Int: UInt16] = [:]
     private var unchecked: [Int] = []
     private let osVersion: String
     private let client: StoryClient
@@ -97,9 +99,7 @@ final class StoryPhone {
     /// Whether an end may be on its way to the card, which then gets no alerts. On a full phone, a restart ends the old
     /// card first. So does a reinstall, if a start for the former installation arrives at the new one.
     func mayBeEndedForSuccessor(_ card: Card) -> Bool {
-        if device == "e", cards[firstCard...].first(where: { $0.activity == card.activity })?.address == card.address {
-            return card.generation < offeredGenerations[card.activity] ?? 0
-        }
+        if device == "e", card.generation <= formerGenerations[card.activity] ?? 0 { return true }
         guard role == .isRestarted, isActing, card.activity == 0, wasListedFull else { return false }
         return card.startedAt < actedAt ?? .max || card.generation < offeredGenerations[0] ?? 0
     }
@@ -113,6 +113,7 @@ final class StoryPhone {
     func noteOffer(of start: StoryPush) {
         guard let activity = start.activity else { return }
         offeredGenerations[activity] = max(offeredGenerations[activity] ?? 0, start.generation)
+        if actedAt == nil { formerGenerations = offeredGenerations }
     }
 
     func start(_ push: StoryPush, apple: inout AppleSide) {

@@ -91,11 +91,11 @@ package struct CardErasure {
     }
 
     /// Whether a device's start record is to be erased. One dated after the erasure is erased too, unless the device is
-    /// registered, because a failover or timeout can advance that date. A producer's later end for the user stays.
+    /// registered, because a failover or timeout can advance that date. A producer's end of a later card stays.
     private func covers(_ start: DeviceStart) -> Bool {
         guard let time = registry.erasureTime(of: start.name) else { return false }
-        let endedAt: Int64? = start.card?.revocation == .user ? start.card?.card.sentAt : nil
-        let isLaterEnd: Bool = endedAt ?? .min > time + DeviceRegistry.skewMilliseconds
+        let revoked: Card? = start.card?.revocation == nil ? nil : start.card?.card
+        let isLaterEnd: Bool = revoked?.sentAt ?? .min > time + DeviceRegistry.skewMilliseconds
         return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil && !isLaterEnd
     }
 

@@ -68,7 +68,9 @@ extension CardRules {
 
     /// Whether a start on a channel for the app's former installation may have arrived at the new one.
     private var mayHaveFormerStart: Bool {
-        guard let card = sent.card, card.isOnChannel, card.isRetired, !seen.listsCards else { return false }
+        guard let card = sent.card, card.isOnChannel, card.isRetired, !seen.listsCards, !isPastTimeLimit else {
+            return false
+        }
         return wanted.startToken.map { abs($0.registeredAt - card.sentAt) < Self.arrivalMilliseconds } ?? false
     }
 
