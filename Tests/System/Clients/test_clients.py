@@ -16,7 +16,7 @@ from datetime import UTC, datetime, timedelta
 from carillon import AsyncCarillon, BatchError, Channel, RefusedError, UnavailableError, WebhookError
 from carillon.zeromq import ZeroMQ
 from cases import ALERT, BAD_INPUT, HTTP, START, Case, Log, each, nodes, stored
-from nodes import APP, CREDIT, Server, wait_for
+from nodes import APP, CREDIT, Nodes, Server, wait_for
 from standardwebhooks import Webhook
 from variants import VARIANTS, AsyncHTTP, AsyncZeroMQ, SyncHTTP, SyncZeroMQ, TypeScript
 
@@ -338,6 +338,15 @@ class Sessions(Case):
             acks = asyncio.run(publish())
         self.assertEqual([ack.target for ack in acks], [f"credit/{n}" for n in range(0, 30 * CREDIT, 2)])
         self.assertEqual([line for line in lines if "credit" in line], [])
+
+    def test_many_devices_pass_the_lowest_frame_limit(self):
+        devices = [{"user": f"fan{n}", "device": "d", "start_token": f"{n:064x}", "topics": ["a"]} for n in range(500)]
+        with Nodes(1) as node, SyncZeroMQ(node) as variant:
+            node.override("LIMITS_FRAME_BYTES", "8192")
+            node.start()
+            client = variant.connect()
+            client.register_devices(devices)
+            self.assertEqual(client.topic_size("a"), len(devices))
 
     def test_receipts(self):
         def on_receipt(outcome):

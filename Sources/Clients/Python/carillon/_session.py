@@ -19,7 +19,7 @@ from ._transport import Request, Response
 
 _TAG: bytes = b"CRL1"
 _PACKED_TAG: bytes = b"CRLP"
-_PACKED_BYTES_MAX: int = 8_000
+_SMALL_FRAME_BYTES: int = 8_000  # With the overhead of CURVE, it fits the lowest `limits.frame_bytes`.
 _FRAME_BYTES_MAX: int = 65_000  # The limit of 65,536 includes the overhead of CURVE.
 _OTHER_REQUESTS_MAX: int = 256
 _SILENCE_S: float = 3
@@ -108,8 +108,8 @@ class Session:
         header = {"command": request.command, "seq": seq, "strict": True, **request.fields}
         if is_publish and self._on_receipt:
             header["receipts"] = True
-        cuts = range(0, len(body), _FRAME_BYTES_MAX)
-        parts = [body] if is_publish else [body[start : start + _FRAME_BYTES_MAX] for start in cuts]
+        cuts = range(0, len(body), _SMALL_FRAME_BYTES)
+        parts = [body] if is_publish else [body[start : start + _SMALL_FRAME_BYTES] for start in cuts]
         frames = [_TAG, encode(header), *parts, *request.entry_payloads]
         call = _Call(seq, frames, [name for name in _CAPABILITIES if name in header], self._loop.create_future())
         if max(map(len, call.frames)) > _FRAME_BYTES_MAX:  # The node would disconnect without a response.
@@ -198,7 +198,7 @@ class Session:
 
 
 def _pack(frames: list[bytes]) -> list[bytes]:
-    if len(_PACKED_TAG) + sum(2 + len(frame) for frame in frames) > _PACKED_BYTES_MAX:
+    if len(_PACKED_TAG) + sum(2 + len(frame) for frame in frames) > _SMALL_FRAME_BYTES:
         return frames
     return [_PACKED_TAG + b"".join(len(frame).to_bytes(2, "big") + frame for frame in frames)]
 
