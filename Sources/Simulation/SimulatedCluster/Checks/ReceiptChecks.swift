@@ -46,7 +46,7 @@ struct ReceiptChecks: Sendable {
 
     private var owners: [EventMark: Owner] = [:]
     /// The events that a node has read. Some partitions can have one long before it is acknowledged.
-    private var offered: Set<EventMark> = []
+    private var published: Set<EventMark> = []
     private var forwarded: Set<EventMark> = []
     private var outcomes: [EventMark: Outcome] = [:]
     /// Events that their first owner has let go of unsettled, so that a later one gives their outcome.
@@ -74,7 +74,7 @@ struct ReceiptChecks: Sendable {
 
     /// A node reads an event.
     mutating func asked(_ sequence: Int64, of mark: EventMark?, over line: UInt64) {
-        if let mark, Self.areWanted(mark) { offered.insert(mark) }
+        if let mark, Self.areWanted(mark) { published.insert(mark) }
         asked.insert(sequence)
         unanswered[line, default: 0] += 1
     }
@@ -123,7 +123,7 @@ struct ReceiptChecks: Sendable {
     }
 
     /// A shard has a new owner in a world that splits audiences. That owner may say `unknown` for its partitions.
-    mutating func partsMoved() { outlivedParts.formUnion(offered.filter { outcomes[$0] == nil }) }
+    mutating func partsMoved() { outlivedParts.formUnion(published.filter { outcomes[$0] == nil }) }
 
     /// A retry was accepted as a new event because its name had been forgotten. Its outcome says nothing about what
     /// became of the first attempt.
