@@ -24,6 +24,15 @@ import Testing
             && wait(from, to) { to.control.contains { $0.bytes == bytes(text) } }
     }
 
+    /// Closes `peer` once both links to it are up, and waits until `node` has seen them go down. A message that is sent
+    /// before that can enter the dying connection, and is lost.
+    private func stop(_ peer: MeshNode, seenBy node: MeshNode) throws {
+        try #require(wait(node, peer) { MeshPlane.allCases.allSatisfy { node.port.isReachable(peer.name, $0) } })
+        try #require(reach(node, peer))
+        peer.port.close()
+        try #require(wait(node) { !MeshPlane.allCases.contains { node.port.isReachable(peer.name, $0) } })
+    }
+
     /// The node n2 in its next generation on the same ports, once libzmq has let go of them.
     private func restarted(_ certificate: Certificate, _ control: String, _ data: String) throws -> MeshNode {
         var node: MeshNode?
@@ -90,8 +99,7 @@ import Testing
         let two = try MeshNode("n2", directory: directory.path)
         let (control, data) = (two.port.endpoint(.control), two.port.endpoint(.data))
         try one.meet(two)
-        two.port.close()
-        _ = wait(one) { !one.port.isReachable("n2", .control) }
+        try stop(two, seenBy: one)
         for _ in 0..<20 {
             #expect(one.port.sendControl(bytes("lost"), to: "n2") == .unreachable)
             #expect(one.port.sendData(bytes("lost"), to: "n2") == .unreachable)
@@ -106,13 +114,11 @@ import Testing
 
     @Test func aNodeThatStartsAgainOnTheSamePortIsFoundAgain() throws {
         let one = try MeshNode("n1", directory: directory.path)
-        var two: MeshNode? = try MeshNode("n2", directory: directory.path)
-        let certificate = try #require(two?.certificate)
-        let (control, data) = (try #require(two?.port.endpoint(.control)), try #require(two?.port.endpoint(.data)))
-        try one.meet(try #require(two))
-        #expect(reach(one, try #require(two)))
-        two = nil
-        let again = try restarted(certificate, control, data)
+        let two = try MeshNode("n2", directory: directory.path)
+        let (control, data) = (two.port.endpoint(.control), two.port.endpoint(.data))
+        try one.meet(two)
+        try stop(two, seenBy: one)
+        let again = try restarted(two.certificate, control, data)
         try again.meet(one)
         #expect(reach(one, again, "again") && reach(again, one, "back"))
         #expect(one.port.statistics(.control).dialled == 1)
