@@ -146,6 +146,12 @@ build_tests() { # builds everything with its tests, and nothing for debuggers
     build_debug --build-tests
 }
 
+build_stories() { # builds the card stories optimized, with the assertions, for runs of thousands
+    CARILLON_TESTS=CardStory swift_build -c release --scratch-path .build/stories --product carillonPackageTests \
+        -debug-info-format none -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug \
+        -Xswiftc -enforce-exclusivity=unchecked
+}
+
 check_benchmarks() { # checks their types against the modules of the debug build, which takes seconds and no rapidjson
     local flags=() name package
     # SwiftPM derives the name for `package` access from the checkout's folder.

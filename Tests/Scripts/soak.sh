@@ -31,8 +31,9 @@ fi
 
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
 if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
-    build_tests
-    CARILLON_STORIES="$first..$((first + $2 - 1))" exec swift test --skip-build --filter CardStoryTests
+    build_stories
+    CARILLON_STORIES="$first..$((first + $2 - 1))" LD_PRELOAD=libjemalloc.so.2 \
+        exec .build/stories/release/carillonPackageTests.xctest --testing-library swift-testing
 fi
 while [ $# -gt 0 ]; do
     case "$1 ${2:-}" in
