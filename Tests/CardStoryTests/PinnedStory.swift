@@ -185,6 +185,13 @@ struct PinnedStory {
 
     private static let limits = [
         PinnedStory(
+            "a swipe holds if Live Activities are turned off just after the next launch", on: ["iOS 17", "iOS 18"],
+            """
+            phone 0 signs in as alice; a1 starts for user alice; phone 0 swipes a1 away; phone 0 terminates the app
+            phone 0 opens the app; after 3 s, phone 0 turns Live Activities off and then opens the app
+            phone 0 turns Live Activities on and then opens the app
+            """),
+        PinnedStory(
             "a full phone gets fallbacks, and the card when it has room", on: ["iOS 17", "iOS 18"],
             """
             \(fullPhone); a6 starts for topic red with fallback; a6 updates with an alert and fallback

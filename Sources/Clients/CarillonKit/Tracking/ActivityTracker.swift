@@ -45,6 +45,10 @@ import Foundation
                 states[activity.id] = activity.state
             }
         }
+        // A card that was gone at launch, while Live Activities were still on, has not gone with that setting.
+        for entry in store.state.cards.entries where entry.isMissing == true && !observed.contains(entry.id) {
+            if !phone.settings.activitiesEnabled { store.state.cards.stop(entry.id, as: .dismissed, now: phone.now) }
+        }
         store.state.cards.noteRunning(Set(states.filter { $0.value == .running }.keys))
         let absent: ActivitySnapshot.State = phone.settings.activitiesEnabled ? .running : .dismissed
         for entry in store.state.cards.entries { apply(.state(states[entry.id] ?? absent), to: entry.id) }

@@ -19,7 +19,11 @@ extension Store.State {
         outbox.removeExpired(now: now)
         // The server starts cards for the former user until it learns of the sign-out.
         if isSignedOut { cards.remove(as: .disowned, now: now) { $0.card.generation > 0 } }
-        // First, because the OS version and language decide how the device is started.
+        // The server withdraws every card once Live Activities are off, and would then ignore an earlier swipe.
+        for entry in cards.current where entry.status == .dismissed && !settings.activitiesEnabled {
+            queue(entry, in: settings.environment, now: now)
+        }
+        // Before the tokens, because the OS version and language decide how the device is started.
         outbox.putIfChanged(.profile(settings))
         for entry in cards.current { queue(entry, in: settings.environment, now: now) }
         for report in tokenReports(in: settings.environment) { outbox.putIfChanged(report) }
