@@ -122,13 +122,16 @@ import Foundation
             #"{"instance":\#(card.instance),"generation":\#(card.generation)}"#
         } then: { [self] response in
             guard response.status == 200, user == asker else { return }
-            phone.apply(Self.verdict(in: response), to: card, at: timeline.now)
+            let json = (try? JSONSerialization.jsonObject(with: Data(response.body))) as? [String: Any] ?? [:]
+            let began = (json["began"] as? Int).map(Int64.init)
+            phone.apply(Self.verdict(in: json), began: began, to: card, at: timeline.now)
+            let isForgotten = !phone.cards(at: timeline.now).contains { $0.activity == card.activity }
+            if began != nil, isForgotten { list() }
             onChange()
         }
     }
 
-    private static func verdict(in response: HTTPResponse) -> CardCheck {
-        let json = (try? JSONSerialization.jsonObject(with: Data(response.body))) as? [String: Any] ?? [:]
+    private static func verdict(in json: [String: Any]) -> CardCheck {
         if json["keep"] as? Bool == false { return .remove }
         guard let aps = (json["payload"] as? [String: Any])?["aps"] as? [String: Any] else { return .keep }
         guard aps["event"] as? String != "end", let state = aps["content-state"],

@@ -58,6 +58,7 @@ class CardVerdict(TypedDict, total=False):
     reason: str
     payload: dict[str, Any]
     timestamp: int
+    began: int
 
 
 class Funnel(TypedDict):

@@ -50,7 +50,9 @@ export interface ActivityPage {
 /** `timeline` is absent if the node reports none. */
 export type Moved = { starts: number; timeline?: "moved" | "stayed" };
 
-export type CardVerdict = { keep: false; reason: string } | { keep: true; payload?: object; timestamp?: number };
+export type CardVerdict =
+  | { keep: false; reason: string }
+  | { keep: true; payload?: object; timestamp?: number; began?: number };
 
 /** Counts the devices of all starts of the latest instance. The steps are cumulative. */
 export interface Funnel {

@@ -66,8 +66,9 @@ extension GatewayMessage {
         case .remove(let reason):
             json.member("keep", false)
             json.member("reason", reason.rawValue)
-        case .keep(let state):
+        case .keep(let state, let began):
             json.member("keep", true)
+            if let began { json.member("began", began) }
             guard let state else { break }
             json.member("timestamp", state.timestampSeconds)
             json.name("payload")

@@ -89,7 +89,8 @@ extension Schema {
     static let changedStarts: Schema = .object(
         "ChangedStarts", ["starts": .integer], optional: ["timeline": .word(["moved", "stayed"])])
     static let verdict: Schema = .object(
-        "CardVerdict", ["keep": .flag], optional: ["reason": .text, "payload": payload, "timestamp": .integer])
+        "CardVerdict", ["keep": .flag],
+        optional: ["reason": .text, "payload": payload, "timestamp": .integer, "began": .integer])
 
     // MARK: Channels
 

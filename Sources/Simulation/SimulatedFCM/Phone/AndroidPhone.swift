@@ -52,8 +52,9 @@ package struct AndroidPhone: Hashable, Sendable {
     }
 
     /// Applies the response to a check of `card`, unless another instance has replaced the card meanwhile.
-    package mutating func apply(_ check: CardCheck, to card: ListedCard, at now: Int64) {
+    package mutating func apply(_ check: CardCheck, began: Int64? = nil, to card: ListedCard, at now: Int64) {
         guard var record: CardRecord = record(card.activity, at: now), record.instance == card.instance else { return }
+        if let began, record.precedes(began: began) { return (entries[card.activity], owesListing) = (nil, true) }
         if check == .remove, record.awaitsCheck, record.listing(card.activity)?.generation == card.generation {
             return entries[card.activity] = nil
         }
@@ -96,7 +97,7 @@ package struct AndroidPhone: Hashable, Sendable {
         return Array(listed.prefix(Self.listedMax))
     }
 
-    /// Returns true once whenever the phone should send `cards`: after a swipe, or if attributes are overdue.
+    /// Returns true once whenever the phone should send `cards`: a card has gone, or attributes are overdue.
     package mutating func takeListingRequest(at now: Int64) -> Bool {
         if let due: Int64 = attributesDueAt, due <= now {
             attributesDueAt = nil

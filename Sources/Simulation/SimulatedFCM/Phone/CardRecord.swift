@@ -40,10 +40,13 @@ struct CardRecord: Hashable, Sendable {
     /// Whether the card would show if a start supplied its attributes.
     var lacksAttributes: Bool { attributes == nil && status == .running }
 
+    /// Whether a start that was accepted at this time belongs to a later use of the name.
+    func precedes(began other: Int64) -> Bool { began.map { other / 1_000 > max(timestamp, $0 / 1_000) } ?? false }
+
     /// How the instance of a message relates to this one.
     func age(of message: CardMessage) -> Age {
         if let began, let other: Int64 = message.began {
-            if other / 1_000 > max(timestamp, began / 1_000) { return .newer }
+            if precedes(began: other) { return .newer }
             if other < began, message.timestamp < began / 1_000 { return .older }
         }
         if message.instance == instance { return .same }

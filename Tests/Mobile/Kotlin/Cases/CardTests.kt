@@ -206,6 +206,19 @@ class CardTests {
         assertEquals(score(1), app.state)
     }
 
+    fun aCheckDropsTheCardOfAnEarlierUseOfTheName() {
+        app.receive("start", 0, "began" to EPOCH * 1000)
+        server.answerChecks("""{"keep":true,"began":${EPOCH * 1000}}""")
+        app.carillon.refresh().await()
+        assertEquals(score(0), app.state)
+        server.answerChecks("""{"keep":true,"began":${(EPOCH + 5) * 1000}}""")
+        app.carillon.refresh().await()
+        assertNull(app.state)
+        assertEquals("devices anna cards:[]", server.take().last())
+        app.receive("start", 5, "began" to (EPOCH + 5) * 1000, "generation" to 2)
+        assertEquals(score(5), app.state)
+    }
+
     fun theListHasAtMost64CardsAndPrefersRunningOnes() {
         for (number in 1..70) app.receive(if (number <= 10) "remove" else "start", 0, "activity" to "order/$number")
         app.carillon.refresh().await()

@@ -19,7 +19,8 @@ package enum CardResponse: Hashable, Sendable {
     case changed(devices: Int)
     /// How many starts were moved or cancelled. `timeline` is nil for a cancellation, and without pending entries.
     case rescheduled(starts: Int, timeline: TimelineMove?)
-    case keep(State?)
+    /// `began` is when the instance's first start was accepted. It is for phones whose cards can outlive their name.
+    case keep(State?, began: Int64? = nil)
     /// The app should take the card off the screen.
     case remove(CardReason)
 }

@@ -132,13 +132,15 @@ package struct CardRequests {
             return CardResponse(CardRules.decideCheck(ofForgottenOn: phone), latest: nil)
         }
         let instance: UInt32 = input.instance ?? keyState.instance
+        var began: Int64?
         if let plan = records[keyState], plan.instance == instance {
             let rules: CardRules = collector.facts(of: input.name, in: plan).rules
             let isForeign: Bool = collector.isForeign(to: input.name, plan)
             if let reason = rules.decideRemoval(ofCard: generation, isForeign: isForeign) { return .remove(reason) }
+            if !rules.seen.phone.limitsCardLifetime { began = plan.anchor?.storedEvent.record.acceptedAtMilliseconds }
         }
         let last: StoredEvent? = instance == keyState.instance ? keyState.current : keyState.protected
-        return CardResponse(CardRules.decideCheck(in: state(of: instance, last, keyState)), latest: last)
+        return CardResponse(CardRules.decideCheck(in: state(of: instance, last, keyState)), latest: last, began: began)
     }
 
     private func state(of instance: UInt32, _ last: StoredEvent?, _ keyState: KeyState) -> CheckedInstance {
@@ -153,12 +155,12 @@ package struct CardRequests {
 }
 
 extension CardResponse {
-    fileprivate init(_ verdict: CardVerdict, latest: StoredEvent?) {
+    fileprivate init(_ verdict: CardVerdict, latest: StoredEvent?, began: Int64? = nil) {
         switch (verdict, latest?.record) {
         case (.remove(let reason), _): self = .remove(reason)
         case (.refresh, let record?):
-            self = .keep(State(payload: Array(record.payload), timestampSeconds: record.timestampSeconds))
-        case (.keep, _), (.refresh, nil): self = .keep(nil)
+            self = .keep(State(payload: Array(record.payload), timestampSeconds: record.timestampSeconds), began: began)
+        case (.keep, _), (.refresh, nil): self = .keep(nil, began: began)
         }
     }
 }

@@ -55,6 +55,10 @@ internal class CardLedger(saved: List<CardRecord> = emptyList()) {
         return stops
     }
 
+    /** Drops a card that is left from before its name [began] again. Returns whether there was one. */
+    fun forgetEarlierUse(activity: String, began: Long): Boolean =
+        byName[activity]?.precedes(began) == true && byName.remove(activity) != null
+
     /** Follows the server's verdict on [checked], which is the record as it was when the check was sent. */
     fun confirm(checked: CardRecord, verdict: Json, now: Long) {
         val record = byName[checked.activity] ?: return

@@ -35,8 +35,11 @@ internal class Upload(val report: Report, val user: String, private val state: S
         if (!isCurrent) return
         if (report.kind != Kind.SIGN_OUT) state.noteSession(now)
         if (checked != null && verdict != null) {
+            val isForgotten: Boolean =
+                verdict["began"]?.long?.let { state.cards.forgetEarlierUse(checked.activity, it) } == true
+            val isRemoved: Boolean = checked.isConfirmed && verdict["keep"]?.boolean == false
             state.cards.confirm(checked, verdict, now)
-            if (checked.isConfirmed && verdict["keep"]?.boolean == false) state.outbox.put(Report(Kind.LIST))
+            if (isForgotten || isRemoved) state.outbox.put(Report(Kind.LIST))
         }
         state.cards.noteAccepted(listed, now)
         if (report.kind == Kind.REGISTER) state.noteRegistered(now)
