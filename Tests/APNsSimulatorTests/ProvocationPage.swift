@@ -1,5 +1,7 @@
-internal import CarillonSimulatedAPNs
-internal import LiveActivity
+import CarillonSimulatedAPNs
+import LiveActivity
+
+@testable import CarillonAPNsSimulator
 
 /// The tables of Docs/Simulator.md that are written from the sources.
 enum ProvocationPage {
