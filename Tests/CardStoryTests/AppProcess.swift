@@ -23,6 +23,8 @@ import Foundation
     private let container: AppContainer
     private var inBackgroundSince: Int64 = 0
     private var taskCount = 0
+    /// Whether the latest request got no response.
+    private var hasLostRequest = false
     private var suspended: [@MainActor () -> Void] = []
     private var onForeground, onSettings, onNewActivity: (@MainActor () -> Void)?
     private var onStartToken: (@MainActor (String) -> Void)?
@@ -52,11 +54,15 @@ import Foundation
 
     private func resume(with result: Result<CarillonResponse, any Error>) {
         guard let continuation = request.take() else { return }
+        hasLostRequest = (try? result.get()) == nil
         timeline.resumingCount += 1
         continuation.resume(with: result)
     }
 
     // MARK: Running and being suspended
+
+    /// Whether opening the app changes nothing, because it is open already and waits to retry a report.
+    var backsOffInForeground: Bool { timeline.now < inBackgroundSince && hasLostRequest }
 
     var isAwake: Bool {
         timeline.now < inBackgroundSince + (taskCount > 0 ? Self.backgroundTimes.1 : Self.backgroundTimes.0)

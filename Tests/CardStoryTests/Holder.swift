@@ -29,7 +29,7 @@
         app = StoryApp(timeline, story, handset, backend.node)
         handset.onEvent = { [weak self] in self?.hear($0) }
         app.onReport = { [weak self] in
-            self?.inspector.starts.noteList(runningCount: $0)
+            self?.inspector.starts.noteList(runningCount: $0, arrivedAt: $1)
             self?.noteReport()
         }
     }
@@ -131,9 +131,10 @@
     }
 
     private func open() {
+        let reports = app.process?.backsOffInForeground != true
         app.open()
         noteAppRuns()
-        noteReport()
+        if reports { noteReport() }
     }
 
     func goOnline() {

@@ -41,7 +41,7 @@
     }
 
     private func truths(about card: ShownCard) -> [String] {
-        let isListLost = card.link != .token && ownerChangedAt >= starts.listedAt
+        let isListLost = card.link != .token && ownerChangedAt >= starts.listArrivedAt
         let others = (starts.wasListedFull ? ["phone-full"] : []) + (isListLost ? ["awaiting-phone"] : [])
         switch card.link {
         case .token: return ["shown"] + others

@@ -44,6 +44,8 @@
     var ownerChangedAt: Int64 = .min
     private var limitEnd: Int64 = 0
     private(set) var listedAt: Int64 = 0
+    /// When that list reached a node. Its response also waits for the checks in the same request.
+    private(set) var listArrivedAt: Int64 = 0
     /// The cards that have filled the phone in its last lists, and when they were first listed together.
     private var fullList: (cards: Set<String>, since: Int64)?
     private var endedAddresses: Set<String> = []
@@ -117,9 +119,9 @@
         if let match { lostInCrashes.insert(match) }
     }
 
-    func noteList(runningCount: Int) {
+    func noteList(runningCount: Int, arrivedAt: Int64? = nil) {
         let cards = Set(screen.shownCards.filter { $0.stage == .running }.map(\.id))
-        listedAt = timeline.now
+        (listedAt, listArrivedAt) = (timeline.now, arrivedAt ?? timeline.now)
         // The list may have crossed a start on its way.
         for (match, start) in latest where timeline.now < max(start.at + 4 * Time.second, start.arrivedAt + 500) {
             causes.append(Cause(match: match, at: timeline.now))

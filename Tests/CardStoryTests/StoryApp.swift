@@ -5,8 +5,8 @@ import Foundation
 
 /// An app that uses the kit as Docs/Kit.md says, over its launches and installations.
 @MainActor final class StoryApp {
-    /// Called when the server has accepted a list of cards, with the number of running ones.
-    var onReport: (Int) -> Void = { _ in }
+    /// Called when the server has accepted a list of cards, with the number of running ones and its arrival time.
+    var onReport: (Int, Int64) -> Void = { _, _ in }
     private(set) var process: AppProcess?
     /// Whether the backend has changed the user since the last launch.
     private(set) var hasNewSession = false
@@ -102,6 +102,7 @@ import Foundation
         let target = "/v1/apps/\(StoryNode.app)/\(request.path)"
         let message = HTTPRequest(method: request.method, target: target, body: Array(request.body ?? Data()))
         timeline.after(timeline.draw(20...300)) { [self] in
+            let arrivedAt = timeline.now
             node.serve(message, of: claims) { [self] response in
                 let body = String(decoding: message.body, as: UTF8.self)
                 timeline.trace("phone \(handset.index) \(request.path) \(body) -> \(response.status) \(response.text)")
@@ -109,7 +110,9 @@ import Foundation
                 if response.status == 200, request.path.hasSuffix("/tokens"), !body.contains(#""then":"#) {
                     reportCount -= 1
                 }
-                if let list = Self.acceptedList(in: request, answer) { onReport(list.count { $0.status == .running }) }
+                if let list = Self.acceptedList(in: request, answer) {
+                    onReport(list.count { $0.status == .running }, arrivedAt)
+                }
                 timeline.after(30) { [self] in
                     reply(handset.isOnline ? .success(answer) : .failure(URLError(.networkConnectionLost)))
                 }
