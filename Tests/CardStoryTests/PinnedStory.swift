@@ -32,6 +32,30 @@ struct PinnedStory {
 
     private static let accounts = [
         PinnedStory(
+            "a guest's card of a topic that was left stays muted after a sign-in", on: ["Android"],
+            """
+            \(guestWithCard); phone 0 mutes everything; phone 0 unfollows red; phone 0 signs in as alice
+            a1 updates with an alert
+            """),
+        PinnedStory(
+            "a token that becomes overdue does not hide a sign-out", on: ["iOS 17, Android"],
+            """
+            phone 0 signs in as alice; phone 1 signs in as alice; a1 starts for user alice; phone 0 signs in as bruno
+            after 20 min, a1 is ended for alice; phone 0 signs in as alice
+            """),
+        PinnedStory(
+            "a sign-out that lacked its session is repeated when the user returns", on: ["iOS 18"],
+            """
+            \(aliceFollows); phone 0 terminates the app; phone 0 goes offline for 10 min; a1 starts for topic red
+            phone 0 signs out; after 1 h, phone 0 opens the app; phone 0 signs in as alice
+            """),
+        PinnedStory(
+            "a guest's swipe holds if an earlier user reports it", on: ["iOS 17", "iOS 18"],
+            """
+            \(aliceFollows); a1 starts for topic red; phone 0 signs in as a guest; phone 0 follows red
+            phone 0 swipes a1 away; phone 0 signs in as alice; a1 updates; a1 is restarted for alice
+            """),
+        PinnedStory(
             "a session that the server never hears of changes nothing", on: ["iOS 17"],
             """
             phone 0 signs in as bruno; phone 0 follows red; a1 starts for topic red; phone 0 goes offline for 45 min

@@ -259,7 +259,7 @@ public import Foundation
     private var isSilent: Bool { silence.holds(store.state, phone.settings, now: phone.now) }
 
     private func queueChanges() {
-        if repeatsOldReports { store.state.outbox.expire(now: phone.now) }
+        if repeatsOldReports { store.state.outbox.expire(now: phone.now, keepsSignOuts: store.state.user == nil) }
         repeatsOldReports = false
         store.state.queueChanges(phone.settings, now: phone.now)
     }

@@ -90,12 +90,20 @@ struct Outbox: Codable, Equatable {
         entries.removeAll { passed.contains($0.id) }
     }
 
+    /// Reopens the user's sign-out if it was refused, as for lack of the session that has now returned.
+    mutating func retrySignOut(of user: String) {
+        for index in entries.indices where entries[index].report.formerUser == user && !entries[index].isAccepted {
+            entries[index].settledAt = nil
+        }
+    }
+
     /// Forgets old and refused reports, so that those which still hold are sent again.
-    mutating func expire(now: Date) {
+    mutating func expire(now: Date, keepsSignOuts: Bool = false) {
         let mayRepeatChoices: Bool = pending.contains(where: \.report.decidesOwner)
         entries.removeAll { entry in
             guard let settledAt = entry.settledAt, !(mayRepeatChoices && entry.report.isChoice) else { return false }
-            return !entry.isAccepted || abs(now.timeIntervalSince(settledAt)) >= Self.refreshInterval
+            guard entry.isAccepted else { return !keepsSignOuts || entry.report.formerUser == nil }
+            return abs(now.timeIntervalSince(settledAt)) >= Self.refreshInterval
         }
     }
 }

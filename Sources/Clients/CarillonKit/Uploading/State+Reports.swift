@@ -58,7 +58,7 @@ extension Store.State {
     /// server knows, so its choices follow those again.
     mutating func signIn(_ name: String, _ settings: PhoneSettings, now: Date) {
         guard user == "" else {
-            if user != nil { signOut(settings, now: now) }
+            if user != nil { signOut(settings, now: now) } else { outbox.retrySignOut(of: name) }
             return user = name
         }
         let all: [Report] = (choices ?? []) + outbox.pending.map(\.report).filter(\.isChoice)

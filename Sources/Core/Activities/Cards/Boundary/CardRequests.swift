@@ -79,15 +79,15 @@ package struct CardRequests {
         facts.seen.hasToken || registry.table.isServed(facts.name, by: plan.keyState)
     }
 
-    /// The matching devices, including those that have a token or a revoked card but are not in the registry.
+    /// The matching devices, including those that have left the registry with a token, an end or a restart.
     private func devices(matching pattern: DeviceName, in plan: StartPlan) -> [DeviceName] {
         guard !pattern.isNamed else { return [pattern] }
         let holders: [DeviceName] = events.tokens.active.tokens(matching: pattern).filter {
             $0.keyState == plan.keyState
         }.map { $0.row.deviceName(app: pattern.app) }
-        let revoked: [DeviceName] = (plan.ledger.revokedUsers[pattern.user] ?? []).map(plan.ledger.device)
+        let ordinals: [Int] = [plan.ledger.revokedUsers, plan.ledger.restartedUsers].flatMap { $0[pattern.user] ?? [] }
         var seen: Set<DeviceName> = []
-        return (registry.table.devices(matching: pattern) + holders + revoked).filter {
+        return (registry.table.devices(matching: pattern) + holders + ordinals.map(plan.ledger.device)).filter {
             $0.isNamed && seen.insert($0).inserted
         }
     }
@@ -137,7 +137,10 @@ package struct CardRequests {
             let rules: CardRules = collector.facts(of: input.name, in: plan).rules
             let isForeign: Bool = collector.isForeign(to: input.name, plan)
             if let reason = rules.decideRemoval(ofCard: generation, isForeign: isForeign) { return .remove(reason) }
-            if !rules.seen.phone.limitsCardLifetime { began = plan.anchor?.storedEvent.record.acceptedAtMilliseconds }
+            // A cancelled start bears the time of its cancellation, which may follow other starts of the instance.
+            if !rules.seen.phone.limitsCardLifetime, let first = plan.anchor, !first.isCancelled {
+                began = first.storedEvent.record.acceptedAtMilliseconds
+            }
         }
         let last: StoredEvent? = instance == keyState.instance ? keyState.current : keyState.protected
         return CardResponse(CardRules.decideCheck(in: state(of: instance, last, keyState)), latest: last, began: began)

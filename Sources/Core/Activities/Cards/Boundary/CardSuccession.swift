@@ -49,7 +49,9 @@ package struct CardSuccession {
             let own: [CardRecord] = [plan.ordinal(meantBy: device), guest].compactMap { $0.map(plan.ledger.record) }
             guard own.contains(where: { $0.mayHaveSent(generation) }) else { return true }
         }
-        guard let ordinal = ordinal(of: device, in: plan) else {
+        guard let ordinal = ordinal(of: device, in: plan),
+            !CardRules.isSwipe(end, ofGuest: guest.map(plan.ledger.record), user: plan.ledger.record(at: ordinal))
+        else {
             return guest.flatMap(plan.ledger.card)?.hasRetired(input.generation ?? 0) == true
         }
         var removal: TokenRemoval = TokenRemoval(token: .unknown, end: end, generation: input.generation)

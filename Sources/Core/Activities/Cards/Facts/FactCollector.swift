@@ -139,7 +139,7 @@ final class FactCollector {
     /// Whether a sign-out has taken the card away. If a device signs out while it is outside the audience, its record
     /// is not updated until it returns.
     private func hasSignedOut(_ name: DeviceName, _ sent: CardRecord, _ draft: Draft) -> Bool {
-        if sent.phase.mayHaveCard, !draft.seen.hasToken, registry.hasEndedCards(of: name, since: sent.since) {
+        if sent.phase.mayHaveCard, !draft.seen.hasToken, registry.hasEndedCards(of: name, since: sent.lastSignAt) {
             return true
         }
         guard draft.device == nil, let time = registry.signOuts.covering(name)?.endsUpTo, time > 0 else { return false }
@@ -348,7 +348,7 @@ final class FactCollector {
             // Skip a record from before a sign-out, which took the card away. Nor does the phone's next user inherit
             // what it had without a user.
             let isOver: Bool = record.phase.mayHaveCard || former.user.isEmpty && !stored.contains(guest)
-            if isOver, registry.hasEndedCards(of: former, since: record.since) { continue }
+            if isOver, registry.hasEndedCards(of: former, since: record.lastSignAt) { continue }
             if CardRules.isWorthInheriting(record) { return ordinal }
         }
         return nil

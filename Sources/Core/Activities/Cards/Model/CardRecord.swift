@@ -25,6 +25,9 @@ struct CardRecord: Hashable {
 
     var isRetired: Bool { card?.isRetired == true }
 
+    /// A sign-out after this time has taken the card away. A token that becomes overdue is no sign of the card.
+    var lastSignAt: Int64 { phase == .sent(.overdue) && marks.contains(.sent) ? card?.sentAt ?? since : since }
+
     /// Whether the device may have been sent a start with this generation.
     func mayHaveSent(_ generation: UInt16) -> Bool { card.map { generation <= $0.generation } ?? marks.contains(.sent) }
 

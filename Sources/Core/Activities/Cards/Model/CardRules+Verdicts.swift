@@ -133,6 +133,11 @@ extension CardRules {
 
     // MARK: Former names
 
+    /// Whether a returning user reports the swipe of a guest's card, whose generations overlap with the user's own.
+    static func isSwipe(_ end: ActivityEnd?, ofGuest guest: CardRecord?, user: CardRecord) -> Bool {
+        end == .dismissed && user.phase.isVacant && guest?.phase.mayHaveCard == true
+    }
+
     /// Whether a phone that changes its user or device ID should inherit this `CardRecord`, because it tells of a card
     /// that is running, withdrawn or closed.
     static func isWorthInheriting(_ former: CardRecord) -> Bool {

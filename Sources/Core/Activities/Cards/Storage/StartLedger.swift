@@ -29,6 +29,8 @@ struct StartLedger: RandomAccessCollection {
     private(set) var hasAnonymous: Bool = false
     /// For each user whose cards a producer has ended, the positions of that user's revoked records.
     private(set) var revokedUsers: [[UInt8]: [Int]] = [:]
+    /// The same for cards that await their restart, which a later end for the user must reach even after a sign-out.
+    private(set) var restartedUsers: [[UInt8]: [Int]] = [:]
     private var entries: [Entry] = []
     /// Each record's card, by position. It stays empty until a record has one, and may be shorter than `entries`.
     private var cards: [StoredCard?] = []
@@ -69,11 +71,18 @@ struct StartLedger: RandomAccessCollection {
     func storedCard(at ordinal: Int) -> StoredCard? { ordinal < cards.count ? cards[ordinal] : nil }
 
     mutating func setCard(_ card: StoredCard?, at ordinal: Int) {
-        if card?.revocation == .user || storedCard(at: ordinal)?.revocation == .user {
+        let (old, new): (StoredCard.Fate, StoredCard.Fate) = (
+            storedCard(at: ordinal)?.fate ?? .unchanged, card?.fate ?? .unchanged
+        )
+        if old != new {
             let user: [UInt8] = device(at: ordinal).user
-            let ordinals: [Int] =
-                (revokedUsers[user] ?? []).filter { $0 != ordinal } + (card?.revocation == .user ? [ordinal] : [])
-            revokedUsers[user] = ordinals.isEmpty ? nil : ordinals
+            func update(_ index: inout [[UInt8]: [Int]], of fate: StoredCard.Fate) {
+                if new == fate { index[user, default: []].append(ordinal) }
+                if old == fate { index[user]?.removeAll { $0 == ordinal } }
+                if index[user]?.isEmpty == true { index[user] = nil }
+            }
+            update(&revokedUsers, of: .revokedForUser)
+            if !user.isEmpty { update(&restartedUsers, of: .restarted) }
         }
         while card != nil, cards.count <= ordinal { cards.append(nil) }
         if ordinal < cards.count { cards[ordinal] = card }
