@@ -213,9 +213,9 @@ public final class Authenticator: Sendable {
     /// Splits a ZAP `User-Id` (`Decision.user`) at its last space into the certificate's user ID and the connection
     /// number. The number is 0 if there is none.
     static func parse(_ text: String) -> (userID: String, connection: UInt64) {
-        guard let space = text.lastIndex(of: " "), let number = UInt64(text[text.index(after: space)...]) else {
-            return (text, 0)
-        }
+        guard let space = text.utf8.lastIndex(of: UInt8(ascii: " ")),
+            let number = UInt64(text[text.utf8.index(after: space)...])
+        else { return (text, 0) }
         return (String(text[..<space]), number)
     }
 }

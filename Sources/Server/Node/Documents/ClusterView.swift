@@ -44,10 +44,12 @@ struct ClusterView {
         rebalance = RebalanceView(core, now: now)
         replicas = ReplicaCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
         for row in core.members where !row.member.zone.isEmpty { replicas.zones[row.member.id] = row.member.zone }
-        for shard in 0...Shard.registry { count(core, shard) }
+        let up: [NodeID] = core.members.filter { $0.state == .alive }.map(\.member.id).filter(core.isPresent)
+        let (me, hasLease): (NodeID?, Bool) = (core.id, core.hasLease(now: now))
+        for shard in 0...Shard.registry { count(core, shard, me: me, up: up, hasLease: hasLease) }
     }
 
-    private mutating func count(_ core: NodeCore, _ shard: UInt16) {
+    private mutating func count(_ core: NodeCore, _ shard: UInt16, me: NodeID?, up: [NodeID], hasLease: Bool) {
         let entry = core.entry(of: shard)
         if let owner = entry.owner { shares[owner, default: Share()].owned += 1 }
         for node in entry.replicas { shares[node, default: Share()].replicas += 1 }
@@ -57,22 +59,21 @@ struct ClusterView {
         case .elsewhere, .replica: break
         case .behind: behind += 1
         // Without a lease this node refuses requests for the shard, and another node may own it by now.
-        case .active where !core.hasLease(now: now): closed += 1
+        case .active where !hasLease: closed += 1
         case .active where core.isReadingAhead(shard): opening += 1
         case .active: active += 1
         case .opening, .waiting: opening += 1
         case .closed: closed += 1
         }
-        guard let owner = entry.owner, owner == core.id else { return }
+        guard let owner = entry.owner, owner == me else { return }
         owned += 1
-        func isUp(_ node: NodeID) -> Bool { core.member(node)?.state == .alive && core.isPresent(node) }
-        let isMoving = core.isMoving(shard, now: now) && core.hasLease(now: now) && entry.replicas.allSatisfy(isUp)
+        let isMoving = core.isMoving(shard, now: now) && hasLease && entry.replicas.allSatisfy(up.contains)
         if isMoving, active == activeBefore {
             inTransit += 1
             rebalance.isSwitching = true
         }
         guard core.role(of: shard) == .owner(.active) else { return }
-        let inStep = entry.replicas.filter { $0 == owner || core.isInStep(shard, $0) && isUp($0) }
+        let inStep = entry.replicas.filter { $0 == owner || core.isInStep(shard, $0) && up.contains($0) }
         if isMoving, inStep.count < entry.replicas.count || !entry.former.isEmpty { rebalance.isSwitching = true }
         replicas.add(entry, inStep: inStep, isMoving: isMoving)
     }
