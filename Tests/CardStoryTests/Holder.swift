@@ -214,6 +214,7 @@
         inspector.disturb(isChoice: true)
         person.signOut()
         inspector.alerts.forget()
+        unlinked = nil
         replaceApp(keepsTokens: false)
     }
 
