@@ -64,7 +64,7 @@
         let hasPast = starts.hasStarted(match) || person.sessions.count > 1
         let facts: [(Bool, [String])] = [
             (!person.isEnabled, ["activities-off"]),
-            (person.swiped.contains(match.number), ["dismissed"]),
+            (person.swiped.contains(match.number) || person.isLeftOpen(match.number), ["dismissed"]),
             (match.endedFor[person.user ?? ""] != nil, ["ended-by-producer"]),
             (own.contains { $0.dueAt > timeline.now }, ["scheduled"]),
             (past.contains(where: \.audience.isTopic), ["unfollowed"]),
