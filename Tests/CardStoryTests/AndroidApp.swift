@@ -117,8 +117,11 @@ import Foundation
     private func register() { update(#""fcm_token":"\#(token)","activities_enabled":\#(isEnabled)"#) }
 
     private func check(_ card: ListedCard) {
-        let asker = user
-        post("activities/\(card.activity)/cards/check") {
+        let (asker, path) = (user, "activities/\(card.activity)/cards/check")
+        // The library's outbox holds one check for each activity.
+        let waiting = queue.dropFirst(isSending ? 1 : 0)
+        if let index = waiting.firstIndex(where: { $0.path == path }) { queue.remove(at: index) }
+        post(path) {
             #"{"instance":\#(card.instance),"generation":\#(card.generation)}"#
         } then: { [self] response in
             guard response.status == 200, user == asker else { return }
