@@ -9,6 +9,9 @@
     private var reasons: ReasonInspector
     /// When iOS will end each wanted card that was working at the last check, and that nobody has taken away since.
     private var held: [Int: Int64] = [:]
+    /// Those among them that are on a channel, and may have to go for a mute or a restart that is still pending.
+    private var yielding: Set<Int> = []
+    private var lastMutes: (topics: Set<String?>, since: Int64) = ([], 0)
     /// When the phone made the last report that has had time to take effect.
     private var settledReportAt: Int64 = 0
 
@@ -25,6 +28,7 @@
     /// The holder has done something, or something has happened to the phone.
     func disturb(isChoice: Bool) {
         person.disturb(isChoice: isChoice)
+        if person.mutes != lastMutes.topics { lastMutes = (person.mutes, timeline.now) }
         noteChange(of: nil)
     }
 
@@ -123,6 +127,8 @@
         } else if let card = cards.first {
             referee.count(.cards)
             if expectation == .card, card.link != .missing { held[match.number] = card.startedAt + Handset.lifetime }
+            let yields = card.link == .channel && card.startedAt < max(lastMutes.since, match.restartedAt)
+            if yields { yielding.insert(match.number) } else { yielding.remove(match.number) }
             guard card.number != match.state else { return }
             let text = "shows state \(card.number) of \(match.name), not \(match.state)"
             referee.report(.oldState, of: match, text, visible: hasMissed(match, card))
@@ -135,6 +141,8 @@
         guard !starts.hasJustGainedRoom(among: matches) else { return }
         let wasCutShort = held.removeValue(forKey: match.number) ?? 0 > timeline.now
         if !wasCutShort, screen.isFull { return referee.count(.waitingCards) }
+        // A start that was waiting can take the place before the card's successor.
+        if screen.isFull, yielding.contains(match.number) { return referee.count(.cardLimit) }
         referee.report(.missingCard, of: match, "has \(screen.isFull ? "lost its" : "no") card of \(match.name)")
     }
 
