@@ -44,7 +44,7 @@ struct CardLedger: Codable, Equatable {
     private static let retention: TimeInterval = 24 * 3600
     private static let reportedCardsMax: Int = 64
 
-    /// Ordered by instance, then generation, then arrival.
+    /// The cards of one activity are ordered by instance, then generation, then arrival.
     private(set) var entries: [Entry] = []
 
     /// For each name, the newest card that no other has replaced.
@@ -117,10 +117,29 @@ struct CardLedger: Codable, Equatable {
                 old.status.isRefusal && old.card.instance == card.instance && old.card.generation < card.generation
             if !stands, old.status != .running, old.status != .disowned { entries[index].status = .replaced }
         }
-        let next = entries.firstIndex {
-            ($0.card.instance ?? 0, $0.card.generation) > (card.instance ?? 0, card.generation)
+        entries.insert(Entry(id: activity.id, card: card, firstSeen: now), at: position(of: card, now: now))
+    }
+
+    /// A start is overtaken only by moments. A much older card with a higher instance is of a forgotten activity.
+    private func position(of card: CarillonCard, now: Date) -> Int {
+        func isNewer(_ entry: Entry) -> Bool {
+            let isLeftOver: Bool =
+                card.generation > 0 && now.timeIntervalSince(entry.firstSeen) >= Self.listingTime
+                && entry.card.activity == card.activity && entry.card.instance != card.instance
+            return !isLeftOver
+                && (entry.card.instance ?? 0, entry.card.generation) > (card.instance ?? 0, card.generation)
         }
-        entries.insert(Entry(id: activity.id, card: card, firstSeen: now), at: next ?? entries.count)
+        let first: Int = (entries.lastIndex { $0.card.activity == card.activity && !isNewer($0) } ?? -1) + 1
+        return entries[first...].firstIndex(where: isNewer) ?? entries.count
+    }
+
+    /// An end that is reported after the card's time limit means no more than that limit. It must not be taken for the
+    /// end of a new card, if the name has been used again meanwhile.
+    mutating func outdateEnds(now: Date, isUnsent: (Entry) -> Bool) {
+        for (index, entry) in entries.enumerated() where entry.status == .ended && entry.reportedAt == nil {
+            let isOld: Bool = now.timeIntervalSince(entry.firstSeen) >= Self.systemLimit
+            if isOld, isUnsent(entry) { entries[index].status = .removed }
+        }
     }
 
     mutating func setToken(_ token: String, of id: String) {

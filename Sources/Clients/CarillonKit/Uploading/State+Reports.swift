@@ -17,6 +17,8 @@ extension Store.State {
 
     mutating func queueChanges(_ settings: PhoneSettings, now: Date) {
         outbox.removeExpired(now: now)
+        let unsent: [Report?] = outbox.pending.map(\.report)
+        cards.outdateEnds(now: now) { unsent.contains(Report.activity($0, in: settings.environment)) }
         // The server starts cards for the former user until it learns of the sign-out.
         if isSignedOut { cards.remove(as: .disowned, now: now) { $0.card.generation > 0 } }
         // The server withdraws every card once Live Activities are off, and would then ignore an earlier swipe.
