@@ -118,8 +118,10 @@ package final class ShardHandoff {
         }
     }
 
-    /// Whether an alert or important event of the shard is on its way, which a handoff now could cut short.
-    package func isSendingFragile(in shard: UInt16) -> Bool { events.handoff.isSendingFragile(in: shard) }
+    /// Whether a handoff now could cut short an alert, an important event or the repeat of a lost start.
+    package func isSendingFragile(in shard: UInt16) -> Bool {
+        cards.awaitsRepeat(in: shard) || events.handoff.isSendingFragile(in: shard)
+    }
 
     /// Whether the lanes still have a start of the shard, or a record that was recalled for the handoff.
     package func awaitsRecalled(in shard: UInt16) -> Bool {

@@ -44,6 +44,8 @@ extension CardLayer {
 
     package func isStarting(in shard: UInt16) -> Bool { sender.isSending(in: shard) }
 
+    package func awaitsRepeat(in shard: UInt16) -> Bool { reviewer.awaitsRepeat(in: shard) }
+
     /// Whether the shard has no start or fallback notification in a lane, and no start record that has yet to be
     /// written.
     package func isQuiet(_ shard: UInt16) -> Bool {

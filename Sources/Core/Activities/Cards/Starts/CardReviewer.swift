@@ -31,6 +31,8 @@ final class CardReviewer {
     private var registryVersion: Int = 0
     private var projectChangedAt: [UInt16: Moment] = [:]
     private var lastTurnAt: Int64 = 0
+    /// For each shard, when the last imminent repeat of a lost start is due, in milliseconds since 1970.
+    private var lastRepeatAt: [UInt16: Int64] = [:]
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let records: StartRecords
@@ -67,6 +69,9 @@ final class CardReviewer {
         return !plan.hasEnded(now: context.now) && !conditions.isAbandoned(plan)
             && plan.cardChecks.contains { $0 < .max }
     }
+
+    /// Whether a lost start is about to be repeated. The next owner may lack the list that has shown the loss.
+    func awaitsRepeat(in shard: UInt16) -> Bool { now < (lastRepeatAt[shard] ?? 0) + 1_000 }
 
     func note(_ devices: [DeviceName], _ departures: [TopicDeparture]) {
         guard !audiences.isEmpty else { return }
@@ -185,6 +190,9 @@ final class CardReviewer {
             switch decision.action {
             case .wait(let time):
                 if let time { records.schedule.check(ordinal, in: plan, at: max(time, now + 1)) }
+                if decision.reason == .startLost, let time, time <= now + CardRules.arrivalMilliseconds {
+                    lastRepeatAt[plan.keyState.shard] = max(time, lastRepeatAt[plan.keyState.shard] ?? 0)
+                }
                 return nil
             case .subscribe: subscriptions.resume(facts, at: ordinal, in: plan)
             case .record(let event):
