@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonDevices
+import CarillonEvents
 package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
@@ -25,7 +26,7 @@ package struct CardErasure {
     }
 
     let registry: DeviceRegistry
-    let writer: KeyWriter
+    let events: EventLayer
     let records: StartRecords
     let editor: CardEditor
     let limits: StartLimits
@@ -102,7 +103,9 @@ package struct CardErasure {
     /// Removes all but `recipients` from a published start's audience, and rewrites the rows that hold the start.
     private func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
         reconciler.narrow(request, to: recipients) { records.store(request) }
-        if request.keyState.newest === request.storedEvent { writer.touchRecord(request.keyState) }
-        if request.keyState.protected === request.storedEvent { writer.writeProtected(request.keyState) }
+        if request.keyState.newest === request.storedEvent { events.writer.touchRecord(request.keyState) }
+        if request.keyState.protected === request.storedEvent { events.writer.writeProtected(request.keyState) }
+        // If the start was scheduled, it may have held back an automatic end.
+        events.timers.watch(request.keyState)
     }
 }

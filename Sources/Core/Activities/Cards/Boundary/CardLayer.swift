@@ -90,7 +90,7 @@ package final class CardLayer {
             registry: registry, records: records, index: index, conditions: conditions, sender: sender,
             collector: collector)
         erasure = CardErasure(
-            registry: registry, writer: events.writer, records: records, editor: editor, limits: limits,
+            registry: registry, events: events, records: records, editor: editor, limits: limits,
             reconciler: reconciler)
         exporter = CardExporter(records: records, channels: channels)
         importer = CardImporter(
