@@ -73,7 +73,7 @@ import Wire
         row(.withdrawn(endsToken: true), from: listable, to: .withdrawn, [taken, .storeCard, .endToken])
         row(.misdirected, from: live, to: .failed(.noStartToken), [.unsubscribe, .store])
         row(.signedOut, from: live, to: .signedOut, [.recallStart, .store, .storeCard])
-        row(.tokenSignedOut, from: [.showing(.token)], to: .signedOut, [.store, .storeCard, .review])
+        row(.tokenSignedOut, from: [.showing(.token)], to: .signedOut, [.store, .storeCard, .review, .flush])
         row(.revoked(.user), from: Self.phases, to: .revoked(.user), [taken, .endToken, .storeCard])
         row(.movedAway, from: Self.phases, to: .withdrawn, [.unsubscribe, .store, .storeCard])
         row(.erased, from: Self.phases, to: .closed(.ended), .store)
@@ -213,12 +213,13 @@ import Wire
         let dismissed = CardRecord(.closed(.dismissed), since: now)
         row(.init(.showing(.token)), .reportedClosed(.dismissed), dismissed, .store)
         row(.init(.showing(.token)), .listedClosed(.dismissed, endsToken: false), dismissed, [taken, .reportDismissal])
+        row(dismissed, .reportedClosed(.ended), dismissed, [])
         row(dismissed, .listedClosed(.dismissed, endsToken: false), dismissed, taken)
         row(.init(.showing(.token)), .listedClosed(.ended, endsToken: false), .init(.closed(.ended), since: now), taken)
         row(
             .init(.sending, card: retired), .reportedClosed(.ended), .init(.withdrawn, since: now, card: retired),
             .store)
-        row(.init(.showing(.token)), .tokenSignedOut, .init(.signedOut, since: now), .store)
+        row(.init(.showing(.token)), .tokenSignedOut, .init(.signedOut, since: now), [.store, .flush])
         row(
             .init(.showing(.token)), .movedAway, .init(.closed(.ended), since: now), [.unsubscribe, .store, .storeCard])
 

@@ -69,6 +69,8 @@ struct CardRecord: Hashable {
         case .listedRunning(let hasToken) where phase.mayHaveCard || phase.isClosed: return confirmListed(hasToken, now)
         case .tokenOverdue where phase.isSent: return enter(.sent(.overdue), now)
 
+        // An app reports an unobserved swipe as an end, and does so again after a sign-in.
+        case .reportedClosed(.ended) where phase == .closed(.dismissed): return []
         case .reportedClosed(let end): return enter(phase.isRevoked ? phase : .closed(end), now)
         case .listedClosed(let end, let endsToken) where phase.mayHaveCard || phase.isClosed:
             return close(end, endsToken: endsToken, now)
@@ -84,7 +86,7 @@ struct CardRecord: Hashable {
         case .signedOut where phase.mayHaveCard:
             return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]
         case .tokenSignedOut where phase == .showing(.token):
-            return [enter(.signedOut, now), card == nil ? [] : [retire(as: .withdrawn, now), .review]]
+            return [enter(.signedOut, now), card == nil ? [] : [retire(as: .withdrawn, now), .review], .flush]
         case .revoked(let scope): return revoke(scope, now)
         case .restarted: return restart(now)
         // Keep a retired card, since the phone may return to this user and device ID, as when it signs out again.
