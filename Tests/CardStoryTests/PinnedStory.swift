@@ -7,11 +7,11 @@ struct PinnedStory {
     let settings: [String]
     let steps: String
 
-    private init(_ name: String, on settings: [String] = everyPhone, _ steps: String) {
+    init(_ name: String, on settings: [String] = everyPhone, _ steps: String) {
         (self.name, self.settings, self.steps) = (name, settings, steps)
     }
 
-    static let all = accounts + topics + limits + plans
+    static let all = accounts + topics + limits + plans + coincidences
 
     private static let guestWithCard =
         "phone 0 signs in as a guest; phone 0 taps Allow; phone 0 follows red; a1 starts for topic red"

@@ -309,7 +309,8 @@ final class FactCollector {
             cards: isCurrent ? cards : cards.filter { $0.generation == 0 },
             highestGeneration: cards.reduce(0) { max($0, $1.generation) },
             isComplete: profile.cards.count < ReportedCard.countMax,
-            isCrowded: profile.cards.count >= 3 && Set(profile.cards.filter(\.isCurrent).map(\.activity)).count >= 3)
+            isCrowded: profile.cards.count >= 3 && Set(profile.cards.filter(\.isCurrent).map(\.activity)).count >= 3,
+            mayHaveBeenFull: profile.cards.count >= 5)
     }
 
     /// Whether an update token shows that the app has started this instance on the device itself.
@@ -360,6 +361,6 @@ final class FactCollector {
         let guest: Int? = plan.ledger.ordinal(of: name.asGuest)
         return plan.ledger.ordinal(of: name) == nil
             && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false && plan.hasAllRecords
-            && audiences.request(including: name, card: nil, in: plan) == nil
+            && audiences.request(including: name, card: nil, in: plan)?.storedEvent.isDue(now: context.now) != true
     }
 }

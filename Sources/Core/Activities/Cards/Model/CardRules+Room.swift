@@ -50,7 +50,8 @@ extension CardRules {
     /// phone, a place that becomes free in its last half hour is left to the card whose time has run out. Otherwise all
     /// five would be started for each place, and use up the phone's budget of starts.
     func timeLimit(awaitedBy card: Card, _ sighting: Sighting, renewalTime: Int64) -> Int64? {
-        guard seen.isCrowded, !seen.isFull, sighting == .running, !card.isRenewing else { return nil }
+        let hasContestedPlace: Bool = seen.isCrowded && seen.mayHaveBeenFull && !seen.isFull
+        guard hasContestedPlace, sighting == .running, !card.isRenewing else { return nil }
         let limit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds
         let window: Range<Int64> = limit - Self.lastStretchMilliseconds..<limit + Self.lateArrivalMilliseconds
         return window.contains(now) && now > renewalTime + Self.lateArrivalMilliseconds ? window.upperBound : nil

@@ -63,6 +63,7 @@ extension CardRules {
         if [.dropped, .signedOut, .elsewhere].contains(wanted.audience) { return reason }
         let wasSentToOtherUser: Bool = sent.isRetired && sent.phase.isVacant && !sent.mayHaveSent(generation)
         if wasSentToOtherUser, !wanted.audience.isMember { return reason }
+        if wasSentToOtherUser || isForeign, wanted.stage == .scheduled { return reason }
         if reason == .dismissed || reason == .endedByApp { return reason }
         if givesWay(generation, reason) { return .replaced }
         guard let card = sent.card else { return nil }

@@ -40,6 +40,8 @@ struct Seen {
 
     /// Whether the list has cards of three or more activities that run, or have only just stopped.
     var isCrowded: Bool = false
+    /// Whether the list would fill the phone if the cards that have recently stopped were still running.
+    var mayHaveBeenFull: Bool = false
     /// Whether the card is known only from a list that is not stored, while the stored one says that it is missing.
     var contradictsStoredList: Bool = false
 

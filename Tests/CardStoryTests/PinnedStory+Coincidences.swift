@@ -1,0 +1,75 @@
+extension PinnedStory {
+    /// Generated stories, shortened. Most need their delays.
+    static let coincidences = [
+        PinnedStory(
+            "a handoff waits for the repeat of a lost start",
+            on: ["iOS 17, delays 18000370"],
+            """
+            phone 0 signs in as a guest; phone 0 follows blue; phone 0 turns Live Activities off
+            a2 starts for topic blue in 5 min; after 1 h, phone 0 turns Live Activities on and then opens the app
+            after 5 s, a node hands off
+            """),
+        PinnedStory(
+            "a late report of an old end does not close the card of a reused name",
+            on: ["iOS 18, delays 18500460"],
+            """
+            phone 0 signs in as alice; phone 0 follows red; a5 starts for topic red with fallback
+            a5 ends with an alert and fallback; phone 0 goes offline for 900 min and then opens the app
+            phone 0 opens the app; after 13 h, a5 starts anew for user alice with alerts every 45 min
+            after 1 h, nothing happens
+            """),
+        PinnedStory(
+            "a late renewal does not wait on a phone that was never full",
+            on: ["iOS 18, delays 18501436"],
+            """
+            phone 0 signs in as bruno; phone 0 follows red; phone 0 follows blue
+            a3 starts for topic blue in 5 min with fallback; a4 starts for topic red with fallback
+            after 4 h 51 min 1 s 53 ms, a1 starts for topic blue with fallback; after 1 min 28 s, a3 updates
+            after 2 h 9 min 2 s 775 ms, a1 updates; after 44 min, phone 0 unfollows blue
+            after 23 min, a2 starts anew for topic red with alerts every 2 min
+            after 4 h 26 min 2 s 467 ms, phone 0 follows blue; after 15 min, nothing happens
+            """),
+        PinnedStory(
+            "a reused name's card follows one with a higher instance",
+            on: ["iOS 18, delays 18000563"],
+            """
+            a3 starts for topic blue in 600 min; a3 ends with an alert; after 3 h, a3 starts for topic red
+            phone 0 signs in as alice; phone 0 taps Allow; phone 0 follows red; a1 starts for user alice in 5 min
+            after 5 h, a3 updates; after 24 h, a3 starts for user alice with fallback
+            """),
+        PinnedStory(
+            "a scheduled start does not let the former user's card stay",
+            on: ["Android, delays 18000586"],
+            """
+            phone 0 signs in as alice; a3 starts for user alice with fallback; phone 0 goes offline for 900 min
+            phone 0 signs in as a guest; phone 0 follows red; a3 updates with an alert and fallback
+            a3 starts for topic red in 600 min
+            """),
+        PinnedStory(
+            "an idle activity ends once its scheduled start is erased",
+            on: ["iOS 17, delays 18001063"],
+            """
+            phone 0 signs in as alice; phone 0 follows blue; a2 starts for topic blue in 5 min
+            after 2 h, a2 starts for user bruno in 600 min with fallback; after 6 h 34 min, bruno is erased
+            after 0 s, phone 0 taps Allow
+            """),
+        PinnedStory(
+            "a token's change of hands outlasts a crash",
+            on: ["iOS 17, delays 19000704"],
+            """
+            phone 0 taps Allow; phone 0 signs in as a guest; phone 0 follows red; phone 0 signs in as alice
+            a1 starts for topic red in 100 min; after 2 h, phone 0 is given to bruno by the backend
+            after 0 s, a node crashes; a1 updates with an alert and fallback
+            """),
+        PinnedStory(
+            "a repeated end does not undo a swipe",
+            on: ["iOS 17, delays 19000724"],
+            """
+            phone 0 signs in as a guest; phone 0 follows blue; a2 starts for topic blue in 5 min
+            after 1 h, phone 0 swipes a2 away; phone 0 terminates the app
+            phone 0 goes offline for 2 min and then opens the app
+            after 10 min, phone 0 is given to bruno by the backend
+            after 1 h, phone 0 turns Live Activities off and then opens the app; a2 updates with an alert and fallback
+            """),
+    ]
+}
