@@ -100,6 +100,8 @@ import CarillonPrimitives
             for holder in holders { holder.inspector.noteHandoff() }
             node.isUp = false
             await node.handOff()
+            // The old owner serves until the end, and its routine lists go with it.
+            for holder in holders { holder.inspector.noteHandoff() }
             node.isUp = true
         }
     }
