@@ -71,5 +71,13 @@ extension PinnedStory {
             after 10 min, phone 0 is given to bruno by the backend
             after 1 h, phone 0 turns Live Activities off and then opens the app; a2 updates with an alert and fallback
             """),
+        PinnedStory(
+            "a start for a token that has just been replaced is repeated",
+            on: ["iOS 17, delays 19001647"],
+            """
+            phone 0 signs in as alice; a1 starts for topic blue in 5 min with fallback
+            after 5 h, phone 0 signs in as bruno; after 0 s, phone 0 follows blue
+            after 0 s, phone 0 gets a new start token
+            """),
     ]
 }

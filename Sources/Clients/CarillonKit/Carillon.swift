@@ -20,6 +20,8 @@ public import Foundation
     private var repeatsOldReports: Bool = false
     /// The IDs of the cards whose checks were queued with the latest list.
     private var checkedWithList: Set<String> = []
+    /// The start token that the server last accepted, or that the launch began with, by attributes type.
+    private var knownStartTokens: [String: String]
     private var tracker: ActivityTracker?
     private var uploader: Uploader?
     private var hasLoggedMissingUser: Bool = false
@@ -31,6 +33,7 @@ public import Foundation
         store = Store(file: file)
         restoreCheck = RestoreCheck(phone: phone, store: store)
         silence = Silence(launchingWith: store.state)
+        knownStartTokens = store.state.startTokens
         hold = BackgroundHold(phone: phone)
         (listTimer, checkTimer) = (SettlingTimer(phone: phone), SettlingTimer(phone: phone))
     }
@@ -220,6 +223,13 @@ public import Foundation
         store.state.note(response, to: report, now: phone.now)
         if response.outcome == .refused { store.state.choices?.removeAll { $0 == report } }
         guard response.outcome == .accepted else { return }
+        if let token = report.body.startToken, let type = report.body.attributesType,
+            knownStartTokens.updateValue(token, forKey: type) ?? token != token
+        {
+            // Starts have gone to the old token until now, and only a later list shows that they are lost.
+            listTimer.cancel()
+            listCardsSoon(isSpread: false)
+        }
         if let id = report.checkedID {
             let wasFull: Bool = store.state.cards.isFull
             await tracker?.follow(CardVerdict(response: response.body), for: id)
