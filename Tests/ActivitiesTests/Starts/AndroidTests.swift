@@ -93,6 +93,20 @@ extension Stadium {
         #expect(stadium.driver.core.status.keyCount == 0)
     }
 
+    @Test(arguments: [false, true]) func aCheckDatesTheActivityUnlessItsFirstStartWasCancelled(cancels: Bool) {
+        var (stadium, first) = (Stadium(androids: 1), Stadium.start("first", user: "other"))
+        let began = stadium.driver.now.wallMilliseconds
+        first.notBeforeMilliseconds = began + 3_600_000
+        stadium.deliver(first)
+        stadium.deliver(Stadium.start())
+        stadium.run(after: 60_000)
+        if cancels { stadium.send(.schedule(ScheduleInput(origin: 1, .cancel, key: CoreDriver.activity()))) }
+        let check = CardInput(
+            origin: 1, .check(generation: 1), key: CoreDriver.activity(), name: Stadium.fan("droid0").name)
+        let replies = stadium.send(.cards(check)).replies
+        #expect(replies == [.cards(.keep(nil, began: cancels ? nil : began))])
+    }
+
     @Test func anActivityWithoutAnEndIsForgottenAfterItsLastCard() {
         var stadium = Stadium(androids: 1)
         stadium.deliver(Stadium.start())

@@ -41,14 +41,16 @@ struct CardRecord: Hashable, Sendable {
     var lacksAttributes: Bool { attributes == nil && status == .running }
 
     /// Whether a start that was accepted at this time belongs to a later use of the name.
-    func precedes(began other: Int64) -> Bool { began.map { other / 1_000 > max(timestamp, $0 / 1_000) } ?? false }
+    func precedes(began other: Int64) -> Bool {
+        (began != nil || leavesAt != nil) && other / 1_000 > max(timestamp, (began ?? 0) / 1_000)
+    }
 
     /// How the instance of a message relates to this one.
     func age(of message: CardMessage) -> Age {
-        if let began, let other: Int64 = message.began {
-            if precedes(began: other) { return .newer }
-            if other < began, message.timestamp < began / 1_000 { return .older }
-        }
+        if message.began.map(precedes) == true { return .newer }
+        // The end of a replaced instance has no `began`.
+        let other: Int64 = message.began ?? (message.kind == .end ? 0 : .max)
+        if let began, other < began, message.timestamp < began / 1_000 { return .older }
         if message.instance == instance { return .same }
         return message.instance > instance ? .newer : .older
     }

@@ -196,6 +196,14 @@ class CardTests {
         assertEquals(score(11), app.state)
     }
 
+    fun anUndatedEndDoesNotStopALaterUseOfTheName() {
+        app.receive("end", 1)
+        app.receive("start", 10, "began" to (EPOCH + 10) * 1000)
+        app.receive("end", 1)
+        app.receive("update", 11, "began" to (EPOCH + 10) * 1000)
+        assertEquals(score(11), app.state)
+    }
+
     fun aVerdictDoesNotApplyToALaterUseOfTheName() {
         app.receive("start", 0, "began" to EPOCH * 1000)
         server.respond = {

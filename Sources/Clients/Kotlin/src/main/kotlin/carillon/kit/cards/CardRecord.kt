@@ -66,15 +66,16 @@ internal data class CardRecord(
     private val isWithdrawn: Boolean get() = isRefused || generation <= removedGeneration
 
     /** Whether a start that was accepted at [time] belongs to a later use of the name. */
-    fun precedes(time: Long): Boolean = began != null && time / 1000 > maxOf(timestamp, began / 1000)
+    fun precedes(time: Long): Boolean =
+        (began != null || dismissalTime != null) && time / 1000 > maxOf(timestamp, (began ?: 0) / 1000)
 
     /** Positive if the message is of a newer instance, and negative if it is of an older one. */
     fun ageAgainst(message: Message): Int {
         // The instances of a forgotten name begin again, and the starts of one instance differ in `began`.
-        if (began != null && message.began != null) {
-            if (precedes(message.began)) return 1
-            if (message.began < began && message.timestamp < began / 1000) return -1
-        }
+        if (message.began != null && precedes(message.began)) return 1
+        // The end of a replaced instance has no `began`.
+        val other = message.began ?: 0L.takeIf { message.kind == Message.Kind.END }
+        if (began != null && other != null && other < began && message.timestamp < began / 1000) return -1
         return message.instance.compareTo(instance)
     }
 
