@@ -79,5 +79,24 @@ extension PinnedStory {
             after 5 h, phone 0 signs in as bruno; after 0 s, phone 0 follows blue
             after 0 s, phone 0 gets a new start token
             """),
+        PinnedStory(
+            "a dropped renewal is repeated although another card has stopped first",
+            on: ["iOS 18, channel starts do not wake the app, delays 20000538"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 0 follows blue
+            a2 starts for topic blue with fallback; after 40 s, a4 starts for topic red
+            a5 starts for topic red with fallback; a6 starts for topic blue
+            after 1 h 56 min, a2 updates with an alert and fallback
+            after 1 h 27 min 12 s 54 ms, a3 starts for topic blue in 5 min with fallback
+            after 4 h 6 min 828 ms, nothing happens
+            """),
+        PinnedStory(
+            "the end of a replaced run does not block a later use of its name",
+            on: ["Android, delays 20500385"],
+            """
+            phone 0 signs in as alice; phone 0 goes offline for 900 min; a2 starts for user alice with fallback
+            after 3 h, a2 starts anew for topic red
+            after 20 h 17 min 21 s 749 ms, a2 starts for user alice with fallback
+            """),
     ]
 }

@@ -136,6 +136,9 @@ extension CardRules {
             return obstacle == .phoneFull ? .record(.dropped, .phoneFull) : start(.repeated, .startLost)
         }
         if needsOtherChannel(card) { return start(.replacement, .replacing) }
+        if sighting == .missing, let time = repeatTime(ofDroppedRenewal: card) {
+            return time <= now ? start(.repeated, .startLost) : .wait(present, until: time)
+        }
         guard let time = renewalTime else { return .wait(present) }
         guard time <= now else { return .wait(present, until: time) }
         if let limit = timeLimit(awaitedBy: card, sighting, renewalTime: time) { return .wait(present, until: limit) }
