@@ -98,5 +98,13 @@ extension PinnedStory {
             after 3 h, a2 starts anew for topic red
             after 20 h 17 min 21 s 749 ms, a2 starts for user alice with fallback
             """),
+        PinnedStory(
+            "a guest's swipe holds against a renewal that arrives after the sign-in",
+            on: ["iOS 17, delays 20501511"],
+            """
+            phone 0 signs in as a guest; phone 0 follows blue; a6 starts for topic blue
+            after 3 h 22 min 16 s 257 ms, phone 0 goes offline for 900 min and then opens the app
+            phone 0 swipes a6 away; after 4 h 6 min 47 s 838 ms, phone 0 signs in as alice; phone 0 taps Allow
+            """),
     ]
 }

@@ -18,7 +18,9 @@ package struct CardSuccession {
 
     package func role(of input: RegisterInput, in keyState: KeyState?, instance: UInt32) -> Role {
         guard let plan = keyState.flatMap({ records[$0] }), plan.instance == instance else { return .ordinary }
-        let sent: CardRecord = ordinal(of: input.deviceName, in: plan).map(plan.ledger.record) ?? CardRecord()
+        let hasCards: Bool = input.deviceName.isNamed && (plan.ledger.hasCards || input.generation != nil)
+        let known: Int? = hasCards ? plan.ordinal(meantBy: input.deviceName) : nil
+        let sent: CardRecord = known.map(plan.ledger.record) ?? CardRecord()
         let isForeign: Bool =
             sent.card == nil && input.producer.isOfPhones && collector.isForeign(to: input.deviceName, plan)
         return CardRules.decideRole(ofToken: input.generation, sent, isForeign: isForeign)

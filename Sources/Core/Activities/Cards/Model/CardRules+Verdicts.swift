@@ -95,7 +95,10 @@ extension CardRules {
     /// `named` is the token's generation; nil means the newest card's. This runs for every start, so it takes few
     /// facts.
     static func decideRole(ofToken named: UInt16?, _ sent: CardRecord, isForeign: Bool) -> TokenRole {
-        guard let card = sent.card else { return isForeign && named ?? 0 > 0 ? .outdated : .ordinary }
+        guard let card = sent.card else {
+            // A guest's swipe that is reported only after the sign-in leaves a record without a card.
+            return (isForeign || sent.phase == .closed(.dismissed)) && named ?? 0 > 0 ? .outdated : .ordinary
+        }
         let generation: UInt16 = named ?? card.generation
         let isReplaced: Bool = generation > 0 && generation < card.confirmed
         if sent.phase.isRevoked || isReplaced || card.hasRetired(generation) { return .outdated }
