@@ -24,6 +24,8 @@ import Foundation
     private var shownSince: [Int: Int64] = [:]
     private var pushes: [String: Push] = [:]
     private var alertCount = 0
+    /// Whether starts still go to the former user, because the phone was offline at the sign-in.
+    private var hasFormerName = false
 
     init(_ timeline: Timeline, _ story: Story, index: Int, _ backend: StoryBackend) {
         (self.timeline, self.index, self.backend, nodeCount) = (timeline, index, backend, story.nodeCount)
@@ -125,6 +127,8 @@ import Foundation
 
     func goOnline() {
         app.isOnline = true
+        if hasFormerName { inspector.starts.forget() }
+        hasFormerName = false
         for (data, push) in stored where push.expiresAt > timeline.now { deliver(data, push) }
         if hasLostMessages { app.refresh() } else { app.resume() }
         (stored, hasLostMessages) = ([], false)
@@ -214,6 +218,7 @@ import Foundation
 
     private func signIn(_ user: String) {
         inspector.noteSignIn(user)
+        hasFormerName = !app.isOnline
         person.signIn(user)
         inspector.disturb(isChoice: true)
         app.signIn(user)
