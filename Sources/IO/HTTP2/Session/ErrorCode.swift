@@ -12,28 +12,14 @@ public struct ErrorCode: RawRepresentable, Hashable, Sendable, CustomStringConve
     public static let protocolError = ErrorCode(rawValue: 1)
     /// The endpoint had an unexpected internal error.
     public static let internalError = ErrorCode(rawValue: 2)
-    /// Flow control was violated.
-    public static let flowControlError = ErrorCode(rawValue: 3)
-    /// SETTINGS were not acknowledged in time.
-    public static let settingsTimeout = ErrorCode(rawValue: 4)
     /// A frame came for a closed stream.
     public static let streamClosed = ErrorCode(rawValue: 5)
-    /// A frame had an invalid size.
-    public static let frameSizeError = ErrorCode(rawValue: 6)
     /// The stream was refused before any processing, so the request may be sent again.
     public static let refusedStream = ErrorCode(rawValue: 7)
     /// The stream is no longer wanted.
     public static let cancel = ErrorCode(rawValue: 8)
-    /// The header compression state can no longer be kept in sync.
-    public static let compressionError = ErrorCode(rawValue: 9)
-    /// The connection behind a CONNECT request was reset or closed abnormally.
-    public static let connectError = ErrorCode(rawValue: 10)
     /// The peer considers the load excessive.
     public static let enhanceYourCalm = ErrorCode(rawValue: 11)
-    /// TLS is too weak.
-    public static let inadequateSecurity = ErrorCode(rawValue: 12)
-    /// The peer wants HTTP/1.1.
-    public static let http11Required = ErrorCode(rawValue: 13)
 
     private static let names = [
         "NO_ERROR", "PROTOCOL_ERROR", "INTERNAL_ERROR", "FLOW_CONTROL_ERROR", "SETTINGS_TIMEOUT", "STREAM_CLOSED",
