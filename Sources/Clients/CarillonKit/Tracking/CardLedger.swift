@@ -133,12 +133,14 @@ struct CardLedger: Codable, Equatable {
         return entries[first...].firstIndex(where: isNewer) ?? entries.count
     }
 
-    /// An end that is reported after the card's time limit means no more than that limit. It must not be taken for the
-    /// end of a new card, if the name has been used again meanwhile.
-    mutating func outdateEnds(now: Date, isUnsent: (Entry) -> Bool) {
-        for (index, entry) in entries.enumerated() where entry.status == .ended && entry.reportedAt == nil {
-            let isOld: Bool = now.timeIntervalSince(entry.firstSeen) >= Self.systemLimit
-            if isOld, isUnsent(entry) { entries[index].status = .removed }
+    /// The server dates a stop by its report. Near the card's time limit, it would take an early swipe for that limit,
+    /// and an end for that of a new card if the name has been used again.
+    mutating func restateLateReports(now: Date, isUnsent: (Entry) -> Bool) {
+        for (index, entry) in entries.enumerated() where entry.reportedAt == nil {
+            let late: Date = entry.firstSeen + Self.systemLimit - 600
+            guard now >= late, entry.stoppedAt ?? now < late, isUnsent(entry) else { continue }
+            if entry.status == .ended { entries[index].status = .removed }
+            if entry.status == .vanished { entries[index].status = .dismissed }
         }
     }
 

@@ -15,12 +15,18 @@ extension Store.State {
         return Set(sendable.map(\.id.uuidString) + tokenless.map(\.id))
     }
 
+    /// Whether the sign-out is through, so that a start may be for the next user and have overtaken the first response.
+    private var mayHaveOwnCard: Bool {
+        user != nil && outbox.settled.allSatisfy(\.isAccepted)
+            && !outbox.pending.contains { $0.report.formerUser != nil }
+    }
+
     mutating func queueChanges(_ settings: PhoneSettings, now: Date) {
         outbox.removeExpired(now: now)
         let unsent: [Report?] = outbox.pending.map(\.report)
-        cards.outdateEnds(now: now) { unsent.contains(Report.activity($0, in: settings.environment)) }
+        cards.restateLateReports(now: now) { unsent.contains(Report.activity($0, in: settings.environment)) }
         // The server starts cards for the former user until it learns of the sign-out.
-        if isSignedOut { cards.remove(as: .disowned, now: now) { $0.card.generation > 0 } }
+        if isSignedOut, !mayHaveOwnCard { cards.remove(as: .disowned, now: now) { $0.card.generation > 0 } }
         // The server withdraws every card once Live Activities are off, and would then ignore an earlier swipe.
         for entry in cards.current where entry.status == .dismissed && !settings.activitiesEnabled {
             queue(entry, in: settings.environment, now: now)
