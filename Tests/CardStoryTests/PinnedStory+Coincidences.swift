@@ -106,5 +106,66 @@ extension PinnedStory {
             after 3 h 22 min 16 s 257 ms, phone 0 goes offline for 900 min and then opens the app
             phone 0 swipes a6 away; after 4 h 6 min 47 s 838 ms, phone 0 signs in as alice; phone 0 taps Allow
             """),
+        PinnedStory(
+            "a dropped renewal does not wait for its next attempt once the old card has stopped",
+            on: ["iOS 17, iOS 18, channel starts do not wake the app, delays 20003163"],
+            """
+            phone 0 taps Allow; after 0 s, phone 0 follows red; after 0 s, phone 0 follows blue
+            phone 1 signs in as a guest; after 0 s, phone 1 taps Allow; after 0 s, phone 1 follows red
+            after 0 s, phone 1 follows blue; a1 starts for user alice; a2 starts for user alice
+            a3 starts for user alice with fallback; a4 starts for user alice; a5 starts for user alice with fallback
+            a6 starts for topic red; phone 0 reinstalls the app as a guest with the same tokens
+            after 2 h, phone 1 is given to alice by the backend; after 5 min, a1 updates; a2 updates
+            after 11 min, a1 updates with an alert and fallback; a2 updates with an alert
+            a3 updates with an alert and fallback; a4 updates with an alert and fallback
+            a5 updates with an alert and fallback; a6 updates; after 6 h 27 min, a6 updates; after 0 s, a node crashes
+            after 18 min, a6 updates with an alert and fallback; after 36 min, a2 ends with an alert
+            after 28 min, nothing happens
+            """),
+        PinnedStory(
+            "a new owner does not repeat an inherited Android card",
+            on: ["Android, delays 20003862"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 0 follows blue
+            a1 starts for topic red with fallback; a4 starts for topic blue; phone 0 signs in as alice
+            after 0 s, phone 0 follows blue; a node hands off
+            """),
+        PinnedStory(
+            "a forgotten sign-out does not block a later start after a crash",
+            on: ["iOS 17, iOS 18, delays 20003384"],
+            """
+            phone 0 signs in as bruno; phone 0 follows red; phone 1 signs in as alice
+            a2 starts for topic red in 5 min; after 1 h 1 min, phone 1 follows red; phone 0 signs out
+            phone 0 signs in as bruno; after 7 h, a2 updates with an alert and fallback; after 7 h, a node crashes
+            after 2 min, a2 starts for user bruno with fallback
+            """),
+        PinnedStory(
+            "a swipe holds although it is reported only after the time limit",
+            on: ["iOS 17, delays 20003877"],
+            """
+            phone 0 signs in as alice; a1 starts for user alice; phone 0 terminates the app
+            phone 0 goes offline for 900 min and then opens the app; phone 0 swipes a1 away
+            after 37 min, phone 0 unmutes everything; a1 updates; after 7 h 27 min 952 ms, nothing happens
+            """),
+        PinnedStory(
+            "a former user's start that arrives after the end leaves no card",
+            on: ["iOS 18, iOS 18, iOS 17, delays 20503036"],
+            """
+            phone 0 signs in as a guest; phone 1 taps Allow; after 3 min, phone 1 signs in as bruno
+            phone 1 opens the app; a4 starts for topic blue in 100 min with fallback; phone 2 opens the app
+            phone 1 goes offline for 900 min and then opens the app; after 2 min, phone 0 opens the app
+            after 2 min, a4 updates with an alert and fallback; phone 1 follows blue; phone 1 opens the app
+            after 2 min, phone 1 opens the app; after 3 min, phone 1 signs in as a guest
+            after 2 min, phone 2 taps Allow; phone 2 follows red; after 2 h, a4 starts for user bruno with fallback
+            phone 0 restarts a1; a4 plans alerts every 2 min and an end
+            phone 0 goes offline for 10 min and then opens the app; after 14 min, nothing happens
+            """),
+        PinnedStory(
+            "a start that overtakes the response to a sign-in keeps its card",
+            on: ["iOS 17, three nodes, delays 20504095"],
+            """
+            phone 0 signs in as bruno; a2 starts anew for user alice with reminders every 500 min
+            phone 0 is signed out by the backend; phone 0 signs in as a guest; after 800 ms, phone 0 signs in as alice
+            """),
     ]
 }

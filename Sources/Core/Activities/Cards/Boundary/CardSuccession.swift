@@ -21,6 +21,12 @@ package struct CardSuccession {
         let hasCards: Bool = input.deviceName.isNamed && (plan.ledger.hasCards || input.generation != nil)
         let known: Int? = hasCards ? plan.ordinal(meantBy: input.deviceName) : nil
         let sent: CardRecord = known.map(plan.ledger.record) ?? CardRecord()
+        // A guest's token can match the record of the phone's former user, which is not kept up after the end.
+        if let known, input.user.isEmpty, input.generation ?? 0 > 0, case let name = plan.ledger.device(at: known),
+            !name.user.isEmpty, collector.facts(of: name, in: plan).wanted.audience == .signedOut
+        {
+            return .outdated
+        }
         let isForeign: Bool =
             sent.card == nil && input.producer.isOfPhones && collector.isForeign(to: input.deviceName, plan)
         return CardRules.decideRole(ofToken: input.generation, sent, isForeign: isForeign)

@@ -57,10 +57,10 @@ extension CardRules {
         return window.contains(now) && now > renewalTime + Self.lateArrivalMilliseconds ? window.upperBound : nil
     }
 
-    /// When to repeat a renewal on a channel that a full phone has dropped, if another card has stopped since its list.
+    /// When to repeat a renewal that a full phone has dropped, if another card has stopped since its list.
     /// The phone then no longer counts as full, so nothing else notices the old card's time limit.
     func repeatTime(ofDroppedRenewal card: Card) -> Int64? {
-        guard renews, card.isOnChannel, seen.mayHaveBeenFull, !seen.isFull, !seen.runningGenerations.isEmpty,
+        guard renews, seen.mayHaveBeenFull, !seen.isFull, !seen.runningGenerations.isEmpty,
             let old = card.predecessor
         else { return nil }
         let time: Int64 = old.sentAt + Sighting.lifetimeMilliseconds + Self.lateArrivalMilliseconds

@@ -136,7 +136,7 @@ extension CardRules {
             return obstacle == .phoneFull ? .record(.dropped, .phoneFull) : start(.repeated, .startLost)
         }
         if needsOtherChannel(card) { return start(.replacement, .replacing) }
-        if sighting == .missing, let time = repeatTime(ofDroppedRenewal: card) {
+        if sighting == .missing, let time = repeatTime(ofDroppedRenewal: card), time < renewalTime ?? .max {
             return time <= now ? start(.repeated, .startLost) : .wait(present, until: time)
         }
         guard let time = renewalTime else { return .wait(present) }
@@ -178,9 +178,9 @@ extension CardRules {
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
         // Round up to whole seconds, so that the records of many devices share one timer.
         let time: Int64 = (earliest + 999) / 1_000 * 1_000
-        // A renewal on a channel has no second attempt, so it is repeated once the card that kept it out has stopped.
+        // A dropped renewal is repeated once the card that kept it out has stopped. Its next attempt may be far off.
         let hasOutwaitedPredecessor: Bool =
-            renews && card.isOnChannel && seen.isCrowded && seen.runningGenerations.isEmpty
+            renews && (card.isOnChannel || card.isRenewing) && seen.isCrowded && seen.runningGenerations.isEmpty
             && seen.cards.contains { $0.status == nil }
         let isListFresh: Bool = max(time, now) < seen.reportedAt + Self.freshMilliseconds
         return isListFresh || obstacle == .phoneFull || hasOutwaitedPredecessor ? time : nil
@@ -254,7 +254,8 @@ extension CardRules {
     private var mayHaveBeenListedSince: Bool {
         if sent.phase == .showing(.channel) { return sent.since > seen.reportedAt }
         guard seen.phone.subscribesAtStart, seen.hasToken else { return wasListedWithoutToken }
-        return sent.marks.contains(.accepted) && mayHaveCrossedList
+        let isInherited: Bool = !sent.marks.contains(.sent)
+        return (isInherited || sent.marks.contains(.accepted)) && mayHaveCrossedList
     }
 
     /// Whether a list has confirmed a card that has no token. The record keeps this even if a failover loses the list.

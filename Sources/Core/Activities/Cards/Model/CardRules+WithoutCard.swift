@@ -50,7 +50,8 @@ extension CardRules {
     /// a new owner's registry may lag, and a device whose update token has passed to another user stays registered.
     var hasSignedInAgain: Bool {
         guard let time = wanted.startToken?.registeredAt, time >= sent.card?.sentAt ?? 0 else { return false }
-        return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt) >= sent.since
+        // A loaded record can be dated after the user's return, so a later start takes the registry at its word.
+        return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt, wanted.dueAt) >= sent.since
     }
 
     /// Whether the device may still get a first start. If the app identifies its cards, a start that names users or
