@@ -267,7 +267,7 @@
         hasFormerName = hasFormerName || !handset.isOnline
         person.signIn(user)
         // The server never hears of a session that began and ended offline, so it sees a plain reinstall.
-        if let unlinked, unlinked.user == user {
+        if let unlinked, [user, ""].contains(unlinked.user) {
             for topic in unlinked.topics { person.follow(topic) }
             person.mutes = unlinked.mutes
         }
