@@ -33,8 +33,8 @@
     private let referee: Referee
     private let nodeCount: Int
     private var latest: [Int: Start] = [:]
-    /// The matches whose start a crash has kept from the provider, until a later one arrives.
-    private var lostInCrashes: Set<Int> = []
+    /// The matches whose start was lost in a crash or went to a former token, until a later one arrives.
+    private var undelivered: Set<Int> = []
     private var causes: [Cause] = []
     private var generations: Set<String> = []
     /// The last hour's starts, and their fallbacks without a match.
@@ -116,7 +116,7 @@
     /// The next owner cannot know that the start never left, so it counts towards the hourly limit.
     func noteLostStart(of match: Int?) {
         countTowardsLimit(nil)
-        if let match { lostInCrashes.insert(match) }
+        if let match { undelivered.insert(match) }
     }
 
     func noteList(runningCount: Int, arrivedAt: Int64? = nil) {
@@ -132,7 +132,7 @@
     }
 
     func noteArrival(of match: Int) {
-        lostInCrashes.remove(match)
+        undelivered.remove(match)
         latest[match]?.lostCount = 0
         latest[match]?.arrivedAt = timeline.now
         arrivals = arrivals.suffix(30) + [timeline.now]
@@ -147,7 +147,7 @@
             let end = max(limitEnd, start.lostCount > 3 ? start.at + Self.repeatPause : 0)
             if time < end { referee.grant(.rateLimit, for: match, until: .firstReport(after: end)) }
         }
-        for match in lostInCrashes.sorted() where time < limitEnd {
+        for match in undelivered.sorted() where time < limitEnd {
             referee.grant(.rateLimit, for: match, until: .firstReport(after: limitEnd))
         }
     }
@@ -162,7 +162,7 @@
             referee.fail("is sent a start of \(match.name) that is already stale")
         }
         countTowardsLimit(push.address == screen.startToken ? match : nil)
-        guard push.address == screen.startToken else { return }
+        guard push.address == screen.startToken else { return _ = undelivered.insert(match.number) }
         referee.count(.starts)
         let generation = push.content.attributes?.carillon?.generation ?? 0
         if !generations.insert("\(push.address) \(match.number) \(generation)").inserted, person.knownSince != nil {
