@@ -10,6 +10,7 @@
     private var heard: Set<String> = []
     /// The start alerts that may have been meant for the former user; nil once the server knows who is signed in.
     var heardForFormerUser: Set<String>?
+    private var heardInFormerPart: Set<String> = []
     /// The addresses for which APNs has accepted each alert.
     private var offered: [String: Set<String>] = [:]
     /// The start alerts that the phone was waiting for when they were due.
@@ -27,6 +28,9 @@
 
     /// Another person, or a new installation that nothing links to the old one, may hear an alert again.
     func forget() { heard = [] }
+
+    /// Another part of a split activity may serve the phone now, and start it anew.
+    func noteReturnOfFormerGuest() { heardInFormerPart = heard.filter { $0.hasPrefix("start") } }
 
     /// A later change may overtake an alert. Nil stands for all matches.
     func release(_ match: Match?) { watched = watched.filter { $0.key != match?.number ?? $0.key } }
@@ -47,7 +51,10 @@
         guard let alert = push.alert else { return }
         timeline.trace("phone \(screen.index) sounds \(alert)")
         let mayBeFormers = alert.hasPrefix("start") && heardForFormerUser?.insert(alert).inserted == true
-        if !mayBeFormers, !heard.insert(alert).inserted { referee.fail("sounds \(alert) twice") }
+        if !mayBeFormers, !heard.insert(alert).inserted {
+            guard heardInFormerPart.remove(alert) != nil else { return referee.fail("sounds \(alert) twice") }
+            referee.count(.formerGuest)
+        }
         if match.starts.contains(where: { $0.alert == alert && $0.audience.isTopic }), !awaited.contains(alert) {
             referee.fail("sounds \(alert), although it joined later")
         }

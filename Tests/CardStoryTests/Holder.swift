@@ -264,6 +264,7 @@
 
     private func noteSignIn(_ user: String) {
         inspector.noteSignIn(user)
+        if isSplit, Set(person.sessions).isSuperset(of: ["", user]) { inspector.alerts.noteReturnOfFormerGuest() }
         hasFormerName = hasFormerName || !handset.isOnline
         person.signIn(user)
         // The server never hears of a session that began and ended offline, so it sees a plain reinstall.
