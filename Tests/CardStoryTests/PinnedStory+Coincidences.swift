@@ -167,5 +167,22 @@ extension PinnedStory {
             phone 0 signs in as bruno; a2 starts anew for user alice with reminders every 500 min
             phone 0 is signed out by the backend; phone 0 signs in as a guest; after 800 ms, phone 0 signs in as alice
             """),
+        PinnedStory(
+            "an inherited card without a token keeps its place on a full phone",
+            on: ["iOS 17, delays 20004756"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 0 follows blue
+            a1 starts for topic red with fallback; a2 starts for user alice with fallback; a3 starts for topic blue
+            a4 starts for topic red with fallback; a5 starts for user alice; phone 0 signs in as alice
+            a3 is ended for alice; a3 is restarted for alice
+            """),
+        PinnedStory(
+            "a new owner removes a former user's card despite a scheduled start",
+            on: ["Android, delays 20005147"],
+            """
+            phone 0 goes offline for 900 min and then opens the app; a1 starts for user alice
+            a1 starts for topic blue in 100 min with fallback; a node crashes; phone 0 signs in as alice
+            phone 0 signs in as bruno; phone 0 follows blue
+            """),
     ]
 }

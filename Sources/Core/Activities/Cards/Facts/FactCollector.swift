@@ -60,6 +60,8 @@ final class FactCollector {
 
     private var now: Int64 { context.now.wallMilliseconds }
 
+    private func isAhead(_ start: StartRequest) -> Bool { start.storedEvent.record.notBeforeMilliseconds ?? .min > now }
+
     /// The part of `Wanted` that is the same for all devices in a published start's audience. Pass nil for a device
     /// that no start includes.
     func wanted(by request: StartRequest?, in plan: StartPlan) -> Wanted {
@@ -67,8 +69,7 @@ final class FactCollector {
             policy: context.settings.cardPolicies[plan.ledger.app],
             lateStartMilliseconds: context.settings.lateStartMilliseconds, stage: .paused, isClosed: true)
         guard let request else { return wanted }
-        let isAhead: Bool = request.storedEvent.record.notBeforeMilliseconds ?? .min > context.now.wallMilliseconds
-        (wanted.stage, wanted.dueAt) = (isAhead ? .scheduled : .running, request.dueAt)
+        (wanted.stage, wanted.dueAt) = (isAhead(request) ? .scheduled : .running, request.dueAt)
         wanted.isByTopic = request.hasTopics
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
         (wanted.hasFallback, wanted.choosesChannel) = (request.options.fallback, request.wantsChannel)
@@ -361,6 +362,6 @@ final class FactCollector {
         let guest: Int? = plan.ledger.ordinal(of: name.asGuest)
         return plan.ledger.ordinal(of: name) == nil
             && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false && plan.hasAllRecords
-            && audiences.request(including: name, card: nil, in: plan)?.storedEvent.isDue(now: context.now) != true
+            && audiences.request(including: name, card: nil, in: plan).map(isAhead) != false
     }
 }

@@ -275,6 +275,8 @@ struct CardRecord: Hashable {
         } else if next == .sending {
             next = .sent(.unknown)
         }
+        // Without its marks, a confirmed first card counts as having no token.
+        if former.marks.contains(.tokenReported), inherited?.generation == 1 { inherited?.confirmed = 0 }
         marks = former.marks.intersection([.ofTopic, .onChannel])
         return [enter(next, now), setCard(inherited), .awaitToken, .review.when(inherited != nil)]
     }

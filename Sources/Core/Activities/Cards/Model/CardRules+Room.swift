@@ -120,8 +120,11 @@ extension CardRules {
     }
 
     /// Whether a start may have created the card but no update token was ever reported, so that no end can have reached
-    /// it. An inherited record starts without the marks `sent` and `tokenReported`.
+    /// it. An inherited record starts without the marks `sent` and `tokenReported`, so its card must tell: only a list
+    /// confirms a first generation, and only if it has no token.
     private static func neverHadToken(_ sent: CardRecord) -> Bool {
-        !sent.marks.contains(.tokenReported) && (sent.phase.mayHaveCard || sent.marks.contains(.sent))
+        let wasOnlyListed: Bool = sent.card?.generation == 1 && sent.card?.confirmed == 1
+        return !sent.marks.contains(.tokenReported)
+            && (sent.phase.mayHaveCard || sent.marks.contains(.sent) || wasOnlyListed)
     }
 }
