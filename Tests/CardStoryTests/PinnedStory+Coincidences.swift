@@ -184,5 +184,14 @@ extension PinnedStory {
             a1 starts for topic blue in 100 min with fallback; a node crashes; phone 0 signs in as alice
             phone 0 signs in as bruno; phone 0 follows blue
             """),
+        PinnedStory(
+            "a card that the app drops just after the backend has moved its token is started",
+            on: ["iOS 17, delays 20505526"],
+            """
+            phone 0 signs in as a guest; phone 0 taps Allow; phone 0 follows red
+            after 2 min, phone 0 signs in as bruno; after 1 h, a2 starts anew for topic red
+            a2 starts for user alice with fallback; after 2 min, phone 0 is given to alice by the backend
+            after 600 ms, phone 0 opens the app
+            """),
     ]
 }

@@ -229,6 +229,9 @@ final class FactCollector {
             if token.deviceToken.map({ $0 == own?.destination ?? $0 }) != false {
                 draft.seen.tokenSince = tokens.active[token]?.followsSinceMilliseconds
             }
+            if let since = draft.seen.tokenSince, let time = draft.wanted.startToken?.registeredAt {
+                draft.seen.hasTokenBeforeList = since < time && time < draft.seen.reportedAt
+            }
             if let request, draft.seen.hasToken, sent.phase.isVacant {
                 draft.seen.startedItself = runsAlready(on: name, request, draft.wanted.isFirstPass)
             }

@@ -12,6 +12,8 @@ struct Seen {
     var phone: Capabilities = Capabilities()
     /// When the card's update token was first registered; nil if there is none.
     var tokenSince: Int64?
+    /// Whether the phone has registered itself between that token and its last list, which so cannot have crossed.
+    var hasTokenBeforeList: Bool = false
     /// Whether that token came only after the event whose fallback is being decided, and so got it without its alert.
     var hasLateToken: Bool = false
     /// Whether the device's update token shows that the app has started this instance itself.

@@ -52,7 +52,7 @@ enum Sighting: Equatable {
         if current.contains(where: { $0.status == nil }) { return .arrived }
         if stopped.contains(where: { $0.generation == card.generation }) { return .gone(atTimeLimit: isOld) }
         let hasNewerToken: Bool =
-            !card.isReplacing && !seen.phone.subscribesAtStart
+            !card.isReplacing && !seen.phone.subscribesAtStart && !(card.generation == 0 && seen.hasTokenBeforeList)
             && seen.tokenSince ?? .min > seen.reportedAt - transitMilliseconds
         let isExpected: Bool = card.generation > 0 || seen.hasToken && !card.isRetired
         let shouldBeListed: Bool = isExpected && seen.reportedAt > card.sentAt && seen.isComplete
