@@ -121,6 +121,24 @@ extension KitTests {
         #expect(app.sent.contains { $0.end.bool == true } == !lacksJWT)
     }
 
+    @Test(arguments: [false, true]) func aCardThatArrivesDuringASignInStaysOnlyIfThatSucceeds(fails: Bool) async throws
+    {
+        let app = try await TestApp()
+        await app.kit.signOut()
+        app.intercept = {
+            app.intercept = nil
+            try app.phone.request(app.card(generation: 1))
+            app.kit.follow(app.topic)
+            #expect(app.generations == [1])
+            if fails { throw URLError(.cannotConnectToHost) }
+            return nil
+        }
+        app.user = UUID().uuidString
+        app.kit.signIn(user: app.user)
+        await app.settle()
+        #expect(app.generations == (fails ? [] : [1]))
+    }
+
     @Test func aGuestNeverUsesTheJWTOfAFormerUser() async throws {
         let app = try await TestApp(signsIn: false)
         let user = app.user

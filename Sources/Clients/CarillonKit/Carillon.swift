@@ -271,6 +271,6 @@ public import Foundation
     private func queueChanges() {
         if repeatsOldReports { store.state.outbox.expire(now: phone.now, keepsSignOuts: store.state.user == nil) }
         repeatsOldReports = false
-        store.state.queueChanges(phone.settings, now: phone.now)
+        store.state.queueChanges(phone.settings, now: phone.now, awaitsResponse: uploader?.awaitsResponse == true)
     }
 }

@@ -137,7 +137,7 @@ struct CardLedger: Codable, Equatable {
     /// and an end for that of a new card if the name has been used again.
     mutating func restateLateReports(now: Date, isUnsent: (Entry) -> Bool) {
         for (index, entry) in entries.enumerated() where entry.reportedAt == nil {
-            let late: Date = entry.firstSeen + Self.systemLimit - 600
+            let late: Date = entry.firstSeen + Self.systemLimit - (entry.status == .ended ? 0 : 600)
             guard now >= late, entry.stoppedAt ?? now < late, isUnsent(entry) else { continue }
             if entry.status == .ended { entries[index].status = .removed }
             if entry.status == .vanished { entries[index].status = .dismissed }

@@ -15,17 +15,15 @@ extension Store.State {
         return Set(sendable.map(\.id.uuidString) + tokenless.map(\.id))
     }
 
-    /// Whether the sign-out is through, so that a start may be for the next user and have overtaken the first response.
-    private var mayHaveOwnCard: Bool {
-        user != nil && outbox.settled.allSatisfy(\.isAccepted)
-            && !outbox.pending.contains { $0.report.formerUser != nil }
-    }
-
-    mutating func queueChanges(_ settings: PhoneSettings, now: Date) {
+    /// `awaitsResponse` means that a request of the current user is under way, whose starts can overtake its response.
+    mutating func queueChanges(_ settings: PhoneSettings, now: Date, awaitsResponse: Bool = false) {
         outbox.removeExpired(now: now)
         let unsent: [Report?] = outbox.pending.map(\.report)
         cards.restateLateReports(now: now) { unsent.contains(Report.activity($0, in: settings.environment)) }
         // The server starts cards for the former user until it learns of the sign-out.
+        let mayHaveOwnCard: Bool =
+            awaitsResponse
+            && (outbox.pending + outbox.settled).allSatisfy { $0.report.formerUser == nil || $0.isAccepted }
         if isSignedOut, !mayHaveOwnCard { cards.remove(as: .disowned, now: now) { $0.card.generation > 0 } }
         // The server withdraws every card once Live Activities are off, and would then ignore an earlier swipe.
         for entry in cards.current where entry.status == .dismissed && !settings.activitiesEnabled {

@@ -17,6 +17,8 @@ import Foundation
     private let onResponse: @MainActor (Report, CarillonResponse) async -> Void
     private let onError: @MainActor (any Error) -> Void
     private var task: Task<Void, Never>?
+    /// The user whose request is under way.
+    private var sender: String?
     private var backoff: TimeInterval = 1
     private var interceptedRounds: Int = 0
     private var latestRetry: Int = 0
@@ -42,6 +44,9 @@ import Foundation
     /// Whether reports that are queued together will share a request.
     var combines: Bool { isDirect && !isCautious && store.state.outbox.mayCombine(now: phone.now) }
 
+    /// Whether a request of the current user is under way.
+    var awaitsResponse: Bool { sender != nil && sender == store.state.user }
+
     /// Sends at once, even during a backoff, because the app may soon be suspended. `Retry-After` defers all but a new
     /// update token.
     func begin() {
@@ -49,6 +54,8 @@ import Foundation
         task = Task {
             repeat { refresh() } while await sendNext()
             task = nil
+            // Remove the cards that arrived during a request which has failed, since they may be the former user's.
+            if store.state.isSignedOut { refresh() }
         }
     }
 
@@ -71,6 +78,8 @@ import Foundation
         let order: [Outbox.Entry] = store.state.sendable
         let response: CarillonResponse
         do {
+            sender = user
+            defer { sender = nil }
             response = try await transport(parcel.request(user: user, device: store.state.device))
         } catch {
             return goesOn(afterFailureOf: parcel.first, user: user, nil, error) || isThrottled
