@@ -114,7 +114,7 @@ import Wire
         #expect(checks.problem(withExport: backup.records, begunAt: story.now) != nil)
         for type in ["channel", "token", "state", "audience", "start", "activity_channel", "device"] {
             let rest: [JSONValue] = backup.records.filter { $0["type"]?.string != type }
-            #expect(checks.problem(withImportOf: backup.records, exportedAgain: rest) != nil, "\(type)")
+            #expect(checks.problem(withImportOf: backup.records, exportedAgain: rest, resumes: true) != nil, "\(type)")
         }
     }
 

@@ -28,10 +28,12 @@ struct BackupChecks {
     }
 
     /// Compares the exports of the old and the new cluster, apart from the progress of delivery.
-    func problem(withImportOf old: [JSONValue], exportedAgain new: [JSONValue]) -> String? {
+    func problem(withImportOf old: [JSONValue], exportedAgain new: [JSONValue], resumes: Bool) -> String? {
         let (before, after) = (Set(old.map(Self.essence)), Set(new.map(Self.essence)))
         if let lost = before.subtracting(after).min() { return "the import has lost \(lost)" }
-        return after.subtracting(before).min().map { "the import has added \($0)" }
+        // A resumed activity renews its cards at once, and a muted one may be the first to need the muted channel.
+        let muted: [JSONValue] = new.filter { resumes && $0["channel"]?.string?.hasSuffix("/muted") == true }
+        return after.subtracting(before).subtracting(muted.map(Self.essence)).min().map { "the import has added \($0)" }
     }
 
     private static func essence(of record: JSONValue) -> String {

@@ -157,7 +157,8 @@ extension World {
         backup.restore(resumes: resumes)
         wait(for: "the import") { backup.isImported }
         let again: StoryBackup = export(story)
-        if let text = BackupChecks(story: story).problem(withImportOf: backup.records, exportedAgain: again.records) {
+        let comparison: BackupChecks = BackupChecks(story: story)
+        if let text = comparison.problem(withImportOf: backup.records, exportedAgain: again.records, resumes: resumes) {
             fail(.backupsAreComplete, nil, text)
         }
         storyChecks?.expectsSilence = false
