@@ -288,7 +288,9 @@ extension World {
             case .replication(let message):
                 trace(node, "<- n\(parcel.from + 1) \(message)")
                 post(.input(.replication(message, header)), to: node)
-            case .forward(let forward): post(.forward(forward, header), to: node)
+            case .forward(let forward):
+                story?.noteArrival(of: forward)
+                post(.forward(forward, header), to: node)
             case .forwarded(let response): post(.forwarded(response, header), to: node)
             }
         }
