@@ -41,9 +41,10 @@ package final class CardLayer {
         (self.context, self.registry, self.events) = (context, registry, events)
         let tokens: UpdateTokens = events.tokens
         records = StartRecords(context: context)
-        limits = StartLimits(context: context, records: records, index: index, registry: registry)
         audiences = Audiences(
             open: index, context: context, registry: registry, events: events, schedule: records.schedule)
+        let recent: RecentTopicStarts = RecentTopicStarts(context: context, registry: registry, audiences: audiences)
+        limits = StartLimits(context: context, records: records, index: index, topicStarts: recent)
         channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
         repeater = BroadcastRepeater(context: context, channels: channels, scheduler: events.scheduler)
         let timetable: Timetable = Timetable(context: context, events: events)

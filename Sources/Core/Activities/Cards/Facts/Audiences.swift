@@ -73,6 +73,13 @@ final class Audiences {
         return including + kept.filter { plan in !including.contains { $0 === plan } }
     }
 
+    /// The open starts of the device's topics, and those of the cards that it has kept, which a mute starts again.
+    func topicRequests(concerning name: DeviceName) -> [StartRequest] {
+        let followed: [StartRequest] = open.requests(followedBy: name, in: registry.table)
+        guard !keptCards.isEmpty, let kept = keptCards[name.hashValue] else { return followed }
+        return followed + kept.flatMap { $0.requests.all.map(\.value).filter(\.hasTopics) }
+    }
+
     /// Removes a published start from the index, and from `StartPlan.topics` the topics that no other start of its
     /// instance has.
     func forget(_ request: StartRequest) {

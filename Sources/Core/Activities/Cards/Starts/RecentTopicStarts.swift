@@ -33,12 +33,10 @@ final class RecentTopicStarts {
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
-    private let index: AudienceIndex
+    private let audiences: Audiences
 
-    init(context: OwnerContext, registry: DeviceRegistry, index: AudienceIndex) {
-        self.context = context
-        self.registry = registry
-        self.index = index
+    init(context: OwnerContext, registry: DeviceRegistry, audiences: Audiences) {
+        (self.context, self.registry, self.audiences) = (context, registry, audiences)
     }
 
     /// How many running activities of a producer have started the device by topic within the hour.
@@ -91,7 +89,7 @@ final class RecentTopicStarts {
     }
 
     private func search(_ device: DeviceName) -> [StartRequest] {
-        index.requests(followedBy: device, in: registry.table).filter { mayCount($0, device) }
+        audiences.topicRequests(concerning: device).filter { mayCount($0, device) }
     }
 
     private func mayCount(_ request: StartRequest, _ device: DeviceName) -> Bool {

@@ -16,11 +16,8 @@ final class StartLimits {
     private let index: AudienceIndex
     private let topicStarts: RecentTopicStarts
 
-    init(context: OwnerContext, records: StartRecords, index: AudienceIndex, registry: DeviceRegistry) {
-        self.context = context
-        self.records = records
-        self.index = index
-        topicStarts = RecentTopicStarts(context: context, registry: registry, index: index)
+    init(context: OwnerContext, records: StartRecords, index: AudienceIndex, topicStarts: RecentTopicStarts) {
+        (self.context, self.records, self.index, self.topicStarts) = (context, records, index, topicStarts)
     }
 
     private var now: Moment { context.now }
