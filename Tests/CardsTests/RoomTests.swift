@@ -73,7 +73,7 @@ import Wire
 
     @Test func theAlertOfADroppedStartFallsBackWhileItIsNews() {
         let row = Table(usual: .started.with { ($0.wanted.hasFallback, $0.wanted.dueAt) = (true, now - minute) }) {
-            $0.decideFallback(for: .dropped)
+            $0.decideFallback(for: .dropped(lastPassedAt: now))
         }
         row("recent", true)
         row("old", false) { $0.now += minute }

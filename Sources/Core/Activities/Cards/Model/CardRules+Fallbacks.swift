@@ -11,8 +11,8 @@ extension CardRules {
         case blocked
         /// The provider has refused the start. `wasRecalled` means that it was no longer wanted by then.
         case refused(wasRecalled: Bool)
-        /// A full phone has dropped the start.
-        case dropped
+        /// A full phone has dropped the start. Those that the first pass has sent, up to this time, had an alert.
+        case dropped(lastPassedAt: Int64)
     }
 
     /// Whether the alert of a failed start is sent as an ordinary notification instead. A phone gets one for each
@@ -22,9 +22,11 @@ extension CardRules {
         switch start {
         case .blocked: return wanted.isFirstPass && !hasHeardFallback && !hasHeardAlert && getsFallback
         case .refused(let wasRecalled): return wanted.isFirstPass && !wasRecalled && !sent.marks.contains(.hadFallback)
-        // Only generation 1 has an alert.
-        case .dropped:
-            return !hasHeardFallback && sent.card?.generation == 1 && now - wanted.dueAt < Self.alertMilliseconds
+        case .dropped(let lastPassedAt):
+            let quietFrom: Int64 =
+                wanted.isByTopic ? max(wanted.dueAt + Self.registryLagMilliseconds, lastPassedAt + 1) : .max
+            let hadAlert: Bool = sent.card.map { $0.generation == 1 && $0.sentAt < quietFrom } ?? false
+            return hadAlert && !hasHeardFallback && now - wanted.dueAt < Self.alertMilliseconds
         }
     }
 

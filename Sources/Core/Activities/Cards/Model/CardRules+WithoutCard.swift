@@ -4,7 +4,7 @@ import CarillonActivityTypes
 extension CardRules {
     /// For how long after a topic's start a new follower still gets the start's alert. The registry reaches this node
     /// with some delay, so such a device has probably followed the topic before the start.
-    private static let registryLagMilliseconds: Int64 = 2_000
+    static let registryLagMilliseconds: Int64 = 2_000
 
     func decideWithoutCard() -> CardDecision {
         if sent.phase == .signedOut, !hasSignedInAgain {
@@ -50,7 +50,7 @@ extension CardRules {
     /// a new owner's registry may lag, and a device whose update token has passed to another user stays registered.
     var hasSignedInAgain: Bool {
         guard let time = wanted.startToken?.registeredAt, time >= sent.card?.sentAt ?? 0 else { return false }
-        // A loaded record can be dated after the user's return, so a later start takes the registry at its word.
+        // A record of 0.5 can be dated after the user's return, so a later start takes the registry at its word.
         return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt, wanted.dueAt) >= sent.since
     }
 

@@ -200,7 +200,8 @@ final class CardReviewer {
                 // again.
                 guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
                 editor.apply(event, at: ordinal, in: plan)
-                if event == .dropped, facts.rules.decideFallback(for: .dropped), let request = facts.request {
+                guard event == .dropped, let request = facts.request else { break }
+                if facts.rules.decideFallback(for: .dropped(lastPassedAt: request.lastPassedAt)) {
                     fallbacks.add(ordinal, of: request)
                 }
             case .start, .fail, .adopt: return (ordinal, facts, decision)

@@ -84,6 +84,7 @@ struct StartSelector {
         let plan: StartPlan = request.plan
         var common: Wanted = collector.wanted(by: request, in: plan)
         (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
+        if isFirstPass { request.lastPassedAt = context.now.wallMilliseconds }
         // Check the producer's limit on start records again, since others may have used it up while this start waited.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(most, producer: request.storedEvent.record.producer, plan.keyState)
