@@ -193,5 +193,57 @@ extension PinnedStory {
             a2 starts for user alice with fallback; after 2 min, phone 0 is given to alice by the backend
             after 600 ms, phone 0 opens the app
             """),
+        PinnedStory(
+            "An Android guest signs in while a start is in flight",
+            on: ["iOS 18, Android, iOS 18, delays 22000602"],
+            """
+            phone 0 signs in as alice; phone 0 taps Allow; phone 1 signs in as a guest; phone 1 follows red
+            phone 1 follows blue; phone 2 signs in as alice; after 0 s, phone 2 taps Allow
+            after 0 s, phone 2 follows red; after 0 s, phone 2 follows blue; a1 starts for topic blue with fallback
+            after 1 min 20 s, a3 starts for topic red with fallback
+            after 1 min 30 s, a4 starts for user alice with fallback
+            after 2 h 3 min 8 s 606 ms, phone 0 gets a new start token
+            after 2 min, a2 starts for user alice in 100 min with fallback; after 7 min, phone 2 opens the app
+            after 100 ms, a3 updates; after 100 ms, a4 updates; after 100 ms, a5 updates; a2 updates
+            phone 1 opens the app; after 1 h 1 min, a1 updates; a3 updates with an alert
+            a4 updates with an alert and fallback; after 100 ms, a5 updates with an alert and fallback
+            after 400 ms, a2 updates with an alert and fallback; after 2 h, a6 starts for topic blue with fallback
+            a1 updates with an alert and fallback; a3 updates; a4 updates; a5 updates
+            after 0 s, a6 updates with an alert and fallback; phone 1 unmutes everything
+            after 53 min, phone 1 unmutes blue; a5 ends with an alert; phone 1 mutes everything
+            phone 1 reinstalls the app as a guest with the same tokens; phone 1 follows blue; a node hands off
+            a1 updates with an alert and fallback; a3 updates; after 0 s, a6 updates with an alert
+            a2 updates with an alert; after 1 h 14 min, phone 1 is given to bruno by the backend
+            after 255 ms, a5 starts for topic blue
+            """),
+        PinnedStory(
+            "The starts that mute a kept card count towards the hourly limit",
+            on: ["iOS 18, delays 22000734"],
+            """
+            a1 starts for topic blue; a3 starts for topic blue with fallback; a6 starts for topic red with fallback
+            after 2 min, phone 0 signs in as alice; phone 0 follows red; phone 0 follows blue; phone 0 unfollows red
+            after 3 h, phone 0 mutes everything; phone 0 unmutes everything; phone 0 mutes everything
+            phone 0 unmutes everything
+            """),
+        PinnedStory(
+            "A late follower's dropped start has no fallback",
+            on: ["iOS 18, delays 23500260"],
+            """
+            phone 0 signs in as alice; phone 0 follows blue; a1 starts for topic red with fallback
+            a2 starts for topic blue with fallback; a3 starts for topic red with fallback
+            after 20 s, a4 starts for topic blue with fallback; after 20 s, a5 starts for user alice with fallback
+            after 20 s, a6 starts for user alice with fallback; after 25 s, phone 0 follows red
+            """),
+        PinnedStory(
+            "A new owner knows that the user returned after the sign-out",
+            on: ["iOS 18, iOS 17, delays 23501208"],
+            """
+            phone 0 signs in as alice; phone 0 follows blue; a2 starts for topic blue; phone 1 signs in as alice
+            phone 1 follows blue; phone 1 is signed out by the backend; after 46 min, phone 1 signs in as alice
+            phone 1 turns Live Activities off and then opens the app; after 2 h 20 min 11 s, phone 1 follows blue
+            after 1 h 59 min 836 ms, a2 updates with an alert and fallback
+            after 2 h 38 min 27 s 941 ms, a node hands off
+            after 4 h 58 min 4 s 102 ms, a2 updates with an alert and fallback
+            """),
     ]
 }

@@ -102,4 +102,16 @@ import Wire
         let row = StartPageRows.encodeStates(0..<3, of: ledger, withWaits: withWaits)
         #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == [withWaits ? now - 90_000 : now, now, now])
     }
+
+    @Test(arguments: [false, true]) func aPageKeepsWhenEachCardHasStopped(withStops: Bool) {
+        var ledger = StartLedger(app: 0, instance: 1)
+        let times = [now, now - 1, now - minute, now - 900 * minute]
+        for (index, state) in [StartState.channel, .dismissed, .ended, .signedOut].enumerated() {
+            DeviceName(app: 0, user: [], device: [UInt8(index)]).withParts {
+                ledger.append(user: $0, device: $1, StoredStatus(state: state, since: times[index]))
+            }
+        }
+        let row = StartPageRows.encodeStates(0..<4, of: ledger, withStops: withStops)
+        #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == (withStops ? times : [now, now, now, now]))
+    }
 }

@@ -185,7 +185,8 @@ final class StartRecords {
                 context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .names, page.number).bytes, names)
             }
             let states = StartPageRows.encodeStates(
-                page.ordinals, of: plan.ledger, withWaits: context.featureLevel.supports(.waitTimes))
+                page.ordinals, of: plan.ledger, withWaits: context.featureLevel.supports(.waitTimes),
+                withStops: context.featureLevel.supports(.keptFacts))
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
         }
         holdHandoff(plan.keyState.shard)

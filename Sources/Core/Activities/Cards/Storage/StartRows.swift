@@ -107,16 +107,20 @@ enum StartPageRows {
     }
 
     /// Encodes a page's statuses and cards. `withWaits` adds when each wait for an update token began, which needs
-    /// `FeatureLevel.Feature.waitTimes`.
-    static func encodeStates(_ ordinals: Range<Int>, of ledger: StartLedger, withWaits: Bool = true) -> [UInt8] {
+    /// `FeatureLevel.Feature.waitTimes`. `withStops` adds when each card has stopped, which needs `keptFacts`.
+    static func encodeStates(
+        _ ordinals: Range<Int>, of ledger: StartLedger, withWaits: Bool = true, withStops: Bool = true
+    ) -> [UInt8] {
         var states = ordinals.map(ledger.status)
         let latest: Int64 = states.reduce(0) { max($0, $1.since) }
-        let hasWaits: Bool = withWaits && states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
+        let hasStops: Bool = withStops && states.contains { $0.hasStopped && $0.since < latest }
+        let hasWaits: Bool = hasStops || withWaits && states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
         var cards: [StoredCard?] = ledger.hasCards ? ordinals.map(ledger.storedCard) : []
         return Coder.encode(capacity: 16 + 2 * ordinals.count + 4 * cards.count) { coder in
             code(&states, &coder)
             if !cards.isEmpty || hasWaits { StoredCard.code(&cards, &coder) }
             if hasWaits { codeWaits(&states, &coder) }
+            if hasStops { codeStops(&states, &coder) }
         }
     }
 
@@ -130,6 +134,7 @@ enum StartPageRows {
             let hasWaits: Bool = coder.remaining > 0
             coder.require(cards.count == states.count || cards.isEmpty && hasWaits)
             if hasWaits { codeWaits(&states, &coder) }
+            if coder.remaining > 0 { codeStops(&states, &coder) }
         }
         return isValid ? (states, cards) : nil
     }
@@ -154,6 +159,11 @@ enum StartPageRows {
             coder.scaled(&seconds)
             states[index].since = latest - 1_000 * Int64(min(seconds, UInt64(latest / 1_000)))
         }
+    }
+
+    /// Codes when each card has stopped, which tells whether a list or a sign-in came after that.
+    private static func codeStops(_ states: inout [StoredStatus], _ coder: inout Coder) {
+        for index in states.indices where states[index].hasStopped { coder.time(&states[index].since) }
     }
 
     /// Encodes or decodes a page's statuses. Only failed starts keep their own time, because it decides whether they

@@ -9,6 +9,7 @@ struct StoredStatus: Hashable {
     var since: Int64 = 0
 
     var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
+    var hasStopped: Bool { state == .dismissed || state == .ended || state == .signedOut }
 
     /// The `CardPhase` that the state stands for. `withdrawn` and `revoked` come out as `closed(.ended)`, because only
     /// the `StoredCard` tells them apart.
