@@ -39,6 +39,7 @@ struct CardLedger: Codable, Equatable {
 
     /// A little less than eight hours, because the kit sees a card only after its start.
     private static let systemLimit: TimeInterval = 8 * 3600 - 300
+    private static let serverMargin: TimeInterval = 600
     /// How long a stopped card stays in the list once the server has it. Its name may be used again after that.
     private static let listingTime: TimeInterval = 3600
     private static let retention: TimeInterval = 24 * 3600
@@ -137,7 +138,7 @@ struct CardLedger: Codable, Equatable {
     /// and an end for that of a new card if the name has been used again.
     mutating func restateLateReports(now: Date, isUnsent: (Entry) -> Bool) {
         for (index, entry) in entries.enumerated() where entry.reportedAt == nil {
-            let late: Date = entry.firstSeen + Self.systemLimit - (entry.status == .ended ? 0 : 600)
+            let late: Date = entry.firstSeen + Self.systemLimit - (entry.status == .ended ? 0 : Self.serverMargin)
             guard now >= late, entry.stoppedAt ?? now < late, isUnsent(entry) else { continue }
             if entry.status == .ended { entries[index].status = .removed }
             if entry.status == .vanished { entries[index].status = .dismissed }

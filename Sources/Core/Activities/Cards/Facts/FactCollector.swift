@@ -314,7 +314,7 @@ final class FactCollector {
             highestGeneration: cards.reduce(0) { max($0, $1.generation) },
             isComplete: profile.cards.count < ReportedCard.countMax,
             isCrowded: profile.cards.count >= 3 && Set(profile.cards.filter(\.isCurrent).map(\.activity)).count >= 3,
-            mayHaveBeenFull: profile.cards.count >= 5)
+            mayHaveBeenFull: profile.cards.count >= PushProvider.apns.runningCardsMax)
     }
 
     /// Whether an update token shows that the app has started this instance on the device itself.

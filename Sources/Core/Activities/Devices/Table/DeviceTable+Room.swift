@@ -4,7 +4,7 @@ package import Wire
 
 extension PushProvider {
     /// The most running cards of one app that a phone shows. iOS drops any further start, and Android has no limit.
-    private var runningCardsMax: Int { self == .apns ? 5 : .max }
+    package var runningCardsMax: Int { self == .apns ? 5 : .max }
 
     /// Whether a phone with these cards would drop a start. Only cards reported as running count, because one without a
     /// status may have stopped.
