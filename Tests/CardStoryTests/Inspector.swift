@@ -76,7 +76,7 @@
         }
     }
 
-    func noteHandoff() { (reasons.ownerChangedAt, starts.ownerChangedAt) = (timeline.now, timeline.now) }
+    func noteHandoff() { reasons.ownerChangedAt = timeline.now }
 
     func checkAccepted(_ push: Push, among matches: [Match]) {
         let numbers = [push.content.state?.number, push.alert?.split(separator: " ").last.flatMap { Int($0) }]

@@ -245,5 +245,14 @@ extension PinnedStory {
             after 2 h 38 min 27 s 941 ms, a node hands off
             after 4 h 58 min 4 s 102 ms, a2 updates with an alert and fallback
             """),
+        PinnedStory(
+            "A new owner knows that no end has reached a card without a token",
+            on: ["iOS 18, delays 23001711"],
+            """
+            phone 0 signs in as alice; phone 0 follows blue; after 1 s, a1 starts for user alice with fallback
+            after 2 s, a2 starts for topic blue; after 200 ms, a3 starts for user alice
+            after 600 ms, a4 starts for user alice with fallback; after 1 s, a5 starts for topic blue with fallback
+            after 2 s, a6 starts for user alice; after 17 s, a1 is ended for alice; a node hands off
+            """),
     ]
 }

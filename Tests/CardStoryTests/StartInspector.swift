@@ -41,7 +41,6 @@
     private var recent: [(at: Int64, match: Match?)] = []
     /// Since when all starts surely count towards one hourly limit.
     private var countedSince: Int64?
-    var ownerChangedAt: Int64 = .min
     private var limitEnd: Int64 = 0
     private(set) var listedAt: Int64 = 0
     /// When that list reached a node. Its response also waits for the checks in the same request.
@@ -174,16 +173,9 @@
             referee.report(.unwantedStart, of: match, "is sent a start of \(match.name), which was swiped away")
         }
         if isKnownFull(among: matches) {
-            let text = "is sent a start of \(match.name), although it is listed as full"
-            if mayTakeCardForEnded(among: matches) { referee.count(.allowPrompt) } else { referee.fail(text) }
+            referee.fail("is sent a start of \(match.name), although it is listed as full")
         }
         checkNeed(of: match)
-    }
-
-    /// A new owner does not know that a restarted card never had a token, and so that no end has reached it.
-    private func mayTakeCardForEnded(among matches: [Match]) -> Bool {
-        ownerChangedAt >= listedAt
-            && screen.shownCards.contains { $0.link == .missing && matches[$0.match - 1].restartedAt > $0.startedAt }
     }
 
     private func checkNeed(of match: Match) {

@@ -11,8 +11,8 @@ struct DeviceStart: Hashable, Sendable {
     var sinceMilliseconds: Int64
     var reason = ""
     var card: StoredCard?
-    /// Whether the start's alert was sent as a fallback notification. Releases before 0.6 cannot read that.
-    var hadFallback: Bool = false
+    /// Nil if they are to be inferred from the state. Releases before 0.6 cannot read them.
+    var marks: CardMarks?
 }
 
 extension UpdateTokens {

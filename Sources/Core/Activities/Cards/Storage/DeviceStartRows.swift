@@ -6,7 +6,7 @@ import Wire
 
 /// The stored forms of single starts, and of the start times for the hourly limit.
 enum DeviceStartRows {
-    /// The next version has the same fields, and says that the device has had its fallback notification.
+    /// The next version also has the record's marks.
     static let layoutVersion: UInt8 = StoredKind.start.newestLayout - 1
     static let timesLayoutVersion: UInt8 = StoredKind.startTimes.newestLayout
     /// The maximum number of start times that are stored for a device.
@@ -34,9 +34,9 @@ enum DeviceStartRows {
     }
 
     private static func code(_ start: inout DeviceStart, _ coder: inout Coder) {
-        let version: UInt8 = coder.coded(start.hadFallback ? layoutVersion + 1 : layoutVersion)
+        let version: UInt8 = coder.coded(start.marks != nil ? layoutVersion + 1 : layoutVersion)
         coder.require((layoutVersion...layoutVersion + 1).contains(version))
-        start.hadFallback = version > layoutVersion
+        if version > layoutVersion { start.marks = CardMarks(rawValue: coder.coded(start.marks?.rawValue ?? 0)) }
         coder.field(&start.instance)
         coder.choice(&start.state)
         coder.time(&start.sinceMilliseconds)

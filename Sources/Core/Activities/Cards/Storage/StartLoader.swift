@@ -174,18 +174,16 @@ struct StartLoader {
         return request
     }
 
-    /// The status of a record that was loaded from a `start` row. Such a row has no `CardMarks`, so they are inferred
-    /// from its state.
+    /// The status of a record that was loaded from a `start` row. Marks that it lacks are inferred from its state.
     private static func status(of start: DeviceStart) -> StoredStatus {
         var marks = CardMarks(rawValue: start.state.impliedMarks)
-        if start.hadFallback { marks.insert(.hadFallback) }
         // Assume that a retired card had an update token, as most did. Otherwise the next start on a full phone would
         // wait for the app to remove the card.
         if let card = start.card?.card, card.isRetired, card.generation > 0, !card.isOnChannel {
             if start.state == .pending || start.state == .ended { marks.insert(.tokenReported) }
         }
         return StoredStatus(
-            state: start.state, marks: marks, reason: start.reason, since: start.sinceMilliseconds)
+            state: start.state, marks: start.marks ?? marks, reason: start.reason, since: start.sinceMilliseconds)
     }
 
     private static func isEarlier(_ left: DeviceStart, _ right: DeviceStart) -> Bool {

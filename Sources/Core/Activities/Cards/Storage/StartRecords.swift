@@ -210,9 +210,10 @@ final class StartRecords {
         }
         var start = plan.ledger[ordinal]
         guard start.name.isNamed else { return }
-        start.hadFallback =
-            plan.ledger.status(at: ordinal).marks.contains(.hadFallback) && context.featureLevel.supports(.keptFacts)
-        let isBlank: Bool = start.state == .wanted && start.card?.card.floor ?? 0 == 0 && !start.hadFallback
+        let marks: CardMarks = plan.ledger.status(at: ordinal).marks
+        let needsMarks: Bool = marks.contains(.hadFallback) || start.card?.card.isRetired == true
+        if needsMarks, context.featureLevel.supports(.keptFacts) { start.marks = marks }
+        let isBlank: Bool = start.state == .wanted && start.card?.card.floor ?? 0 == 0 && start.marks == nil
         let value = isBlank ? nil : DeviceStartRows.startValue(start)
         context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)
         holdHandoff(keyState.shard)
