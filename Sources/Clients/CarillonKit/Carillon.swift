@@ -220,13 +220,16 @@ public import Foundation
     }
 
     private func handle(_ response: CarillonResponse, to report: Report) async {
+        var hasLostStart: Bool = store.state.isSignedOut && store.state.cards.hasJustDisownedStart(now: phone.now)
         store.state.note(response, to: report, now: phone.now)
         if response.outcome == .refused { store.state.choices?.removeAll { $0 == report } }
         guard response.outcome == .accepted else { return }
-        if let token = report.body.startToken, let type = report.body.attributesType,
-            knownStartTokens.updateValue(token, forKey: type) ?? token != token
-        {
-            // Starts have gone to the old token until now, and only a later list shows that they are lost.
+        if let token = report.body.startToken, let type = report.body.attributesType {
+            // Starts have gone to the old token until now.
+            if knownStartTokens.updateValue(token, forKey: type) ?? token != token { hasLostStart = true }
+        }
+        // Only a list that comes well after a start shows that it is lost.
+        if hasLostStart {
             listTimer.cancel()
             listCardsSoon(isSpread: false)
         }

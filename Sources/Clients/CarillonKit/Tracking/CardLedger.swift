@@ -64,6 +64,11 @@ struct CardLedger: Codable, Equatable {
         }
     }
 
+    /// Whether a card of the last minute was taken for a former user's, although it may have been the next user's.
+    func hasJustDisownedStart(now: Date) -> Bool {
+        entries.contains { $0.status == .disowned && $0.card.generation > 0 && now < $0.firstSeen + 60 }
+    }
+
     /// What the server is told: the running cards, each name's newest, and those that were refused. It repeats a start
     /// that is missing here.
     func listed(now: Date) -> [Entry] {
