@@ -254,5 +254,24 @@ extension PinnedStory {
             after 600 ms, a4 starts for user alice with fallback; after 1 s, a5 starts for topic blue with fallback
             after 2 s, a6 starts for user alice; after 17 s, a1 is ended for alice; a node hands off
             """),
+        PinnedStory(
+            "A start from before a sign-out arrives after its match",
+            on: ["iOS 17, iOS 17, delays 23503597"],
+            """
+            phone 0 signs in as bruno; after 0 s, phone 0 taps Allow; after 0 s, phone 0 follows red
+            after 0 s, phone 0 follows blue; phone 1 signs in as a guest
+            phone 0 goes offline for 900 min and then opens the app; after 2 min, a3 starts anew for topic blue
+            phone 0 signs in as a guest; a3 ends with an alert; phone 0 signs in as bruno
+            """),
+        PinnedStory(
+            "The next user's start overtakes the response to a sign-in",
+            on: ["iOS 17, three nodes, delays 23504191"],
+            """
+            phone 0 signs in as bruno; phone 0 opens the app; phone 0 goes offline for 900 min
+            phone 0 terminates the app; after 2 h, phone 0 signs in as alice
+            after 2 h 57 min 24 s 119 ms, a4 starts for user alice with fallback
+            after 7 h 13 min 8 s 745 ms, a4 plans reminders every 230 min and an end
+            after 5 min, phone 0 unmutes everything; after 2 h 44 min 2 s 82 ms, phone 0 mutes blue
+            """),
     ]
 }

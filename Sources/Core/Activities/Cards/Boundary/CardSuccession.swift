@@ -21,8 +21,9 @@ package struct CardSuccession {
         let hasCards: Bool = input.deviceName.isNamed && (plan.ledger.hasCards || input.generation != nil)
         let known: Int? = hasCards ? plan.ordinal(meantBy: input.deviceName) : nil
         let sent: CardRecord = known.map(plan.ledger.record) ?? CardRecord()
-        // A guest's token can match the record of the phone's former user, which is not kept up after the end.
-        if let known, input.user.isEmpty, input.generation ?? 0 > 0, case let name = plan.ledger.device(at: known),
+        // A record is not kept up after the end, and a guest's token can match that of the phone's former user.
+        if let known, input.user.isEmpty || plan.keyState.hasEnded, input.generation ?? 0 > 0,
+            case let name = plan.ledger.device(at: known),
             !name.user.isEmpty, collector.facts(of: name, in: plan).wanted.audience == .signedOut
         {
             return .outdated
