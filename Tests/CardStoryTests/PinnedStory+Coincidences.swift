@@ -273,5 +273,22 @@ extension PinnedStory {
             after 7 h 13 min 8 s 745 ms, a4 plans reminders every 230 min and an end
             after 5 min, phone 0 unmutes everything; after 2 h 44 min 2 s 82 ms, phone 0 mutes blue
             """),
+        PinnedStory(
+            "A guest's card from just after a sign-out passes to the next user",
+            on: ["iOS 17, delays 23004588"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; a4 starts for topic red with fallback
+            a4 updates hourly for 20 h; phone 0 signs in as alice; phone 0 signs in as a guest
+            after 9 s, phone 0 follows red; after 1 h, phone 0 signs in as bruno; after 6 h, nothing happens
+            """),
+        PinnedStory(
+            "The same holds after a handoff",
+            on: ["iOS 17, delays 23004588"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; a4 starts for topic red with fallback
+            a4 updates hourly for 20 h; phone 0 signs in as alice; phone 0 signs in as a guest
+            after 9 s, phone 0 follows red; a node hands off; after 1 h, phone 0 signs in as bruno
+            after 6 h, nothing happens
+            """),
     ]
 }

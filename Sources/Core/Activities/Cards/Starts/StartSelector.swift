@@ -138,6 +138,9 @@ struct StartSelector {
         if token.fault != nil, !token.isOfOtherProject, !registry.mayUse(token, ifRefused: true) { return nil }
         guard let ordinal = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
+        if let time = registry.signOuts.covering(facts.name)?.endsUpTo, time < token.registeredAtMilliseconds {
+            request.plan.pastSignOuts.updateValue(time, forKey: ordinal)
+        }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
         // Exceed the generations that the phone lists too. The record may lack one, as after a restore, and the app
