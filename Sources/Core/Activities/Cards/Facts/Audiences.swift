@@ -73,11 +73,14 @@ final class Audiences {
         return including + kept.filter { plan in !including.contains { $0 === plan } }
     }
 
-    /// The open starts of the device's topics, and those of the cards that it has kept, which a mute starts again.
+    /// The open starts of the device's topics, and those of the kept cards that were started again, as by a mute.
     func topicRequests(concerning name: DeviceName) -> [StartRequest] {
         let followed: [StartRequest] = open.requests(followedBy: name, in: registry.table)
         guard !keptCards.isEmpty, let kept = keptCards[name.hashValue] else { return followed }
-        return followed + kept.flatMap { $0.requests.all.map(\.value).filter(\.hasTopics) }
+        return kept.compactMap { plan in
+            let card: Card? = plan.ledger.ordinal(of: name).flatMap(plan.ledger.card)
+            return card.flatMap { $0.generation > 1 ? plan.requests[$0.request] : nil }
+        } + followed
     }
 
     /// Removes a published start from the index, and from `StartPlan.topics` the topics that no other start of its
