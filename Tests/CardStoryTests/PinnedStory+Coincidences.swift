@@ -290,5 +290,17 @@ extension PinnedStory {
             after 9 s, phone 0 follows red; a node hands off; after 1 h, phone 0 signs in as bruno
             after 6 h, nothing happens
             """),
+        PinnedStory(
+            "A card that got its token late has run out on a full phone",
+            on: ["iOS 17, APNs refuses dead tokens, delays 23005737"],
+            """
+            phone 0 signs in as alice; phone 0 follows red; phone 0 follows blue; a1 starts for topic blue
+            after 20 s, a2 starts for topic red; a3 starts for user alice; a4 starts for topic red with fallback
+            a5 starts for user alice with fallback; a6 starts for user alice
+            after 2 h 26 min 40 s, a7 starts for user alice with fallback; after 5 min, a1 updates; a2 updates
+            a3 updates; a4 updates; a5 updates; after 2 min, a7 updates
+            after 3 h 11 min 7 s 283 ms, phone 0 taps Allow
+            after 2 h 18 min 233 ms, a5 updates with an alert and fallback
+            """),
     ]
 }

@@ -73,10 +73,11 @@ import Wire
 
     @Test func theAlertOfADroppedStartFallsBackWhileItIsNews() {
         let row = Table(usual: .started.with { ($0.wanted.hasFallback, $0.wanted.dueAt) = (true, now - minute) }) {
-            $0.decideFallback(for: .dropped(lastPassedAt: now))
+            $0.decideFallback(for: .dropped)
         }
         row("recent", true)
         row("old", false) { $0.now += minute }
+        row("a late follower", false) { $0.card.notes = .quiet }
         row("a quiet repeat", false) { $0.card.generation = 2 }
         row("muted", false) { $0.wanted.isMuted = true }
         row("heard", false) { $0.apply(.fallbackSent) }

@@ -8,6 +8,15 @@ import Wire
 @Suite struct StorageTests {
     static let states: [StartState] = (1...13).compactMap { StartState(rawValue: $0) }
 
+    @Test(arguments: [[], .quiet, [.quiet, .afterSignOut]] as [Card.Notes], 0...2)
+    func aCardKeepsItsNotes(notes: Card.Notes, detail: Int) throws {
+        var stored = StoredCard(card: Card(request: 1, generation: 2, isMuted: detail > 0, notes: notes))
+        stored.card.predecessorDistance = detail > 1 ? 1 : 0
+        let original = stored
+        #expect(try card(Coder.encode { stored.code(&$0) }) == original && stored == original)
+        #expect(stored.withoutPredecessor.card.notes.isEmpty && stored.basic.card.notes.isEmpty)
+    }
+
     /// A card's bytes as 0.4 wrote them. Each bit of `bits` sets one field.
     func cardBytes(bits: UInt8, fate: UInt8) -> [UInt8] {
         func bit(_ number: UInt8) -> UInt8 { bits >> number & 1 }

@@ -56,8 +56,8 @@ extension FeatureLevel {
         case fullPhones
         /// Erasing a user also erases the names under which that user's phones were registered as guests.
         case guestErasure
-        /// Storing a former instance's end with its channel, a fallback's mark in a record's own row, and the age of
-        /// a card's predecessor.
+        /// Storing a former instance's end with its channel, the marks in a record's own row, a card's notes and
+        /// the age of its predecessor, and when a card in a page has stopped.
         case keptFacts
         case lifecycleFields
         /// Event IDs of over 64 bytes, and timelines of over 16 entries.

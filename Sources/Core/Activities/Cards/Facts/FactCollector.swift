@@ -105,7 +105,7 @@ final class FactCollector {
             draft.seen.hasLateToken =
                 !event.counts(token) && token.followsSinceMilliseconds >= event.record.dueAtMilliseconds
         }
-        if hasSignedOut(name, sent, draft, in: plan) { draft.wanted.audience = .signedOut }
+        if hasSignedOut(name, sent, draft) { draft.wanted.audience = .signedOut }
         if ordinal != nil, sent.phase.isVacant, let device = draft.device, !draft.seen.hasToken,
             plan.keyState.share?.includes(device.home ?? registry.table.home(of: name)) == false
         {
@@ -139,16 +139,18 @@ final class FactCollector {
 
     /// Whether a sign-out has taken the card away. If a device signs out while it is outside the audience, its record
     /// is not updated until it returns.
-    private func hasSignedOut(_ name: DeviceName, _ sent: CardRecord, _ draft: Draft, in plan: StartPlan) -> Bool {
+    private func hasSignedOut(_ name: DeviceName, _ sent: CardRecord, _ draft: Draft) -> Bool {
         if sent.phase.mayHaveCard, !draft.seen.hasToken, registry.hasEndedCards(of: name, since: sent.lastSignAt) {
             return true
         }
         guard draft.device == nil, let time = registry.signOuts.covering(name)?.endsUpTo, time > 0 else { return false }
-        // A device that has returned since is absent for another reason, as a guest who has signed in.
-        if plan.ledger.ordinal(of: name).flatMap({ plan.pastSignOuts[$0] }) == time { return false }
-        let wasHeardByFormerOwner: Bool = plan.anchor?.loadedAt ?? 0 > time + Self.lagMilliseconds
-        if wasHeardByFormerOwner, name.user.isEmpty, let card = sent.card { return time >= card.sentAt }
+        // A guest also leaves the registry by signing in.
+        if let card = sent.card, card.notes.contains(.afterSignOut) { return time >= card.sentAt }
         return time >= (sent.card?.sentAt ?? draft.wanted.dueAt) - Self.lagMilliseconds
+    }
+
+    func isReturningGuest(_ name: DeviceName) -> Bool {
+        name.user.isEmpty && registry.signOuts.covering(name)?.endsUpTo ?? .min >= now - Self.lagMilliseconds
     }
 
     /// Adds the device's own facts to `common`, from the registry and the update tokens.

@@ -11,6 +11,16 @@ struct Card: Hashable, Sendable {
         case restarted
     }
 
+    /// Rare circumstances of a start. Raw values are on disk.
+    struct Notes: OptionSet, Hashable {
+        let rawValue: UInt8
+
+        /// A start with `fallback` went without its alert, as to a late follower.
+        static let quiet: Notes = Notes(rawValue: 8)
+        /// The start was for a guest who had just returned from a sign-out.
+        static let afterSignOut: Notes = Notes(rawValue: 16)
+    }
+
     /// The hash of the start's event ID (`EventID.mark`). It identifies the `StartRequest` that has the card's
     /// attributes.
     var request: UInt64 = 0
@@ -40,7 +50,9 @@ struct Card: Hashable, Sendable {
     /// instead.
     var hasPredecessor: Bool = false
     var fate: Fate = .unchanged
+    var notes: Notes = []
 
+    var hadAlert: Bool { generation == 1 && !notes.contains(.quiet) }
     var isRetired: Bool { fate != .unchanged }
     /// False if the app started the card, or if it only records a producer's end and the generations of a former name.
     var wasSent: Bool { generation > 0 && request != 0 }

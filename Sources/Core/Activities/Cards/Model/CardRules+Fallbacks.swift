@@ -11,8 +11,8 @@ extension CardRules {
         case blocked
         /// The provider has refused the start. `wasRecalled` means that it was no longer wanted by then.
         case refused(wasRecalled: Bool)
-        /// A full phone has dropped the start. Those that the first pass has sent, up to this time, had an alert.
-        case dropped(lastPassedAt: Int64)
+        /// A full phone has dropped the start.
+        case dropped
     }
 
     /// Whether the alert of a failed start is sent as an ordinary notification instead. A phone gets one for each
@@ -22,11 +22,8 @@ extension CardRules {
         switch start {
         case .blocked: return wanted.isFirstPass && !hasHeardFallback && !hasHeardAlert && getsFallback
         case .refused(let wasRecalled): return wanted.isFirstPass && !wasRecalled && !sent.marks.contains(.hadFallback)
-        case .dropped(let lastPassedAt):
-            let quietFrom: Int64 =
-                wanted.isByTopic ? max(wanted.dueAt + Self.registryLagMilliseconds, lastPassedAt + 1) : .max
-            let hadAlert: Bool = sent.card.map { $0.generation == 1 && $0.sentAt < quietFrom } ?? false
-            return hadAlert && !hasHeardFallback && now - wanted.dueAt < Self.alertMilliseconds
+        case .dropped:
+            return !hasHeardFallback && sent.card?.hadAlert == true && now - wanted.dueAt < Self.alertMilliseconds
         }
     }
 
@@ -55,7 +52,8 @@ extension CardRules {
     private var reachesCard: Bool {
         if hasActivitiesOff || sent.phase.isClosed { return false }
         if sent.phase.isVacant {
-            return hasLiveToken || mayHaveFormerStart || seen.cards.contains(where: mayFollowChannel)
+            return hasLiveToken && !hasTokenOfStoppedCard || mayHaveFormerStart
+                || seen.cards.contains(where: mayFollowChannel)
         }
         if sighting == .running, hasLostPredecessor { return false }
         return hasLiveToken || followsChannel && !isPastTimeLimit
@@ -66,6 +64,12 @@ extension CardRules {
     private var hasLiveToken: Bool {
         guard let since = seen.tokenSince, !seen.hasLateToken || sent.card?.generation ?? 0 > 1 else { return false }
         return !identifiesCards || now < since + seen.lifetime
+    }
+
+    /// Whether the token is left from a card that was retired after it, and that the phone's list no longer shows.
+    private var hasTokenOfStoppedCard: Bool {
+        sent.isRetired && seen.tokenSince ?? .max < min(sent.since, seen.reportedAt) && seen.isComplete
+            && !seen.cards.contains(where: \.isCurrent)
     }
 
     /// Whether a start on a channel for the app's former installation may have arrived at the new one.

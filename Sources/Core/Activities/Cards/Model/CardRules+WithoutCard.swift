@@ -4,7 +4,7 @@ import CarillonActivityTypes
 extension CardRules {
     /// For how long after a topic's start a new follower still gets the start's alert. The registry reaches this node
     /// with some delay, so such a device has probably followed the topic before the start.
-    static let registryLagMilliseconds: Int64 = 2_000
+    private static let registryLagMilliseconds: Int64 = 2_000
 
     func decideWithoutCard() -> CardDecision {
         if sent.phase == .signedOut, !hasSignedInAgain {

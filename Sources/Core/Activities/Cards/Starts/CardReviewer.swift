@@ -200,8 +200,7 @@ final class CardReviewer {
                 // again.
                 guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
                 editor.apply(event, at: ordinal, in: plan)
-                guard event == .dropped, let request = facts.request else { break }
-                if facts.rules.decideFallback(for: .dropped(lastPassedAt: request.lastPassedAt)) {
+                if event == .dropped, facts.rules.decideFallback(for: .dropped), let request = facts.request {
                     fallbacks.add(ordinal, of: request)
                 }
             case .start, .fail, .adopt: return (ordinal, facts, decision)

@@ -13,12 +13,14 @@ final class StartChoice {
     let generation: UInt16
     let isQuiet: Bool
     let isMuted: Bool
+    let notes: Card.Notes
 
     init(
         ordinal: Int, device: StartCandidate, token: DeviceToken, purpose: StartPurpose, generation: UInt16,
-        isQuiet: Bool, isMuted: Bool
+        isQuiet: Bool, isMuted: Bool, notes: Card.Notes
     ) {
         (self.ordinal, self.device, self.token, key) = (ordinal, device, token, StartPlan.Token(token.destination))
         (self.purpose, self.generation, self.isQuiet, self.isMuted) = (purpose, generation, isQuiet, isMuted)
+        self.notes = notes
     }
 }

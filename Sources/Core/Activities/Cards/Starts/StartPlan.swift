@@ -60,8 +60,6 @@ final class StartPlan {
     var missingSince: LargeMap<Int, Int64> = LargeMap()
     /// For each record that a phone has left for another name: when its start token was registered under that name.
     var movedAt: LargeMap<Int, Int64> = LargeMap()
-    /// For each device that was started after its return from a sign-out: the time of that sign-out.
-    var pastSignOuts: LargeMap<Int, Int64> = LargeMap()
     var routineLists: RoutineLists = RoutineLists()
     /// The instance's starts, by the hash of their event ID (`EventID.mark`). Each refers back to this `StartPlan`, a
     /// cycle that `StartRecords.remove` breaks.

@@ -40,8 +40,6 @@ final class StartRequest {
     var channelsMax: Int = .max
     /// When this node loaded or imported the start, in milliseconds since 1970; nil if it was published here.
     var loadedAt: Int64?
-    /// When the first pass last came to a device on this node, in milliseconds since 1970.
-    var lastPassedAt: Int64 = 0
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
     var isWatched: Bool = false

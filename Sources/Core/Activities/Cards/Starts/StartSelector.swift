@@ -84,7 +84,6 @@ struct StartSelector {
         let plan: StartPlan = request.plan
         var common: Wanted = collector.wanted(by: request, in: plan)
         (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
-        if isFirstPass { request.lastPassedAt = context.now.wallMilliseconds }
         // Check the producer's limit on start records again, since others may have used it up while this start waited.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(most, producer: request.storedEvent.record.producer, plan.keyState)
@@ -138,17 +137,16 @@ struct StartSelector {
         if token.fault != nil, !token.isOfOtherProject, !registry.mayUse(token, ifRefused: true) { return nil }
         guard let ordinal = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
-        if let time = registry.signOuts.covering(facts.name)?.endsUpTo, time < token.registeredAtMilliseconds {
-            request.plan.pastSignOuts.updateValue(time, forKey: ordinal)
-        }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
         // Exceed the generations that the phone lists too. The record may lack one, as after a restore, and the app
         // keeps only the card with the highest.
         let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
+        var notes: Card.Notes = collector.isReturningGuest(facts.name) ? .afterSignOut : []
+        if isQuiet, highest == 0, facts.wanted.hasFallback { notes.insert(.quiet) }
         return StartChoice(
             ordinal: ordinal, device: device, token: token, purpose: purpose, generation: min(highest, .max - 2) + 1,
-            isQuiet: isQuiet, isMuted: facts.wanted.isMuted)
+            isQuiet: isQuiet, isMuted: facts.wanted.isMuted, notes: notes)
     }
 
     private func apply(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, of request: StartRequest)

@@ -152,11 +152,14 @@ final class StartSender {
         to group: [StartChoice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
         isOnChannel: Bool
     ) {
-        let new = Card(
+        var new: Card = Card(
             request: request.storedEvent.record.eventMark, sentAt: now.wallMilliseconds,
             expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
             isOnChannel: isOnChannel, isMuted: isOnChannel && variant.isMuted)
-        for choice in group { editor.apply(.offered(new, variant.purpose), at: choice.ordinal, in: request.plan) }
+        for choice in group {
+            new.notes = choice.notes
+            editor.apply(.offered(new, variant.purpose), at: choice.ordinal, in: request.plan)
+        }
         if variant.purpose == .repeated { context.outbox.counters.startsRepeated += UInt64(group.count) }
         if case .renewal = variant.purpose { context.outbox.counters.renewals += UInt64(group.count) }
     }
