@@ -37,7 +37,6 @@ extension Coordinator {
             if step == .none { memory.noteCalm(index, epoch: entry.epoch) }
             take(step, shard, entry, situation, into: &round)
         }
-        movesUnderway = round.underway
         withheld = round.deaf
         if round.closed != closedShards {
             closedShards = round.closed

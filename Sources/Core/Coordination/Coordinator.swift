@@ -70,8 +70,6 @@ package final class Coordinator {
 
     /// The number of shards that no node can serve, because too few of their replicas are alive.
     package internal(set) var closedShards = 0
-    /// The number of shards that are getting new replicas.
-    package internal(set) var movesUnderway = 0
     /// The effects that `takeEffects` has not returned yet.
     package internal(set) var effects: [CoordinatorEffect] = []
 
@@ -133,7 +131,6 @@ package final class Coordinator {
         scanned = nil
         memory = ScanMemory()
         closedShards = 0
-        movesUnderway = 0
     }
 
     /// When `tick` is due, in milliseconds since boot; nil while this node is not the coordinator.

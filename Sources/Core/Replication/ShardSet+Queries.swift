@@ -112,9 +112,4 @@ extension ShardSet {
 
     /// The number of shards that this node serves.
     package var activeCount: Int { led.count { $0.stage == .active } }
-
-    /// The shard's write quorum: how many replicas must store a change to commit it.
-    package func replicasNeeded(_ shard: UInt16) -> Int {
-        shard <= Shard.registry ? shards[Int(shard)].entry.replicasNeeded : 0
-    }
 }

@@ -73,7 +73,6 @@ extension OwnerCore {
     package func setShardSeed(_ seed: (UInt64, UInt64)) { context.shards.setShardSeed(seed) }
     package func shard(of key: Key) -> UInt16 { context.shards.shard(of: key) }
     package func owns(_ shard: UInt16) -> Bool { context.shards.owns(shard) }
-    package var shardCount: Int { context.shards.shardCount }
     package func serves(_ shard: UInt16) -> Bool { context.shards.serves(shard) }
     package func renew(_ shard: UInt16, epoch: UInt64, replicaCount: Int) {
         context.shards.renew(shard, epoch: epoch, replicaCount: replicaCount)

@@ -32,8 +32,6 @@ struct ChannelDesk {
     }
 
     @inline(__always) var nextDeadline: Int64? { catalogue?.nextDeadline }
-    /// How many of the current catalogue's requests to create a channel got no response from APNs.
-    var unansweredCreates: Int { catalogue?.unansweredCreates.values.reduce(0, +) ?? 0 }
 
     /// Builds the catalogue from the log's rows and resumes their unfinished operations.
     mutating func lead(_ rows: [[UInt8]: [UInt8]], appIndex: [String: UInt16]) {

@@ -66,11 +66,6 @@ public struct Logger: Sendable {
 }
 
 extension Logger {
-    /// Logs full detail, for development only.
-    @inlinable
-    public func trace(_ message: StaticString, stage: Stage? = nil, _ fields: @autoclosure () -> LogFields = [:]) {
-        log(.trace, message, stage: stage, fields())
-    }
 
     /// Logs detail that is safe to enable in production for a short time.
     @inlinable

@@ -40,10 +40,6 @@ public struct SimulatorState: Sendable, Hashable {
         public let policy: Int
         /// Messages accepted.
         public let accepted: Int
-        /// Newest timestamp accepted.
-        public let newestTimestampSeconds: Int64?
-        /// An `end` was accepted.
-        public let hasEnded: Bool
         /// What devices show.
         public let shown: Shown
     }
@@ -64,14 +60,8 @@ public struct SimulatorState: Sendable, Hashable {
     public let devices: Int
     /// Devices that are online.
     public let devicesOnline: Int
-    /// Activities.
-    public let activities: Int
-    /// Open connections.
-    public let connections: Int
     /// Channels of all apps.
     public let channelCount: Int
-    /// Deliveries on their way.
-    public let underWay: Int
     /// Counters by name, as in Docs/Simulator.md: `went_back`, `rang_twice`, `decode_failures` …
     public let counters: [String: Int]
     /// Error answers by reason.
@@ -89,10 +79,7 @@ extension SimulatorState {
     init(_ value: JSONValue) {
         devices = value.count("devices")
         devicesOnline = value.count("devices_online")
-        activities = value.count("activities")
-        connections = value.count("connections")
         channelCount = value.count("channel_count")
-        underWay = value.count("under_way")
         counters = (value["counters"] ?? .null).counts
         refusedByReason = (value["counters"]?["refused_by_reason"] ?? .null).counts
         channels = (value["channels"]?.array ?? []).map(Channel.init)
@@ -106,8 +93,6 @@ extension SimulatorState.Channel {
         app = value["app"]?.string ?? ""
         policy = value.count("policy")
         accepted = value.count("accepted")
-        newestTimestampSeconds = value["newest_stamp"]?.integer
-        hasEnded = value["ended"]?.bool ?? false
         shown = SimulatorState.Shown(value["shown"] ?? .null)
     }
 }

@@ -17,8 +17,6 @@ struct ResponseQueue {
     private var waiting: [Waiting] = []
     private var first = 0
 
-    var count: Int { waiting.count - first }
-
     /// When the next one is due, in milliseconds since boot.
     var nextDue: Int64? { first < waiting.count ? waiting[first].due : nil }
 

@@ -56,8 +56,6 @@ struct AppleSide: Sendable {
     var nextArrivalMilliseconds: Int64? { apns.nextArrivalMilliseconds }
     var wentBack: Int { apns.counters.wentBack }
     var alertedTwice: Int { apns.counters.alertedTwice }
-    var shown: Int { apns.counters.shown }
-    var alerts: Int { apns.counters.alerts }
 
     /// Sets the longest delay of a delivery, and the number of requests after which a connection gets GOAWAY.
     mutating func setFaults(reorderMilliseconds: Int64, goAwayAfter: Int) {

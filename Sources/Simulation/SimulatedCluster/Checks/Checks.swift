@@ -7,7 +7,6 @@ internal import Wire
 struct Checks: Sendable {
     typealias Problem = (Violation.Invariant, String)
 
-    let nodes: Int
     var consensus = ConsensusChecks()
     var chatter = ChatterChecks()
     var membership = MembershipChecks()
@@ -25,7 +24,6 @@ struct Checks: Sendable {
     /// `watched` lists the shards whose replicas are checked, `placed` all shards that the coordinator assigns to
     /// nodes.
     init(nodes: Int, watched: [UInt16], placed: [UInt16], replicas: Int, rebalanceAfterMilliseconds: Int64) {
-        self.nodes = nodes
         log = LogChecks(nodes: nodes)
         self.replicas = ReplicaChecks(nodes: nodes, watched: watched)
         leases = LeaseChecks(nodes: nodes)

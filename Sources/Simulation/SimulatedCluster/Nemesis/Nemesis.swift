@@ -2,11 +2,8 @@
 struct Nemesis: Sendable {
     private(set) var leader: Int?
     private var leaderTerm: UInt64 = 0
-    private(set) var electedAt: Int64 = .min
     private(set) var takenOverBy: Int?
-    private(set) var takenOverAt: Int64 = .min
     private(set) var acknowledgedBy: Int?
-    private(set) var acknowledgedAt: Int64 = .min
     private(set) var failovers = 0
     /// Disks that may still be lost for good.
     var disksToLose = 2
@@ -14,23 +11,20 @@ struct Nemesis: Sendable {
     var restsUntil: Int64 = 0
 
     /// Records that a node has become coordinator. Returns true if the term is new.
-    mutating func elected(_ node: Int, _ term: UInt64, at time: Int64) -> Bool {
+    mutating func elected(_ node: Int, _ term: UInt64) -> Bool {
         guard term > leaderTerm else { return false }
         leader = node
         leaderTerm = term
-        electedAt = time
         return true
     }
 
-    mutating func takeOver(_ node: Int, at time: Int64) {
+    mutating func takeOver(_ node: Int) {
         takenOverBy = node
-        takenOverAt = time
         failovers += 1
     }
 
-    mutating func acknowledged(by node: Int, at time: Int64) {
+    mutating func acknowledged(by node: Int) {
         acknowledgedBy = node
-        acknowledgedAt = time
     }
 
     /// Decides whether to pause a sending loop between its lease check and its write.

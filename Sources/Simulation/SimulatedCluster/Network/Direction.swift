@@ -16,7 +16,6 @@ struct Direction: Sendable {
     private var held: [Parcel] = []
     /// Extra delay on both planes, to simulate a slow peer.
     var extraMilliseconds: Int64 = 0
-    private(set) var lost = 0
 
     private var isDataCut: Bool { cutSince != nil || dataCutSince != nil }
     /// Since when no data gets through.
@@ -43,10 +42,7 @@ struct Direction: Sendable {
     }
 
     mutating func sendControl(in weather: NetworkWeather, now: Int64, dice: inout Dice, arrivals: inout [Int64]) {
-        guard cutSince == nil, !dice.chance(perMille: weather.lostPerMille) else {
-            lost += 1
-            return
-        }
+        guard cutSince == nil, !dice.chance(perMille: weather.lostPerMille) else { return }
         arrivals.append(now + delay(weather, &dice))
         if dice.chance(perMille: weather.twicePerMille) { arrivals.append(now + delay(weather, &dice)) }
     }
@@ -54,15 +50,11 @@ struct Direction: Sendable {
     mutating func sendData(
         _ parcel: inout Parcel, in weather: NetworkWeather, now: Int64, dice: inout Dice, arrivals: inout [Int64]
     ) {
-        guard now >= connectsAt else {
-            lost += 1
-            return
-        }
+        guard now >= connectsAt else { return }
         parcel.connection = connection
         if let bytesMax, stuckSince == nil, parcel.frame.count > bytesMax { stuckSince = now }
         if let since = heldSince {
             guard now - since < SimulatedNetwork.breaksAfterMilliseconds else {
-                lost += 1
                 if !isDataCut { reset(now: now, dice: &dice) }
                 return
             }
@@ -84,9 +76,7 @@ struct Direction: Sendable {
             }
             if !isDataCut { return true }
             held.append(parcel)
-            return false
         }
-        lost += 1
         return false
     }
 
@@ -121,8 +111,5 @@ struct Direction: Sendable {
 
     mutating func sever() { connection += 1 }
 
-    mutating func dropHeld() {
-        lost += held.count
-        held = []
-    }
+    mutating func dropHeld() { held = [] }
 }

@@ -15,7 +15,6 @@ struct SimulatedNetwork: Sendable {
     let nodes: Int
     var weather = NetworkWeather.calm
     private var directions: [Direction]
-    var lost: Int { directions.reduce(0) { $0 + $1.lost } }
     private(set) var sent = 0
 
     init(nodes: Int) {

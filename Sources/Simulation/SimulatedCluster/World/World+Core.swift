@@ -178,11 +178,11 @@ extension World {
         case .failoverCompleted(let shards, _):
             if splitThreshold != nil { checks.receipts.partsMoved() }
             hash.mix(shards)
-            nemesis.takeOver(node.index, at: time)
+            nemesis.takeOver(node.index)
             if isAimed, dice.chance(perMille: 150) { strike(node.index, within: 600) }
         case .coordinator(let name?, let term):
             hash.mix(term)
-            guard name == node.name, nemesis.elected(node.index, term, at: time) else { return }
+            guard name == node.name, nemesis.elected(node.index, term) else { return }
             report.elections += 1
             overhearElection(of: node.index)
             if isAimed, dice.chance(perMille: 200) { strike(node.index, within: 1_500) }

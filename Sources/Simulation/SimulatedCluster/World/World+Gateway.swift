@@ -228,7 +228,7 @@ extension World {
             checks.receipts.acknowledged(
                 mark, by: node.index, run: node.run, epoch: ack.version.epoch, isForwarded: Gateway.isForwarded(origin))
         }
-        nemesis.acknowledged(by: node.index, at: time)
+        nemesis.acknowledged(by: node.index)
         if isAimed, dice.chance(perMille: 3) { strike(node.index, within: 3) }
     }
 

@@ -58,15 +58,4 @@ package enum ChannelState: UInt8, Sendable, CaseIterable {
     /// APNs has lost the channel, and another is being created. Meanwhile `ChannelEntry.channelID` is still the lost
     /// one's.
     case replacing = 5
-
-    /// The state's name in the protocol and on the command line.
-    package var name: String {
-        switch self {
-        case .intended: "intended"
-        case .live: "live"
-        case .deleting: "deleting"
-        case .failed: "failed"
-        case .replacing: "replacing"
-        }
-    }
 }

@@ -9,9 +9,6 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     case live = 1
     /// The instance's `end` was accepted; this state is final.
     case ended = 2
-
-    /// The state's name in the protocol and on the command line.
-    package var name: String { self == .live ? "live" : "ended" }
 }
 
 /// An event of a key, in the form that is stored, replicated and sent to devices.
