@@ -24,6 +24,7 @@ public import Foundation
     private var knownStartTokens: [String: String]
     private var tracker: ActivityTracker?
     private var uploader: Uploader?
+    private var owesLaterList: Bool = false
     private var hasLoggedMissingUser: Bool = false
 
     /// `isDirect` says that `transport` leads to the phone listener, and not to a relay.
@@ -186,6 +187,7 @@ public import Foundation
             } else {
                 tracker?.reconcile()
                 silence.noteSettled()
+                owesLaterList = false
                 if !isSilent { queueList(withChecks: combines && store.state.checksMayJoinList(now: phone.now)) }
             }
             synchronize()
@@ -209,7 +211,7 @@ public import Foundation
         tracker?.reconcile()
         queueList(withChecks: mayCheck)
         hold.wait(for: store.state.awaited)
-        listTimer.cancel()
+        if !owesLaterList { listTimer.cancel() }
     }
 
     private func logMissingUser() {
@@ -230,6 +232,7 @@ public import Foundation
         }
         // Only a list that comes well after a start shows that it is lost.
         if hasLostStart {
+            owesLaterList = true
             listTimer.cancel()
             listCardsSoon(isSpread: false)
         }
