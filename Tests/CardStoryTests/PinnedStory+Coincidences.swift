@@ -302,5 +302,28 @@ extension PinnedStory {
             after 3 h 11 min 7 s 283 ms, phone 0 taps Allow
             after 2 h 18 min 233 ms, a5 updates with an alert and fallback
             """),
+        PinnedStory(
+            "A new owner knows that a repeated start was listed",
+            on: ["iOS 17, iOS 18, channel starts do not wake the app, delays 23006076"],
+            """
+            phone 0 signs in as alice; after 0 s, phone 0 follows red; after 0 s, phone 0 follows blue
+            phone 1 signs in as alice; after 0 s, phone 1 follows red; after 0 s, phone 1 follows blue
+            a1 starts for topic red with fallback; a2 starts for topic red with fallback
+            a3 starts for topic blue with fallback; a4 starts for user alice; a7 starts for user alice with fallback
+            phone 0 opens the app; after 0 s, phone 1 opens the app
+            after 147 ms, a2 updates with an alert and fallback; after 187 ms, a3 updates with an alert
+            a5 starts for user alice with fallback; phone 1 signs in as bruno; a1 updates; a3 updates; a1 updates
+            after 1 h 33 min 1 s 399 ms, phone 1 signs in as alice; a node hands off
+            """),
+        PinnedStory(
+            "A new card's list does not replace the one after a new start token",
+            on: ["iOS 17, delays 23506116"],
+            """
+            phone 0 signs in as a guest; after 0 s, phone 0 taps Allow; after 0 s, phone 0 follows red
+            a1 starts for topic red; phone 0 turns Live Activities off and then opens the app
+            after 900 ms, phone 0 follows blue; a1 updates; after 4 h, phone 0 gets a new start token
+            phone 0 turns Live Activities on; phone 0 gets a new start token
+            after 900 ms, a4 starts for topic blue with fallback
+            """),
     ]
 }

@@ -19,6 +19,8 @@ struct Card: Hashable, Sendable {
         static let quiet: Notes = Notes(rawValue: 8)
         /// The start was for a guest who had just returned from a sign-out.
         static let afterSignOut: Notes = Notes(rawValue: 16)
+        /// The phone has listed this successor, which only its update token can confirm.
+        static let listed: Notes = Notes(rawValue: 32)
     }
 
     /// The hash of the start's event ID (`EventID.mark`). It identifies the `StartRequest` that has the card's
@@ -107,7 +109,7 @@ struct Card: Hashable, Sendable {
     func listed() -> Card {
         var card: Card = self
         (card.hasPredecessor, card.attempts, card.repeats) = (isReplacing, 0, 0)
-        if isOnChannel || !isReplacing { card.confirm(generation) }
+        if isOnChannel || !isReplacing { card.confirm(generation) } else { card.notes.insert(.listed) }
         return card
     }
 

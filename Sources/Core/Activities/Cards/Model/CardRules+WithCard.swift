@@ -261,6 +261,7 @@ extension CardRules {
     /// Whether a list has confirmed a card that has no token. The record keeps this even if a failover loses the list.
     private var wasListedWithoutToken: Bool {
         guard sent.phase.isSent, !seen.hasToken, let card = sent.card else { return false }
-        return !card.isOnChannel && card.generation > 0 && card.confirmed == card.generation
+        return !card.isOnChannel && card.generation > 0
+            && (card.confirmed == card.generation || card.notes.contains(.listed))
     }
 }

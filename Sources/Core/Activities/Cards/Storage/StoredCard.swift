@@ -78,7 +78,7 @@ struct StoredCard: Hashable, Sendable {
         let notes: Card.Notes = exchange(&card.notes, with: [])
         let more: UInt8 = card.predecessorDistance > 0 ? 6 : self == basic ? 0 : 2
         let bits: UInt8 = coder.coded((card.isOnChannel ? 1 : 0) | more | notes.rawValue)
-        coder.require(bits < 32 && bits & 6 != 4)
+        coder.require(bits < 64 && bits & 6 != 4)
         defer { card.notes = Card.Notes(rawValue: bits & ~7) }
         card.isOnChannel = bits & 1 == 1
         guard bits & 2 != 0 else { return self = basic }
