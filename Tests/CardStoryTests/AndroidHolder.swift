@@ -23,6 +23,8 @@ import Foundation
     /// When each match's card appeared, and the accepted messages by their alerts.
     private var shownSince: [Int: Int64] = [:]
     private var pushes: [String: Push] = [:]
+    /// When each match's latest start arrived.
+    private var startedAt: [Int: Int64] = [:]
     private var alertCount = 0
     /// Whether starts still go to the former user, because the phone was offline at the sign-in.
     private var hasFormerName = false
@@ -99,6 +101,7 @@ import Foundation
             guard !app.isOnline else {
                 app.receive(data)
                 guard push.content.event == "start", let run = push.content.attributes?.run else { return }
+                startedAt[run] = timeline.now
                 return inspector.starts.noteArrival(of: run)
             }
             stored = stored.filter { $0.push.expiresAt > timeline.now } + [(data, push)]
@@ -202,7 +205,7 @@ import Foundation
 
     private func swipe(_ name: String) {
         guard let match = backend.running(name), !runningCards(of: match).isEmpty else { return }
-        let isClear = !backend.isRestarting(match, for: person)
+        let isClear = !backend.isRestarting(match, for: person, shownSince: startedAt[match.number] ?? .max)
         inspector.disturb(isChoice: true)
         app.phone.swipe(name, at: timeline.now)
         person.swipe(match.number)

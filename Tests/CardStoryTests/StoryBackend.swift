@@ -31,9 +31,9 @@ import Foundation
     private func open(_ name: String) -> Match? { matches.last { $0.name == name && $0.isOpen(at: timeline.now) } }
 
     /// Whether the new card of a restart may not have reached the phone yet.
-    func isRestarting(_ match: Match, for person: Person, shownSince: Int64 = .max) -> Bool {
+    func isRestarting(_ match: Match, for person: Person, shownSince: Int64) -> Bool {
         guard let time = restarts["\(match.number) \(person.user ?? "")"] else { return false }
-        // On a full phone, the card from before the restart stays until the app runs.
+        // On a full phone or after a crash, the card from before the restart stays until the app runs.
         return person.settledSince == nil || timeline.now < time + Person.settlingTime || shownSince < time
     }
 
