@@ -325,5 +325,21 @@ extension PinnedStory {
             phone 0 turns Live Activities on; phone 0 gets a new start token
             after 900 ms, a4 starts for topic blue with fallback
             """),
+        PinnedStory(
+            "A crash delays the end that makes room for a restart",
+            on: ["iOS 17, delays 23007336"],
+            """
+            phone 0 signs in as alice; after 0 s, phone 0 taps Allow; after 0 s, phone 0 follows blue
+            a2 starts for topic blue; a3 starts for user alice; a4 starts for user alice with fallback
+            after 2 min, a6 starts for topic red; a1 starts for topic red with fallback
+            after 1 h 41 min 200 ms, a3 updates with an alert and fallback
+            after 0 s, a4 updates with an alert and fallback; a5 updates with an alert and fallback
+            a6 updates with an alert; after 3 h 2 min, phone 0 goes offline for 45 min and then opens the app
+            after 11 min, a1 updates with an alert and fallback; a2 updates with an alert and fallback
+            a3 updates with an alert and fallback; a4 updates with an alert; a5 updates; a6 updates
+            after 3 h 1 min, a5 updates; a1 updates; a2 updates with an alert; a3 updates with an alert
+            a6 updates with an alert and fallback; phone 0 follows red; a2 is restarted for alice
+            after 0 s, a node crashes
+            """),
     ]
 }

@@ -75,7 +75,10 @@ package struct CardQueries {
     /// Whether the device's `CardRecord` shows that a card which its phone listed as running has since stopped.
     package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: Int64) -> Bool {
         guard let plan = records[key], let ordinal = plan.ledger.ordinal(of: device) else { return false }
-        return CardRules.hasStopped(card, plan.ledger.record(at: ordinal), beganAt: plan.anchor?.dueAt ?? 0, now: now) {
+        return CardRules.hasStopped(
+            card, plan.ledger.record(at: ordinal), beganAt: plan.anchor?.dueAt ?? 0,
+            loadedAt: plan.anchor?.loadedAt ?? 0, now: now
+        ) {
             collector.facts(of: device, in: plan).rules.decideRemoval(ofCard: card.generation, isForeign: false) != nil
         }
     }

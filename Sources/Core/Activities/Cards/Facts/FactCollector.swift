@@ -70,7 +70,7 @@ final class FactCollector {
             lateStartMilliseconds: context.settings.lateStartMilliseconds, stage: .paused, isClosed: true)
         guard let request else { return wanted }
         (wanted.stage, wanted.dueAt) = (isAhead(request) ? .scheduled : .running, request.dueAt)
-        wanted.isByTopic = request.hasTopics
+        (wanted.isByTopic, wanted.loadedAt) = (request.hasTopics, request.loadedAt ?? 0)
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
         (wanted.hasFallback, wanted.choosesChannel) = (request.options.fallback, request.wantsChannel)
         return wanted

@@ -42,8 +42,9 @@ extension CardRules {
         }
         let hasMissedEnd: Bool = !card.isRetired && Sighting(sent, seen) == .missing
         if hasMissedEnd || card.isRetired && Self.neverHadToken(sent) { return .wait(.phoneFull) }
-        let isEndUnderWay: Bool = card.isRetired && abs(now - sent.since) < Self.endLeadMilliseconds
-        return isEndUnderWay ? .wait(reason, until: sent.since + Self.endLeadMilliseconds) : nil
+        let endedAt: Int64 = max(sent.since, wanted.loadedAt)
+        let isEndUnderWay: Bool = card.isRetired && abs(now - endedAt) < Self.endLeadMilliseconds
+        return isEndUnderWay ? .wait(reason, until: endedAt + Self.endLeadMilliseconds) : nil
     }
 
     /// Until when a running card that has missed its renewal goes on waiting; nil if it is renewed now. On a crowded
@@ -97,7 +98,8 @@ extension CardRules {
     /// Whether a card that its phone listed as running has since stopped. `beganAt` is when its activity's first start
     /// was due, and `isToldToGo` says whether the app's check of the card removes it.
     static func hasStopped(
-        _ listed: RunningCard, _ sent: CardRecord, beganAt: Int64, now: Int64, isToldToGo: () -> Bool = { true }
+        _ listed: RunningCard, _ sent: CardRecord, beganAt: Int64, loadedAt: Int64 = 0, now: Int64,
+        isToldToGo: () -> Bool = { true }
     ) -> Bool {
         let (generation, listedAt): (UInt16, Int64) = (listed.generation, listed.listedAt)
         guard let card = sent.card, generation <= card.generation else { return false }
@@ -116,7 +118,7 @@ extension CardRules {
         guard generation == card.generation else { return false }
         let wasEnded: Bool = !sent.phase.mayHaveCard && sent.phase != .sending && !card.isOnChannel
         guard wasEnded, sent.phase.isClosed || !neverHadToken(sent) else { return false }
-        return listedAt <= sent.since && sent.since + endLeadMilliseconds <= now
+        return listedAt <= sent.since && max(sent.since, loadedAt) + endLeadMilliseconds <= now
     }
 
     /// Whether a start may have created the card but no update token was ever reported, so that no end can have reached

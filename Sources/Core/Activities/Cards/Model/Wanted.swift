@@ -48,6 +48,8 @@ struct Wanted {
     var stage: Stage = .running
     /// When the start that includes the device is due.
     var dueAt: Int64 = 0
+    /// When this owner loaded the activity, and so sent again the ends that the former one had not finished.
+    var loadedAt: Int64 = 0
     var isByTopic: Bool = false
     /// Whether the start that includes the device is going through its audience for the first time.
     var isFirstPass: Bool = false
