@@ -28,8 +28,6 @@ public struct Page: Sendable {
 
     let view: View
 
-    init(_ view: View) { self.view = view }
-
     /// Whether the page exists only with the simulator.
     package var showsPhones: Bool { view == .phones }
 

@@ -16,16 +16,12 @@ public enum ColourPolicy {
 public enum Style: String, Sendable, CaseIterable {
     /// Heavier text.
     case bold = "1"
-    /// Fainter text.
-    case dim = "2"
     /// Marks errors.
     case red = "31"
     /// Marks success.
     case green = "32"
     /// Marks warnings.
     case yellow = "33"
-    /// Marks names.
-    case cyan = "36"
 }
 
 /// Colours text if colour is on.
