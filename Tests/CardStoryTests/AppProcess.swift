@@ -118,6 +118,8 @@ import Foundation
 
     func observe(foreground: @escaping @MainActor () -> Void, settings: @escaping @MainActor () -> Void) {
         (onForeground, onSettings) = (foreground, settings)
+        // An app that its user launches becomes active a moment later.
+        if timeline.now < inBackgroundSince { yield(foreground) }
     }
 
     func after(_ seconds: TimeInterval, _ action: @escaping @MainActor () -> Void) {

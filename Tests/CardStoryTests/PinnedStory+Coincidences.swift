@@ -341,5 +341,14 @@ extension PinnedStory {
             a6 updates with an alert and fallback; phone 0 follows red; a2 is restarted for alice
             after 0 s, a node crashes
             """),
+        PinnedStory(
+            "The user launches the app just as a card arrives",
+            on: ["iOS 18, delays 23507988"],
+            """
+            phone 0 signs in as alice; after 0 s, phone 0 follows red; a2 starts for topic red with fallback
+            a2 updates; a node hands off; after 6 h, a1 ends with an alert; after 9 h, phone 0 terminates the app
+            after 1 h 1 min, phone 0 opens the app; after 2 min, phone 0 terminates the app
+            a1 starts for topic red with fallback; after 1 s, a1 is ended for alice; after 1 s, phone 0 opens the app
+            """),
     ]
 }

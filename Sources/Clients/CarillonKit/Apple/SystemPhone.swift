@@ -8,6 +8,7 @@
     @MainActor final class SystemPhone: Phone {
         private let authorization: ActivityAuthorizationInfo = ActivityAuthorizationInfo()
         private let environment: PushEnvironment
+        private var hasBeenActive: Bool = false
 
         init() {
             #if targetEnvironment(simulator)
@@ -35,6 +36,14 @@
             let name = Notification.Name("UIApplicationWillEnterForegroundNotification")
             _ = NotificationCenter.default.addObserver(forName: name, object: nil, queue: nil) { _ in
                 Task { await foreground() }
+            }
+            // An app without scenes gets only this notification when its user launches it.
+            let active: Notification.Name = Notification.Name("UIApplicationDidBecomeActiveNotification")
+            _ = NotificationCenter.default.addObserver(forName: active, object: nil, queue: nil) { _ in
+                Task { @MainActor in
+                    if !self.hasBeenActive { foreground() }
+                    self.hasBeenActive = true
+                }
             }
             Task.detached {
                 let authorization = ActivityAuthorizationInfo()
