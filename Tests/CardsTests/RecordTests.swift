@@ -128,10 +128,10 @@ import Wire
         let rows: [(Card, StartPurpose, Card)] = [
             (
                 plain, .replacement,
-                Card(generation: 5, confirmed: 4, predecessorDistance: 1, floor: 2, hasPredecessor: true)
+                Card(generation: 5, confirmed: 4, predecessorDistance: 1, floor: 2, notes: .predecessor)
             ),
             (busy, .renewal(attempt: 3), Card(generation: 5, confirmed: 3, attempts: 3)),
-            (busy, .repeated, Card(generation: 5, confirmed: 3, attempts: 1, repeats: 2, hasPredecessor: true)),
+            (busy, .repeated, Card(generation: 5, confirmed: 3, attempts: 1, repeats: 2, notes: .predecessor)),
         ]
         for (former, purpose, next) in rows {
             let before = CardRecord(.showing(.token), card: former)
@@ -141,7 +141,7 @@ import Wire
 
     @Test func theAnswerToAReplacement() {
         func answered(_ answer: StartAnswer) -> CardEvent { .answered(answer, .replacement, subscribes: false) }
-        let new = Card(expiresAt: now, generation: 2, confirmed: 1, hasPredecessor: true)
+        let new = Card(expiresAt: now, generation: 2, confirmed: 1, notes: .predecessor)
         let token = CardRecord(.showing(.token), card: new)
         row(token, answered(.accepted), token, [])
         row(.init(.closed(.dismissed), card: new), answered(.accepted), .init(.closed(.dismissed), card: new), [])
@@ -193,7 +193,8 @@ import Wire
             .init(.sent(.overdue), card: arrived), .storeCard)
         row(
             .init(.showing(.token), card: new), .listedRunning(hasToken: true),
-            .init(.showing(.token), card: Card(generation: 3, confirmed: 1, hasPredecessor: true)), .storeCard)
+            .init(.showing(.token), card: Card(generation: 3, confirmed: 1, notes: [.predecessor, .listed])), .storeCard
+        )
         for (hasToken, next): (Bool, CardPhase) in [(true, .showing(.token)), (false, .sent(.accepted))] {
             let after = CardRecord(next, marks: .accepted, since: now, card: arrived)
             row(.init(.closed(.ended), card: arrived), .listedRunning(hasToken: hasToken), after, entered)
@@ -208,8 +209,8 @@ import Wire
 
     @Test func theCardGoes() {
         let busy = Card(generation: 3, attempts: 1, repeats: 2)
-        let retired = Card(generation: 3, floor: 4, hasPredecessor: true, fate: .withdrawn)
-        let restarted = Card(generation: 3, floor: 4, hasPredecessor: true, fate: .restarted)
+        let retired = Card(generation: 3, floor: 4, fate: .withdrawn, notes: .predecessor)
+        let restarted = Card(generation: 3, floor: 4, fate: .restarted, notes: .predecessor)
         let dismissed = CardRecord(.closed(.dismissed), since: now)
         row(.init(.showing(.token)), .reportedClosed(.dismissed), dismissed, .store)
         row(.init(.showing(.token)), .listedClosed(.dismissed, endsToken: false), dismissed, [taken, .reportDismissal])

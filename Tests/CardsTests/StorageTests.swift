@@ -46,7 +46,7 @@ import Wire
     @Test func theReleasedFieldsKeepTheirMeaning() throws {
         let full = Card(
             request: 7, sentAt: 8, expiresAt: 9, generation: 5, confirmed: 4, attempts: 6, isOnChannel: true,
-            isMuted: true, floor: 3, repeats: 2, hasPredecessor: true)
+            isMuted: true, floor: 3, repeats: 2, notes: .predecessor)
         #expect(try card(cardBytes(bits: 255, fate: 0)).card == full)
         #expect(try card(cardBytes(bits: 255, fate: 4)).basic == card(cardBytes(bits: 15, fate: 0)))
         let records = try (0...4).map {

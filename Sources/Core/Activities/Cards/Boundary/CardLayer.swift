@@ -43,8 +43,7 @@ package final class CardLayer {
         records = StartRecords(context: context)
         audiences = Audiences(
             open: index, context: context, registry: registry, events: events, schedule: records.schedule)
-        let recent: RecentTopicStarts = RecentTopicStarts(context: context, registry: registry, audiences: audiences)
-        limits = StartLimits(context: context, records: records, index: index, topicStarts: recent)
+        limits = StartLimits(context: context, records: records, index: index, registry: registry, audiences: audiences)
         channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
         repeater = BroadcastRepeater(context: context, channels: channels, scheduler: events.scheduler)
         let timetable: Timetable = Timetable(context: context, events: events)

@@ -11,10 +11,11 @@ struct Card: Hashable, Sendable {
         case restarted
     }
 
-    /// Rare circumstances of a start. Raw values are on disk.
+    /// The circumstances of a start. Raw values are on disk, except that `predecessor` has its own field there.
     struct Notes: OptionSet, Hashable {
         let rawValue: UInt8
 
+        static let predecessor: Notes = Notes(rawValue: 1)
         /// A start with `fallback` went without its alert, as to a late follower.
         static let quiet: Notes = Notes(rawValue: 8)
         /// The start was for a guest who had just returned from a sign-out.
@@ -50,7 +51,10 @@ struct Card: Hashable, Sendable {
     var repeats: UInt8 = 0
     /// Whether an older card stays on the phone until this one's update token arrives. A renewal uses `attempts`
     /// instead.
-    var hasPredecessor: Bool = false
+    var hasPredecessor: Bool {
+        get { notes.contains(.predecessor) }
+        set { notes = newValue ? notes.union(.predecessor) : notes.subtracting(.predecessor) }
+    }
     var fate: Fate = .unchanged
     var notes: Notes = []
 

@@ -16,8 +16,12 @@ final class StartLimits {
     private let index: AudienceIndex
     private let topicStarts: RecentTopicStarts
 
-    init(context: OwnerContext, records: StartRecords, index: AudienceIndex, topicStarts: RecentTopicStarts) {
-        (self.context, self.records, self.index, self.topicStarts) = (context, records, index, topicStarts)
+    init(
+        context: OwnerContext, records: StartRecords, index: AudienceIndex, registry: DeviceRegistry,
+        audiences: Audiences
+    ) {
+        (self.context, self.records, self.index) = (context, records, index)
+        topicStarts = RecentTopicStarts(context: context, registry: registry, audiences: audiences)
     }
 
     private var now: Moment { context.now }

@@ -40,7 +40,8 @@ struct StoredCard: Hashable, Sendable {
     /// The part that exports hold, and that nodes without `FeatureLevel.Feature.keptFacts` can read.
     var withoutPredecessor: StoredCard {
         var stored: StoredCard = self
-        (stored.card.predecessorDistance, stored.card.predecessorAge, stored.card.notes) = (0, 0, [])
+        (stored.card.predecessorDistance, stored.card.predecessorAge) = (0, 0)
+        stored.card.notes.formIntersection(.predecessor)
         return stored
     }
 
@@ -75,11 +76,12 @@ struct StoredCard: Hashable, Sendable {
         coder.field(&card.confirmed)
         coder.field(&card.attempts)
         // Bit 1 says that more fields follow, and bit 2 that those of the predecessor come after them.
-        let notes: Card.Notes = exchange(&card.notes, with: [])
+        let notes: Card.Notes = card.notes.subtracting(.predecessor)
+        card.notes.subtract(notes)
         let more: UInt8 = card.predecessorDistance > 0 ? 6 : self == basic ? 0 : 2
         let bits: UInt8 = coder.coded((card.isOnChannel ? 1 : 0) | more | notes.rawValue)
         coder.require(bits < 64 && bits & 6 != 4)
-        defer { card.notes = Card.Notes(rawValue: bits & ~7) }
+        defer { card.notes.formUnion(Card.Notes(rawValue: bits & ~7)) }
         card.isOnChannel = bits & 1 == 1
         guard bits & 2 != 0 else { return self = basic }
         coder.field(&card.isMuted)
