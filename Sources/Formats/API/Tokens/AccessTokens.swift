@@ -31,9 +31,6 @@ public struct AccessTokens: Sendable {
     /// Creates an empty table.
     public init() {}
 
-    /// How many tokens there are.
-    public var count: Int { owners.count }
-
     /// Adds a token. If its hash is already known, the first owner keeps it.
     public mutating func add(_ file: TokenFile, name: String, role: String) {
         guard owners[file.hash] == nil else { return }

@@ -11,14 +11,10 @@ internal import Loops
 public final class APNsSimulator: Sendable {
     private let loop: SimulatorLoop
     private let thread: LoopThread
-    /// Address listened on.
-    public let host: String
     /// Port for `/3/device`, `/4/broadcasts` and FCM.
     public let sendPort: UInt16
     /// Port for channel management.
     public let managePort: UInt16
-    /// Path of the control socket.
-    public let controlPath: String?
     /// Files that clients need: CA and provider key.
     public let credentials: SimulatorCredentials
 
@@ -30,10 +26,8 @@ public final class APNsSimulator: Sendable {
         let thread = LoopThread(name: "apns-simulator")
         loop = try SimulatorLoop(settings, thread: thread)
         self.thread = thread
-        host = settings.host
         sendPort = loop.sendPort
         managePort = loop.managePort
-        controlPath = settings.controlPath
         credentials = SimulatorCredentials(directory: settings.credentialsDirectory, keyID: settings.keyID)
     }
 

@@ -2,10 +2,8 @@ internal import LiveActivity
 
 /// A broadcast channel at APNs.
 struct Channel: Sendable {
-    let id: String
     let bundleID: String
     let policy: StoragePolicy
-    let createdAtMilliseconds: Int64
     /// Activities that follow it.
     var followers: [Int] = []
     /// Schemas that its followers decode by, without repetition.
@@ -22,10 +20,8 @@ struct Channel: Sendable {
     /// Message withheld by sabotage.
     var held: Message?
 
-    init(id: String, bundleID: String, policy: StoragePolicy, nowMilliseconds: Int64) {
-        self.id = id
+    init(bundleID: String, policy: StoragePolicy) {
         self.bundleID = bundleID
         self.policy = policy
-        createdAtMilliseconds = nowMilliseconds
     }
 }

@@ -64,7 +64,7 @@ extension SimulatedAPNs {
         guard let app = apps[bundleID] else { throw .unknownApp }
         let id = given ?? random.channelID()
         guard channelIDs[bundleID]?.count ?? 0 < app.channelsMax, channels[id] == nil else { throw .full }
-        channels[id] = Channel(id: id, bundleID: bundleID, policy: policy, nowMilliseconds: nowMilliseconds)
+        channels[id] = Channel(bundleID: bundleID, policy: policy)
         channelIDs[bundleID, default: []].append(id)
         followAtOnce(id, bundleID, nowMilliseconds)
         return id
