@@ -350,5 +350,17 @@ extension PinnedStory {
             after 1 h 1 min, phone 0 opens the app; after 2 min, phone 0 terminates the app
             a1 starts for topic red with fallback; after 1 s, a1 is ended for alice; after 1 s, phone 0 opens the app
             """),
+        PinnedStory(
+            "A former guest's kept cards make room at their time limit",
+            on: ["iOS 17, delays 24001089"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 0 follows blue; a1 starts for topic blue
+            a2 starts for topic blue; a3 starts for topic blue with fallback; a4 starts for topic blue with fallback
+            a5 starts for topic red with fallback; a6 starts for user alice
+            after 1 h 52 min, a1 updates with an alert and fallback; a2 updates; a3 updates with an alert and fallback
+            a4 updates with an alert; a5 updates; a6 updates with an alert
+            after 4 h 49 min 21 s 726 ms, phone 0 unfollows blue; phone 0 is given to alice by the backend
+            after 51 min, nothing happens
+            """),
     ]
 }

@@ -13,7 +13,6 @@ final class Reporter: Sendable {
         /// The file of the provider key.
         case keyFile
         case environment
-        case clock
         /// Large requests that get lost.
         case size
 

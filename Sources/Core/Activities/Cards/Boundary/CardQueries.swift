@@ -74,11 +74,12 @@ package struct CardQueries {
 
     /// Whether the device's `CardRecord` shows that a card which its phone listed as running has since stopped.
     package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: Int64) -> Bool {
-        guard let plan = records[key], let ordinal = plan.ledger.ordinal(of: device) else { return false }
-        return CardRules.hasStopped(
-            card, plan.ledger.record(at: ordinal), beganAt: plan.anchor?.dueAt ?? 0,
-            loadedAt: plan.anchor?.loadedAt ?? 0, now: now
-        ) {
+        // The card of an unfollowed topic keeps its guest's record after a sign-in.
+        guard let plan = records[key],
+            let own = plan.ledger.ordinal(of: device) ?? plan.ledger.ordinal(of: device.asGuest)
+        else { return false }
+        let (began, loaded): (Int64, Int64) = (plan.anchor?.dueAt ?? 0, plan.anchor?.loadedAt ?? 0)
+        return CardRules.hasStopped(card, plan.ledger.record(at: own), beganAt: began, loadedAt: loaded, now: now) {
             collector.facts(of: device, in: plan).rules.decideRemoval(ofCard: card.generation, isForeign: false) != nil
         }
     }
