@@ -362,5 +362,13 @@ extension PinnedStory {
             after 4 h 49 min 21 s 726 ms, phone 0 unfollows blue; phone 0 is given to alice by the backend
             after 51 min, nothing happens
             """),
+        PinnedStory(
+            "A cancelled start does not keep an erased user's activity",
+            on: ["iOS 17, delays 25000252"],
+            """
+            a1 starts for topic red in 100 min; a1 is cancelled
+            after 10 min, a1 starts for user alice in 600 min with fallback; alice is erased
+            phone 0 signs in as bruno; phone 0 follows red; after 10 h, nothing happens
+            """),
     ]
 }

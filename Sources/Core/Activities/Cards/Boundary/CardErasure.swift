@@ -78,10 +78,10 @@ package struct CardErasure {
         }
     }
 
-    /// Whether the activity's starts involve nobody but erased users.
+    /// Whether the activity's starts, apart from cancelled ones, involve nobody but erased users.
     package func coversAllStarts(of keyState: KeyState) -> Bool {
         guard let plan = records[keyState] else { return true }
-        return plan.requests.all.allSatisfy { _, request in
+        return plan.requests.all.lazy.filter { !$0.value.isCancelled }.allSatisfy { _, request in
             !request.hasTopics && request.targets.recipients.allSatisfy { covers($0, of: request) }
         } && plan.ledger.allSatisfy { !$0.name.isNamed || covers($0) }
     }
