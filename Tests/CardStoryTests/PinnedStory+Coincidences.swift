@@ -370,5 +370,15 @@ extension PinnedStory {
             after 10 min, a1 starts for user alice in 600 min with fallback; alice is erased
             phone 0 signs in as bruno; phone 0 follows red; after 10 h, nothing happens
             """),
+        PinnedStory(
+            "A kept card is renewed when a later start includes its device",
+            on: ["iOS 17, delays 26001142"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 0 follows blue
+            a2 starts for topic red with fallback
+            after 2 min, phone 0 turns Live Activities on and then opens the app
+            after 2 h 15 min 3 s, phone 0 unfollows red; after 2 h 22 min 3 s 246 ms, a node crashes
+            after 1 h 31 min, a2 starts for topic blue with fallback; after 1 h 53 min 3 s 219 ms, nothing happens
+            """),
     ]
 }

@@ -29,9 +29,7 @@ final class Audiences {
         let plan: StartPlan = request.plan
         guard !request.isWatched, !request.isCancelled,
             request.hasTopics || context.settings.cardPolicies[plan.ledger.app] != nil
-        else {
-            return
-        }
+        else { return }
         request.isWatched = true
         index.add(request)
         // A new topic can change whether a device has muted the activity, and so which channel its card belongs on.

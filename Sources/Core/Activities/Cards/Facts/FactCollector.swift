@@ -39,10 +39,8 @@ final class FactCollector {
         _ context: OwnerContext, _ registry: DeviceRegistry, _ tokens: UpdateTokens, _ audiences: Audiences,
         _ limits: StartLimits, _ conditions: StartConditions
     ) {
-        self.conditions = conditions
-        (self.context, self.registry, self.tokens, self.audiences, self.limits) = (
-            context, registry, tokens, audiences, limits
-        )
+        (self.context, self.registry, self.tokens) = (context, registry, tokens)
+        (self.audiences, self.limits, self.conditions) = (audiences, limits, conditions)
         projects = ProjectRetests(context: context)
     }
 

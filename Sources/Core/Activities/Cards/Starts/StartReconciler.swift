@@ -243,6 +243,8 @@ final class StartReconciler {
             devices = found.filter { device in
                 guard let ordinal = plan.ledger.ordinal(of: device) else { return true }
                 let sent: CardRecord = plan.ledger.record(at: ordinal)
+                let isBack: Bool = !plan.leavers.isEmpty && plan.leavers.contains(device.hashValue)
+                if isBack { selector.records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }
                 if !sent.phase.mayInherit { request.skip(sent) }
                 return sent.phase.mayInherit
             }
