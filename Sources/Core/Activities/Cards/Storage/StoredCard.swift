@@ -75,9 +75,10 @@ struct StoredCard: Hashable, Sendable {
         coder.field(&card.generation)
         coder.field(&card.confirmed)
         coder.field(&card.attempts)
-        // Bit 1 says that more fields follow, and bit 2 that those of the predecessor come after them.
+        // The notes take bits 3 to 5. They are set aside, because they need no further fields.
         let notes: Card.Notes = card.notes.subtracting(.predecessor)
         card.notes.subtract(notes)
+        // Bit 1 says that more fields follow, and bit 2 that those of the predecessor come after them.
         let more: UInt8 = card.predecessorDistance > 0 ? 6 : self == basic ? 0 : 2
         let bits: UInt8 = coder.coded((card.isOnChannel ? 1 : 0) | more | notes.rawValue)
         coder.require(bits < 64 && bits & 6 != 4)
