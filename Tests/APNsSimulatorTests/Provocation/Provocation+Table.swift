@@ -1,5 +1,7 @@
-internal import CarillonSimulatedAPNs
-internal import LiveActivity
+import CarillonSimulatedAPNs
+import LiveActivity
+
+@testable import CarillonAPNsSimulator
 
 /// The list of all provocations. They assume a sandbox with the app `com.example.match` of team `SIMTEAM001`.
 extension Provocation {

@@ -1,5 +1,5 @@
-internal import CarillonSimulatedAPNs
-internal import LiveActivity
+import CarillonSimulatedAPNs
+import LiveActivity
 
 /// A recipe that makes the simulator return a particular error reason. The table in Docs/Simulator.md is generated from
 /// these recipes, and the tests execute them.
