@@ -11,6 +11,8 @@
     /// The start alerts that may have been meant for the former user; nil once the server knows who is signed in.
     var heardForFormerUser: Set<String>?
     private var heardInFormerPart: Set<String> = []
+    /// Whether the server may not know yet of the sign-in that takes the phone to another part.
+    var mayBeInFormerPart = false
     /// The addresses for which APNs has accepted each alert.
     private var offered: [String: Set<String>] = [:]
     /// The start alerts that the phone was waiting for when they were due.
@@ -30,7 +32,9 @@
     func forget() { heard = [] }
 
     /// Another part of a split activity may serve the phone now, and start it anew.
-    func noteReturnOfFormerGuest() { heardInFormerPart = heard.filter { $0.hasPrefix("start") } }
+    func noteReturnOfFormerGuest() {
+        (heardInFormerPart, mayBeInFormerPart) = (heard.filter { $0.hasPrefix("start") }, true)
+    }
 
     /// A later change may overtake an alert. Nil stands for all matches.
     func release(_ match: Match?) { watched = watched.filter { $0.key != match?.number ?? $0.key } }
@@ -44,6 +48,7 @@
     func checkAccepted(_ push: Push) {
         guard let alert = push.alert else { return }
         let isNew = offered[alert, default: []].insert(push.address).inserted
+        if isNew, mayBeInFormerPart, alert.hasPrefix("start") { heardInFormerPart.insert(alert) }
         if !isNew, isIPhone, push.content.event == "update" { referee.fail("is sent \(alert) twice") }
     }
 
