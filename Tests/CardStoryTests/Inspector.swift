@@ -138,7 +138,7 @@
     }
 
     private func checkAbsence(of match: Match, among matches: [Match]) {
-        guard !starts.hasJustGainedRoom(among: matches) else { return }
+        guard !starts.hasJustGainedRoom(among: matches), !starts.hasJustListedRoom else { return }
         let wasCutShort = held.removeValue(forKey: match.number) ?? 0 > timeline.now
         if !wasCutShort, screen.isFull { return referee.count(.waitingCards) }
         // A start that was waiting can take the place before the card's successor.

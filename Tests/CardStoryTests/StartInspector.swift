@@ -80,6 +80,9 @@
             }
     }
 
+    /// Whether the first list with a free place is so recent that the waiting start cannot have arrived yet.
+    var hasJustListedRoom: Bool { !wasListedFull && timeline.now < lastFullAt + 10 * Time.second }
+
     /// Whether the server may be filling a place that has just become free.
     func hasJustGainedRoom(among matches: [Match]) -> Bool {
         let hasRunOut = arrivals.contains { (0...6 * Time.minute).contains(timeline.now - $0 - Handset.lifetime) }
