@@ -41,7 +41,7 @@ package final class OwnerCore {
     let cards: CardLayer
     let fullPhones: FullPhones
     private let devices: DeviceRequests
-    private let retention: Retention
+    let retention: Retention
     private let signOuts: SignOutEnforcer
     private let publisher: Publisher
     private let partitions: PartitionLayer

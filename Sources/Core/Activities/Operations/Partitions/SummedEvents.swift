@@ -24,6 +24,7 @@ final class SummedEvents {
         var ifAbsent: EventResult = EventResult(.absent)
         var partitions: [EventResult?]
         var sum: EventResult = EventResult()
+        var isSkipped: Bool { ifAbsent.outcome == .superseded }
 
         init(_ reference: EventReference, position: Version, partitionCount: Int) {
             (self.reference, self.position) = (reference, position)
@@ -76,11 +77,16 @@ final class SummedEvents {
     }
 
     func take(_ report: PartitionMessage.Report, ofPartition index: Int) {
-        for entry in entries where report.position ?? .zero >= entry.position {
+        var laterKnown: Int = 0
+        for entry in entries.reversed() where report.position ?? .zero >= entry.position {
             guard var result = report.results[entry.reference] else { continue }
+            if result.standing != .absent { laterKnown += 1 }
             if result == .lost { result.outcome = .unknown }
             // A partition may have forgotten what it has reported before.
             guard result.standing != .absent || entry.partitions[index]?.outcome.isFinal != true else { continue }
+            let mayHaveHadIt: Bool =
+                entry.partitions[index].map { $0.standing != .absent } ?? (laterKnown >= RecentEvents.countMax)
+            if result.standing == .absent, entry.isSkipped, mayHaveHadIt { result = EventResult(.active, .unknown) }
             let isSame: Bool = result.outcome.isFinal && result.outcome == entry.partitions[index]?.outcome
             if !isSame || result.tally.offered > 0 { entry.partitions[index] = result }
         }
