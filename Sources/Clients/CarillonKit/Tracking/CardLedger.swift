@@ -35,6 +35,11 @@ struct CardLedger: Codable, Equatable {
         var hadSuccessor: Bool?
         /// When the server learned that it has stopped.
         var reportedAt: Date?
+
+        /// Whether the server has known of its end for so long that a repeated report could hit the name's next card.
+        func isLongOver(now: Date) -> Bool {
+            [.ended, .removed].contains(status) && now.timeIntervalSince(reportedAt ?? now) >= CardLedger.listingTime
+        }
     }
 
     /// A little less than eight hours, because the kit sees a card only after its start.

@@ -50,6 +50,17 @@ struct Outbox: Codable, Equatable {
         if !contains(report) { put(report) }
     }
 
+    /// Like `putIfChanged`, but a token that replaces another goes before the unsent choices, which may cause starts.
+    mutating func putToken(_ report: Report) {
+        guard !contains(report) else { return }
+        let replaces: Bool = entries.contains { $0.report.subject == report.subject }
+        put(report)
+        guard replaces, let first = entries.firstIndex(where: { $0.settledAt == nil && $0.report.isChoice }) else {
+            return
+        }
+        entries.insert(entries.removeLast(), at: first)
+    }
+
     func contains(_ report: Report) -> Bool { entries.contains { $0.report == report } }
 
     /// Notes a failure with `outcome` or without a response, and returns whether later reports may go first.

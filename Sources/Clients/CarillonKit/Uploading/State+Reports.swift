@@ -24,7 +24,13 @@ extension Store.State {
         let mayHaveOwnCard: Bool =
             awaitsResponse
             && (outbox.pending + outbox.settled).allSatisfy { $0.report.formerUser == nil || $0.isAccepted }
-        if isSignedOut, !mayHaveOwnCard { cards.remove(as: .disowned, now: now) { $0.card.generation > 0 } }
+        if isSignedOut, !mayHaveOwnCard {
+            // A token that is still sent would hide the card's loss from the server.
+            for entry in cards.current where entry.card.generation > 0 {
+                outbox.remove(subject: Report.subject(of: entry.card))
+            }
+            cards.remove(as: .disowned, now: now) { $0.card.generation > 0 }
+        }
         // The server withdraws every card once Live Activities are off, and would then ignore an earlier swipe.
         for entry in cards.current where entry.status == .dismissed && !settings.activitiesEnabled {
             queue(entry, in: settings.environment, now: now)
@@ -32,7 +38,7 @@ extension Store.State {
         // Before the tokens, because the OS version and language decide how the device is started.
         outbox.putIfChanged(.profile(settings))
         for entry in cards.current { queue(entry, in: settings.environment, now: now) }
-        for report in tokenReports(in: settings.environment) { outbox.putIfChanged(report) }
+        for report in tokenReports(in: settings.environment) { outbox.putToken(report) }
         // An outdated list, or one that overtakes a dismissal, would make the server repeat a start.
         let list = cardList(now: now)
         let pending = outbox.pending.map(\.report).filter { !$0.mayWait }
@@ -125,6 +131,7 @@ extension Store.State {
     }
 
     private mutating func queue(_ entry: CardLedger.Entry, in environment: PushEnvironment, now: Date) {
+        guard !entry.isLongOver(now: now) else { return }
         let report = Report.activity(entry, in: environment)
         if let report { outbox.putIfChanged(report) } else { outbox.remove(subject: Report.subject(of: entry.card)) }
         // Until the server has the new token, only the old card gets updates.
