@@ -78,10 +78,11 @@ package struct CardErasure {
         }
     }
 
-    /// Whether the activity's starts, apart from cancelled ones, involve nobody but erased users.
+    /// Whether the activity's starts involve nobody but erased users. Cancelled ones count only if there is no other.
     package func coversAllStarts(of keyState: KeyState) -> Bool {
         guard let plan = records[keyState] else { return true }
-        return plan.requests.all.lazy.filter { !$0.value.isCancelled }.allSatisfy { _, request in
+        let hasBegun: Bool = plan.requests.all.contains { !$0.value.isCancelled }
+        return plan.requests.all.lazy.filter { !hasBegun || !$0.value.isCancelled }.allSatisfy { _, request in
             !request.hasTopics && request.targets.recipients.allSatisfy { covers($0, of: request) }
         } && plan.ledger.allSatisfy { !$0.name.isNamed || covers($0) }
     }
