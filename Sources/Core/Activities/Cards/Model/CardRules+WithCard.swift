@@ -14,6 +14,8 @@ extension CardRules {
     /// allows only about ten starts in a short time.
     private static let quickRepeatsMax: UInt8 = 3
     private static let repeatPauseMilliseconds: Int64 = 900_000
+    /// For how many milliseconds after a card's time limit its renewal may still be waiting for the hourly limit.
+    private static let overdueMax: Int64 = 2 * 3_600_000
     /// For how long after its start a card still appears in the phone's lists, even if it has stopped.
     private static let memoryMilliseconds: Int64 = 24 * 3_600_000
 
@@ -196,7 +198,7 @@ extension CardRules {
         if card.isOnChannel || seen.hasToken || card.isRenewing { return true }
         // The card has waited on a crowded phone until iOS ended it, and APNs has refused its token since.
         let overdue: Int64 = now - card.sentAt - seen.lifetime
-        let hasJustWaited: Bool = sighting == .running && seen.isCrowded && overdue < Self.freshMilliseconds
+        let hasJustWaited: Bool = sighting == .running && seen.isCrowded && overdue < Self.overdueMax
         let hasRunOut: Bool = overdue >= 0 && (sighting == .arrived || hasJustWaited)
         return hasRunOut || card.wasSeen && sent.phase != .showing(.token)
     }
