@@ -19,7 +19,7 @@ package struct CardSuccession {
     package func role(of input: RegisterInput, in keyState: KeyState?, instance: UInt32) -> Role {
         guard let plan = keyState.flatMap({ records[$0] }), plan.instance == instance else { return .ordinary }
         let hasCards: Bool = input.deviceName.isNamed && (plan.ledger.hasCards || input.generation != nil)
-        let known: Int? = hasCards ? plan.ordinal(meantBy: input.deviceName) : nil
+        let known: Int? = hasCards ? holder(ofCardOn: input.deviceName, in: plan) : nil
         let sent: CardRecord = known.map(plan.ledger.record) ?? CardRecord()
         // A record is not kept up after the end, and a guest's token can match that of the phone's former user.
         if let known, input.user.isEmpty || plan.keyState.hasEnded, input.generation ?? 0 > 0,
@@ -37,7 +37,7 @@ package struct CardSuccession {
     /// token. Returns the old card's token, which is to be ended; nil if there is none.
     package func confirm(_ input: RegisterInput, in keyState: KeyState) -> TokenEntry? {
         guard let plan = records[keyState], plan.instance == keyState.instance,
-            let ordinal = ordinal(of: input.deviceName, in: plan)
+            let ordinal = holder(ofCardOn: input.deviceName, in: plan)
         else { return nil }
         editor.apply(.successorRegistered(generation: input.generation), at: ordinal, in: plan)
         return tokens.tokenToEnd(of: plan.ledger.device(at: ordinal), instance: plan.instance, keyState)
@@ -72,6 +72,19 @@ package struct CardSuccession {
             removal.token = .other
         }
         return collector.facts(of: plan.ledger.device(at: ordinal), in: plan).rules.isOfOldCard(removal)
+    }
+
+    /// The position of the record that has the phone's card. Around a guest's sign-in, a token can come under the
+    /// user's name before the record has moved, or under the guest's afterwards.
+    private func holder(ofCardOn name: DeviceName, in plan: StartPlan) -> Int? {
+        guard let own = plan.ordinal(meantBy: name) else {
+            let guest: Int? = plan.ledger.hasAnonymous ? plan.ledger.ordinal(of: name.asGuest) : nil
+            return guest.flatMap(plan.ledger.card).map { $0.isReplacing && !$0.isRetired } == true ? guest : nil
+        }
+        guard name.user.isEmpty, let heir = plan.moves[own]?.heir, let kept = plan.ledger.card(at: heir),
+            kept.sentAt == plan.ledger.card(at: own)?.sentAt
+        else { return own }
+        return heir
     }
 
     /// The position of the device's `CardRecord` in `plan.ledger`; nil unless it has one with a `Card`.

@@ -67,9 +67,11 @@ final class Audiences {
     /// The activities with a start that includes the device, or with a card that it has kept.
     func plans(concerning name: DeviceName) -> [StartPlan] {
         let including: [StartPlan] = plans(including: name)
-        guard !keptCards.isEmpty, let kept = keptCards[name.hashValue] else { return including }
-        return including + kept.filter { plan in !including.contains { $0 === plan } }
+        guard !keptCards.isEmpty else { return including }
+        return including + plans(keptBy: name).filter { plan in !including.contains { $0 === plan } }
     }
+
+    func plans(keptBy name: DeviceName) -> [StartPlan] { keptCards.isEmpty ? [] : keptCards[name.hashValue] ?? [] }
 
     /// The open starts of the device's topics, and those of the kept cards that were started again, as by a mute.
     func topicRequests(concerning name: DeviceName) -> [StartRequest] {

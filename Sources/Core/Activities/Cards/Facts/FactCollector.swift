@@ -203,7 +203,7 @@ final class FactCollector {
     /// Whether a failover has just taken back the phone's move to another name, which may have had a start already.
     private func isBeingMoved(_ name: DeviceName, _ sent: CardRecord, registeredAt: Int64, in plan: StartPlan) -> Bool {
         guard sent.phase == .withdrawn, now - sent.since < Erasures.retryMilliseconds else { return false }
-        return registeredAt <= plan.ledger.ordinal(of: name).flatMap { plan.movedAt[$0] } ?? .min
+        return registeredAt <= plan.ledger.ordinal(of: name).flatMap { plan.moves[$0]?.at } ?? .min
     }
 
     /// Adds what follows from the device's update token, or from its subscriber on Android.

@@ -116,6 +116,7 @@ final class CardReviewer {
         let effort = Effort(in: registry.table)
         while left - effort.spent > Self.recordsPerTurn / 2, let (device, topics) = changed.removeFirst() {
             left -= 1 + topics.count / Effort.topicsPerDevice
+            if registry.table.hasAndroid, !device.user.isEmpty { inheritKeptCards(by: device) }
             for plan in topics.isEmpty
                 ? audiences.plans(concerning: device) : audiences.plans(of: topics, app: device.app)
             {
@@ -129,6 +130,17 @@ final class CardReviewer {
         }
         while left > effort.spent, let (plan, ordinals) = records.schedule.takeDue(now) {
             left -= Self.checkCost + check(ordinals, in: plan)
+        }
+    }
+
+    /// Moves an Android guest's cards of unfollowed topics to its user. No start or update token would do that.
+    private func inheritKeptCards(by device: DeviceName) {
+        for plan in audiences.plans(keptBy: device.asGuest) where context.shards.releases(plan.keyState.shard) {
+            let facts: CardFacts = collector.facts(of: device, in: plan)
+            guard facts.provider.subscribesAtStart, facts.request == nil, facts.sent.phase.mayInherit,
+                collector.isServed(facts, by: plan)
+            else { continue }
+            reconciler.selector.inherit(facts, at: plan.ledger.ordinal(of: device), in: plan)
         }
     }
 

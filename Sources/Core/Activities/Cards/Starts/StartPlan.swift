@@ -58,8 +58,8 @@ final class StartPlan {
     /// Since when each phone's lists have lacked its card, by position in `ledger`, for the devices whose start is to
     /// be repeated.
     var missingSince: LargeMap<Int, Int64> = LargeMap()
-    /// For each record that a phone has left for another name: when its start token was registered under that name.
-    var movedAt: LargeMap<Int, Int64> = LargeMap()
+    /// For each record that a phone has left for another name: that name's record, and when it got the start token.
+    var moves: LargeMap<Int, (at: Int64, heir: Int)> = LargeMap()
     var routineLists: RoutineLists = RoutineLists()
     /// The instance's starts, by the hash of their event ID (`EventID.mark`). Each refers back to this `StartPlan`, a
     /// cycle that `StartRecords.remove` breaks.

@@ -31,7 +31,7 @@ final class StartReconciler {
     private let index: AudienceIndex
     private let queue: StartQueue
     private let conditions: StartConditions
-    private let selector: StartSelector
+    let selector: StartSelector
     private let sender: StartSender
     private let outcomes: StartOutcomes
     private let audiences: Audiences

@@ -193,7 +193,7 @@ struct StartSelector {
 
     /// Moves the `CardRecord` that the phone had under a former user or device ID to its present one. Returns the new
     /// record's position in `plan.ledger`; nil if there is nothing to inherit.
-    private func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
+    @discardableResult func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
         guard let former = collector.formerOrdinal(of: facts, in: plan),
             let event = facts.rules.decideInheritance(
                 from: plan.ledger.record(at: former),
@@ -206,7 +206,8 @@ struct StartSelector {
             heir = editor.apply(.revoked(scope), to: facts.name, at: known, marks: facts.sent.marks, in: plan)
         }
         editor.apply(.movedAway, at: former, in: plan)
-        if let token = facts.wanted.startToken { plan.movedAt.updateValue(token.registeredAt, forKey: former) }
-        return editor.apply(event, to: facts.name, at: heir, in: plan)
+        let ordinal: Int = editor.apply(event, to: facts.name, at: heir, in: plan)
+        plan.moves.updateValue((facts.wanted.startToken?.registeredAt ?? .min, ordinal), forKey: former)
+        return ordinal
     }
 }
