@@ -67,7 +67,9 @@ import CarillonPrimitives
                 ? .accepted : .gone(status: 404, reason: "UNREGISTERED", sinceMilliseconds: nil)
         }
         node.onLost = { [weak backend] item, destination in
-            let holder = backend?.holders.first { $0.screen.startToken.utf8.elementsEqual(destination.address) }
+            guard destination.kind == .startToken else { return }
+            let token = destination.provider == .fcm ? destination.withFCMToken { Array($0) } : destination.address
+            let holder = backend?.holders.first { $0.screen.startToken.utf8.elementsEqual(token) }
             holder?.inspector.starts.noteLostStart(of: Push.Content(payload: item.payload)?.attributes?.run)
         }
         apns.onAccepted = { holders[$1.index].inspector.checkAccepted($0, among: backend.matches) }
