@@ -53,8 +53,12 @@ import Foundation
         register()
     }
 
-    func signOut() {
-        post("devices/remove") { #"{"end":true}"# }
+    func signOut(then: @escaping () -> Void) {
+        post("devices/remove") {
+            #"{"end":true}"#
+        } then: { _ in
+            then()
+        }
         phone.signOut(at: timeline.now)
         user = nil
     }

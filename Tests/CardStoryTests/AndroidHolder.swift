@@ -216,7 +216,7 @@ import Foundation
     private func signOut() {
         inspector.disturb(isChoice: true)
         person.signOut()
-        app.signOut()
+        app.signOut(then: inspector.starts.forget)
     }
 
     private func signIn(_ user: String) {
