@@ -33,7 +33,7 @@
 
     /// Another part of a split activity may serve the phone now, and start it anew.
     func noteReturnOfFormerGuest() {
-        (heardInFormerPart, mayBeInFormerPart) = (heard.filter { $0.hasPrefix("start") }, true)
+        (heardInFormerPart, mayBeInFormerPart) = (heard.union(offered.keys).filter { $0.hasPrefix("start") }, true)
     }
 
     /// A later change may overtake an alert. Nil stands for all matches.

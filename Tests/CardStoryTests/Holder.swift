@@ -302,6 +302,7 @@
         let cards = tokenCards.filter { card in person.settledSince != nil || mergedCards.contains { $0 === card } }
         inspector.disturb(isChoice: true)
         backend.post("devices/remove", #"{"user":"\#(person.user ?? "")","device":"\#(device)","end":true}"#)
+        if isSplit, person.sessions.contains("") { inspector.alerts.noteReturnOfFormerGuest() }
         let signedOutAt = timeline.now
         await timeline.run(for: 10 * Time.second)
         // An app that knows nothing of the sign-out registers again. Its new partition then repeats the generation of
