@@ -26,7 +26,7 @@ extension Store.State {
             && (outbox.pending + outbox.settled).allSatisfy { $0.report.formerUser == nil || $0.isAccepted }
         if isSignedOut, !mayHaveOwnCard {
             // A token that is still sent would hide the card's loss from the server.
-            for entry in cards.current where entry.card.generation > 0 {
+            for entry in cards.current where entry.card.generation > 0 && !entry.status.isRefusal {
                 outbox.remove(subject: Report.subject(of: entry.card))
             }
             cards.remove(as: .disowned, now: now) { $0.card.generation > 0 }
