@@ -22,6 +22,8 @@ struct Card: Hashable, Sendable {
         static let afterSignOut: Notes = Notes(rawValue: 16)
         /// The phone has listed this successor, which only its update token can confirm.
         static let listed: Notes = Notes(rawValue: 32)
+        /// The card's update token was signed out, or has passed to another user, at the record's time.
+        static let tokenLeft: Notes = Notes(rawValue: 64)
     }
 
     /// The hash of the start's event ID (`EventID.mark`). It identifies the `StartRequest` that has the card's

@@ -85,8 +85,7 @@ struct CardRecord: Hashable {
         // No `.endToken` or `.unsubscribe` is needed, because the sign-out itself removes the token or subscriber.
         case .signedOut where phase.mayHaveCard:
             return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]
-        case .tokenSignedOut where phase == .showing(.token):
-            return [enter(.signedOut, now), card == nil ? [] : [retire(as: .withdrawn, now), .review], .flush]
+        case .tokenSignedOut where phase == .showing(.token): return signOutToken(now)
         case .revoked(let scope): return revoke(scope, now)
         case .restarted: return restart(now)
         // Keep a retired card, since the phone may return to this user and device ID, as when it signs out again.
@@ -143,6 +142,11 @@ struct CardRecord: Hashable {
     private mutating func revoke(_ scope: CardPhase.Revocation, _ now: Int64) -> CardEffects {
         let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
         return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
+    }
+
+    private mutating func signOutToken(_ now: Int64) -> CardEffects {
+        card?.notes.insert(.tokenLeft)
+        return [enter(.signedOut, now), card == nil ? [] : [retire(as: .withdrawn, now), .review], .flush]
     }
 
     private mutating func erase(_ now: Int64) -> CardEffects {

@@ -51,7 +51,8 @@ extension CardRules {
     var hasSignedInAgain: Bool {
         guard let time = wanted.startToken?.registeredAt, time >= sent.card?.sentAt ?? 0 else { return false }
         // A record of 0.5 can be dated after the user's return, so a later start takes the registry at its word.
-        return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt, wanted.dueAt) >= sent.since
+        let hasLaterStart: Bool = wanted.dueAt >= sent.since && sent.card?.notes.contains(.tokenLeft) != true
+        return sent.card == nil || wanted.hasSignedOut || hasLaterStart || max(time, seen.reportedAt) >= sent.since
     }
 
     /// Whether the device may still get a first start. If the app identifies its cards, a start that names users or

@@ -75,13 +75,13 @@ struct StoredCard: Hashable, Sendable {
         coder.field(&card.generation)
         coder.field(&card.confirmed)
         coder.field(&card.attempts)
-        // The notes take bits 3 to 5. They are set aside, because they need no further fields.
+        // The notes take bits 3 to 6. They are set aside, because they need no further fields.
         let notes: Card.Notes = card.notes.subtracting(.predecessor)
         card.notes.subtract(notes)
         // Bit 1 says that more fields follow, and bit 2 that those of the predecessor come after them.
         let more: UInt8 = card.predecessorDistance > 0 ? 6 : self == basic ? 0 : 2
         let bits: UInt8 = coder.coded((card.isOnChannel ? 1 : 0) | more | notes.rawValue)
-        coder.require(bits < 64 && bits & 6 != 4)
+        coder.require(bits < 128 && bits & 6 != 4)
         defer { card.notes.formUnion(Card.Notes(rawValue: bits & ~7)) }
         card.isOnChannel = bits & 1 == 1
         guard bits & 2 != 0 else { return self = basic }
