@@ -86,9 +86,12 @@ final class FactCollector {
         var request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
         let audience: Wanted.Audience =
             request != nil ? .member : ordinal == nil ? stranger : departure(of: name, sent, from: plan)
-        // A card on a channel is muted by starting it again, also after its topic was left.
-        if audience == .left, let card = sent.card, card.isOnChannel, sent.phase.mayHaveCard {
-            request = plan.requests[card.request]
+        // A card on a channel is muted by repeating its own start, also after its topic was left.
+        if let card = sent.card, card.isOnChannel, sent.phase.mayHaveCard {
+            let isIncludedOtherwise: Bool = request.map { !$0.wantsChannel && !isAhead($0) } ?? false
+            if audience == .left || isIncludedOtherwise && card.isMuted != isMuted(name, in: plan) {
+                request = plan.requests[card.request] ?? request
+            }
         }
         var wanted: Wanted = wanted(by: request, in: plan)
         wanted.audience = audience
