@@ -120,7 +120,8 @@ extension CardRules {
     /// waits.
     private func upkeep(for sighting: Sighting) -> CardDecision {
         if hasActivitiesOff { return .wait(.activitiesOff) }
-        if lacksSubscriber, wanted.hasUpdate || wanted.audience == .left || sighting == .running {
+        var showsCard: Bool { sighting == .running || obstacle == .limited && !seen.runningGenerations.isEmpty }
+        if lacksSubscriber, wanted.hasUpdate || wanted.audience == .left || showsCard {
             return CardDecision(.subscribe, .tokenLost)
         }
         guard wanted.audience.isMember else { return upkeepAfterLeaving(sighting) }
