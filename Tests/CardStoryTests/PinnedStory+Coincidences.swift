@@ -380,5 +380,116 @@ extension PinnedStory {
             after 2 h 15 min 3 s, phone 0 unfollows red; after 2 h 22 min 3 s 246 ms, a node crashes
             after 1 h 31 min, a2 starts for topic blue with fallback; after 1 h 53 min 3 s 219 ms, nothing happens
             """),
+        PinnedStory(
+            "An erasure keeps the end of another audience's instance",
+            on: ["iOS 17, Android, delays 29005336"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 1 signs in as alice
+            a2 starts for topic red in 5 min with fallback; after 2 h, a2 starts for user alice with fallback; a2 ends
+            after 8 min, a2 starts for user bruno in 100 min; a2 is cancelled; alice is erased
+            """),
+        PinnedStory(
+            "A later start does not reach a phone whose card has passed to another user",
+            on: ["iOS 18, channel starts do not wake the app, delays 29005667"],
+            """
+            phone 0 signs in as a guest; phone 0 taps Allow; a3 starts for user alice with fallback
+            phone 0 follows blue; phone 0 signs in as alice; phone 0 is given to bruno by the backend
+            a3 starts for topic blue with fallback; a3 updates with an alert
+            """),
+        PinnedStory(
+            "A new start token goes before an unsent follow",
+            on: ["iOS 18, APNs refuses dead tokens, delays 29504933"],
+            """
+            phone 0 signs in as alice; after 0 s, phone 0 follows red; after 100 ms, phone 0 goes offline for 10 min
+            a1 starts for topic red with fallback; after 6 h, phone 0 gets a new start token
+            """),
+        PinnedStory(
+            "A renewed card's token comes with the guest's sign-in",
+            on: ["iOS 18, Android, iOS 17, split at 1, three nodes, delays 29505879"],
+            """
+            after 0 s, phone 0 signs in as alice; after 0 s, phone 0 follows red; after 0 s, phone 0 follows blue
+            after 0 s, phone 1 signs in as alice; after 0 s, phone 1 follows red
+            after 0 s, phone 2 signs in as a guest; phone 2 taps Allow; after 0 s, phone 2 follows red
+            after 0 s, phone 2 follows blue; after 300 ms, a1 starts for user alice with fallback
+            after 684 ms, a2 starts for user alice with fallback; after 252 ms, a3 starts for topic blue with fallback
+            after 130 ms, a4 starts for user alice; after 1 s, a5 starts for user alice
+            after 300 ms, a6 starts for user alice with fallback
+            phone 1 goes offline for 45 min and then opens the app; after 3 min, a5 updates
+            after 0 s, a node hands off; a node crashes
+            a6 starts anew for topic red with fallbacks every 500 min and an end
+            a1 starts anew for topic red with fallbacks every 2 min and an end; after 2 min, a3 updates
+            after 59 min, phone 1 opens the app
+            after 11 min, phone 0 turns Live Activities off and then opens the app
+            after 11 min, a2 updates with an alert and fallback; a3 updates with an alert
+            a4 updates with an alert and fallback; a6 updates with an alert and fallback; a3 is restarted for alice
+            a3 updates with an alert; a4 updates with an alert and fallback; a6 updates with an alert
+            phone 0 turns Live Activities on and then opens the app; a2 starts anew for topic red
+            after 39 min 836 ms, a4 updates; after 200 ms, a6 updates; after 6 min, a4 ends with an alert
+            after 7 min, a2 updates; after 68 ms, a3 updates; after 189 ms, a6 updates
+            after 1 h 50 min, a6 starts anew for user alice with fallbacks every 2 min
+            after 1 h 57 min, a6 ends with an alert; after 7 min, a4 starts for topic red with fallback
+            after 7 min, phone 0 swipes a4 away; after 7 min, a4 plans states every 15 min
+            after 1 h 25 min, phone 1 opens the app; after 12 min 252 ms, a2 updates
+            after 53 min, phone 2 signs in as alice
+            """),
+        PinnedStory(
+            "An Android guest's kept card passes to its user",
+            on: ["Android, delays 29506121"],
+            """
+            phone 0 signs in as a guest; phone 0 follows blue; a2 starts for topic blue in 5 min
+            after 5 min, phone 0 unfollows blue; phone 0 signs in as bruno; phone 0 gets a new start token
+            phone 0 opens the app; a2 updates with an alert and fallback
+            """),
+        PinnedStory(
+            "The app is terminated between a start and the response to its sign-in",
+            on: ["iOS 18, three nodes, delays 29507399"],
+            """
+            phone 0 signs in as alice; phone 0 taps Allow; a2 starts for user alice in 5 min with fallback
+            a3 starts for user alice with fallback; after 11 min, phone 0 signs out; phone 0 signs in as alice
+            after 1 s, phone 0 terminates the app
+            """),
+        PinnedStory(
+            "A renewal waits for room and then for the hourly limit",
+            on: [
+                "iOS 18, iOS 17, iOS 17, APNs refuses dead tokens, channel starts do not wake the app, delays 29507568"
+            ],
+            """
+            phone 0 signs in as alice; after 0 s, phone 0 taps Allow; after 0 s, phone 0 follows red
+            after 0 s, phone 0 follows blue; phone 1 signs in as alice; after 0 s, phone 1 follows red
+            after 0 s, phone 1 follows blue; after 0 s, phone 2 signs in as alice; after 0 s, phone 2 taps Allow
+            after 0 s, phone 2 follows red; after 0 s, phone 2 follows blue
+            after 1 min 30 s, a1 starts for user alice; after 1 min 30 s, a2 starts for user alice
+            a3 starts for topic red with fallback; a4 starts for user alice
+            after 20 s, a5 starts for topic blue with fallback; after 20 s, a6 starts for user alice
+            a7 starts for user alice with fallback; after 1 h 54 min 583 ms, a1 updates with an alert and fallback
+            after 100 ms, a2 updates with an alert; after 100 ms, a3 updates with an alert and fallback
+            after 83 ms, a4 updates with an alert and fallback; after 200 ms, a6 updates with an alert and fallback
+            after 0 s, a node crashes; after 1 h 50 min, a1 plans reminders every 2 min
+            after 5 min, phone 2 unfollows red; after 10 min, a1 updates; after 8 min, phone 2 follows blue
+            after 40 min, phone 2 opens the app; after 7 min, a2 plans reminders every 15 min
+            after 55 min, a2 starts for topic blue in 5 min with fallback
+            after 1 h 37 min 20 s, a4 plans reminders every 15 min; after 9 min, a4 plans alerts every 30 min
+            after 8 min, a5 starts anew for user alice with fallbacks every 15 min; after 1 h 18 min, nothing happens
+            """),
+        PinnedStory(
+            "A sign-in does not report an old card's end again",
+            on: ["iOS 17, delays 29000525"],
+            """
+            a1 starts for topic blue in 5 min; after 7 h, phone 0 signs in as a guest; phone 0 follows blue
+            after 1 h 46 min, phone 0 opens the app; after 16 h, phone 0 opens the app; a1 starts for user alice
+            phone 0 signs in as alice; after 0 s, phone 0 goes offline for 10 min
+            a1 updates with an alert and fallback
+            """),
+        PinnedStory(
+            "A guest's token crosses its sign-in by the backend",
+            on: ["iOS 17, iOS 17, Android, split at 1, delays 29501483"],
+            """
+            phone 0 signs in as a guest; phone 0 follows blue; phone 1 signs in as a guest
+            after 0 s, phone 1 taps Allow; after 0 s, phone 1 follows blue; phone 2 signs in as a guest
+            phone 2 follows red; phone 2 follows blue; a3 starts for topic red with fallback
+            phone 0 goes offline for 2 min and then opens the app; a3 updates with an alert; a3 updates hourly for 4 h
+            a node crashes; a3 updates with an alert and fallback; after 6 h, phone 2 follows red
+            a3 starts for topic blue with fallback; after 1 s 778 ms, phone 1 is given to bruno by the backend
+            """),
     ]
 }

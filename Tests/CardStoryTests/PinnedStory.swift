@@ -169,6 +169,13 @@ struct PinnedStory {
 
     private static let topics = [
         PinnedStory(
+            "A card on a channel is muted when only a start for its user still includes it",
+            on: ["iOS 18", "iOS 18, split at 1"],
+            """
+            phone 0 signs in as alice; phone 0 follows blue; a1 starts for topic blue; a1 starts for user alice
+            phone 0 unfollows blue and ends its cards; phone 0 mutes everything; a1 updates with an alert
+            """),
+        PinnedStory(
             "a card beside its successor does not make a phone crowded", on: ["iOS 17"],
             """
             \(aliceFollows); a1 starts for user alice; a2 starts for topic red; after 7 h, a1 updates; a2 updates
@@ -208,6 +215,15 @@ struct PinnedStory {
     ]
 
     private static let limits = [
+        PinnedStory(
+            "An Android card gets updates while its repeated start waits for the hourly limit",
+            on: ["Android, delays 30502482"],
+            """
+            phone 0 signs in as a guest; phone 0 follows red; phone 0 follows blue
+            a1 starts for user alice with fallback; a2 starts for user alice; a3 starts for topic red with fallback
+            a4 starts for topic blue with fallback; a6 starts for topic blue; after 2 min, phone 0 signs in as alice
+            after 100 ms, a node crashes; a3 updates
+            """),
         PinnedStory(
             "a swipe holds if Live Activities are turned off just after the next launch", on: ["iOS 17", "iOS 18"],
             """
