@@ -216,6 +216,18 @@ struct PinnedStory {
 
     private static let limits = [
         PinnedStory(
+            "A relayed list is overtaken by the next one",
+            on: ["iOS 18, iOS 17, split at 1, three nodes, delays 31000887"],
+            """
+            phone 0 signs in as a guest; after 0 s, phone 0 follows blue; after 0 s, phone 1 signs in as alice
+            after 0 s, phone 1 follows red; after 2 s, a1 starts for topic red; after 100 ms, a2 starts for topic blue
+            after 1 s, a3 starts for user alice with fallback; after 800 ms, a4 starts for topic red
+            after 500 ms, a5 starts for topic red with fallback; after 2 s, a6 starts for user alice with fallback
+            a7 starts for topic blue with fallback; a2 updates with an alert; phone 0 opens the app
+            phone 0 opens the app; phone 1 gets a new start token; phone 0 mutes everything
+            after 1 s 727 ms, phone 0 unmutes everything
+            """),
+        PinnedStory(
             "An Android card gets updates while its repeated start waits for the hourly limit",
             on: ["Android, delays 30502482"],
             """

@@ -252,7 +252,9 @@ final class FactCollector {
     private func applyRoutineList(of name: DeviceName, _ sent: CardRecord, in plan: StartPlan, to seen: inout Seen) {
         guard let entry = plan.ledger.ordinal(of: name).flatMap({ plan.routineLists[$0] }) else { return }
         // A routine list is dated back by its time in transit, so only its card shows that it came just after another.
-        let hasNewerCard: Bool = entry.generation > seen.highestGeneration && entry.reportedAt > seen.reportedAt - 2_000
+        let hasNewerCard: Bool =
+            entry.generation > seen.highestGeneration
+            && entry.reportedAt > seen.reportedAt - RoutineLists.datingMilliseconds
         guard entry.reportedAt > seen.reportedAt || hasNewerCard else { return }
         let card: ReportedCard = ReportedCard(
             instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)

@@ -1,6 +1,9 @@
 /// What each phone's latest unstored list of cards (see `CardLayer.isRoutine`) says about one activity, indexed by the
 /// position of its `CardRecord`. It is kept only in memory, in eight bytes for each record.
 struct RoutineLists {
+    /// By how much a list's date can be wrong.
+    static let datingMilliseconds: Int64 = 2_000
+
     struct Entry: Equatable {
         /// When the phone sent the list, in milliseconds since 1970.
         let reportedAt: Int64
@@ -8,6 +11,11 @@ struct RoutineLists {
         let generation: UInt16
         /// Whether the list says that the card is running. False if it lacks the card or gives no status.
         let isRunning: Bool
+
+        /// A list is dated on arrival, and one that another node relays can be overtaken. Its older card shows that.
+        func precedes(_ other: Entry) -> Bool {
+            reportedAt < other.reportedAt + (generation < other.generation ? datingMilliseconds : 0)
+        }
     }
 
     /// Each word packs the time, a bit for `isRunning` and the generation; 0 for a record without a list.

@@ -89,8 +89,7 @@ final class CardReviewer {
             }
             let entry: RoutineLists.Entry = RoutineLists.Entry(
                 reportedAt: list.reportedAt, generation: card?.generation ?? 0, isRunning: card?.status == .running)
-            guard entry.reportedAt >= plan.routineLists[ordinal]?.reportedAt ?? 0 || isAhead(plan.routineLists[ordinal])
-            else { continue }
+            if let known = plan.routineLists[ordinal], entry.precedes(known), !isAhead(known) { continue }
             plan.routineLists.set(entry, at: ordinal)
             listed.append((plan, ordinal))
         }
