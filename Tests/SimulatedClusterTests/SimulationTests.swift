@@ -85,6 +85,13 @@ import Testing
         #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
     }
 
+    /// A list of cards reaches a node whose clock is an hour ahead for a moment.
+    @Test(.enabled(if: isSoak)) func aListDatedAheadDoesNotHideLaterOnes() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (5, .renewal)
+        #expect(Simulation.run(seed: 31_000_022, options: options).violations.isEmpty)
+    }
+
     /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.
     @Test func aBackupFromJustAfterAnErasureDoesNotBringTheUserBack() {
         var options = SimulationOptions()

@@ -29,6 +29,8 @@ struct RoutineLists {
             reportedAt: Int64(word >> 17), generation: UInt16(truncatingIfNeeded: word), isRunning: word >> 16 & 1 == 1)
     }
 
+    mutating func remove(at ordinal: Int) { words[ordinal] = 0 }
+
     mutating func set(_ entry: Entry, at ordinal: Int) {
         if ordinal >= words.count { words += repeatElement(0, count: ordinal + 1 - words.count) }
         words[ordinal] =

@@ -187,6 +187,8 @@ final class CardReviewer {
         if let card = plan.ledger.card(at: ordinal), context.now.isFarBefore(stored: card.sentAt) {
             editor.apply(.clockCorrected, at: ordinal, in: plan)
         }
+        // A routine list with such a date would hide the stored lists that follow it.
+        if isAhead(plan.routineLists[ordinal]) { plan.routineLists.remove(at: ordinal) }
         for _ in 0..<Self.stepsMax where name.isNamed {
             let facts: CardFacts = collector.facts(of: name, in: plan)
             let decision: CardDecision = collector.decision(on: facts)
