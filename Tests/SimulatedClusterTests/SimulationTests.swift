@@ -92,6 +92,13 @@ import Testing
         #expect(Simulation.run(seed: 31_000_022, options: options).violations.isEmpty)
     }
 
+    /// Faults lose all starts of a full phone, and a long backoff delays its first list until the story is nearly over.
+    @Test(.enabled(if: isSoak)) func aFullPhoneThatListsLateGetsItsCards() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (5, .renewal)
+        #expect(Simulation.run(seed: 34_000_019, options: options).violations.isEmpty)
+    }
+
     /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.
     @Test func aBackupFromJustAfterAnErasureDoesNotBringTheUserBack() {
         var options = SimulationOptions()

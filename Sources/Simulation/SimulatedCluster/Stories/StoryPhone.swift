@@ -42,6 +42,8 @@ final class StoryPhone {
     }
 
     static let crowdingActivity: Int = 3
+    /// How long after a list the repeat of a lost start may take (Docs/Renewal.md).
+    private static let repeatMilliseconds: Int64 = 16_000
 
     let user: String
     let role: Role
@@ -70,6 +72,7 @@ final class StoryPhone {
     private(set) var actsAt: Int64 = .max
     private var wasListedFull: Bool = false
     private var listedAt: Int64 = 0
+    private var firstListedAt: Int64?
     /// When the last request was completed; nil while one is under way.
     private var idleSince: Int64? = 0
 
@@ -86,6 +89,11 @@ final class StoryPhone {
     /// Whether the app lists its cards with their statuses and checks them, as CarillonKit does.
     var hasKit: Bool { [.mutes, .endsTopic, .reinstalls, .isRestarted, .isEnded, .isFull].contains(role) }
     var listsCards: Bool { hasKit || role == .missesStarts }
+
+    /// Whether a full phone has been silent for so long that the repeats of its lost starts are not due yet.
+    var mayAwaitRepeats: Bool {
+        role == .isFull && registeredAt != nil && client.now < (firstListedAt ?? client.now) + Self.repeatMilliseconds
+    }
 
     /// Whether the user keeps the activity throughout. The one that is dismissed or ended is the first.
     func keeps(_ activity: StoryActivity) -> Bool {
@@ -206,7 +214,7 @@ final class StoryPhone {
     }
 
     private func listCards() {
-        listedAt = client.now
+        (listedAt, firstListedAt) = (client.now, firstListedAt ?? client.now)
         let newest: [Int] = (firstCard..<cards.count).filter {
             cards[$0].generation == newestGeneration(of: cards[$0].activity)
         }

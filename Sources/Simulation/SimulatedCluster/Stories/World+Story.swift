@@ -123,6 +123,7 @@ extension World {
 
     /// Checks the phones, stops all requests, and checks what the cluster has stored.
     mutating func finish(_ story: Story) {
+        wait(for: "a full phone's list") { !story.phones.contains(where: \.mayAwaitRepeats) }
         if let problem = storyChecks?.problemAtRest() { fail(problem.0, nil, problem.1) }
         if let futures = story.futures { checkAtRest(futures) }
         story.isPaused = true
