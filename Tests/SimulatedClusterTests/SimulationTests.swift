@@ -99,6 +99,12 @@ import Testing
         #expect(Simulation.run(seed: 34_000_019, options: options).violations.isEmpty)
     }
 
+    @Test(.enabled(if: isSoak)) func aReplicaCatchesUpAfterItsTombstonesWereDroppedEarly() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (5, .audiences)
+        #expect(Simulation.run(seed: 34_004_117, options: options).violations.isEmpty)
+    }
+
     /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.
     @Test func aBackupFromJustAfterAnErasureDoesNotBringTheUserBack() {
         var options = SimulationOptions()

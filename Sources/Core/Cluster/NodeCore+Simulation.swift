@@ -63,6 +63,8 @@ extension NodeCore {
     /// The version up to which this node has dropped a shard's tombstones.
     package func purged(of shard: UInt16) -> ShardVersion { shards?.purged(shard) ?? .zero }
 
+    package func rowCounts(of shard: UInt16) -> (live: Int, tombstones: Int) { shards?.rowCounts(shard) ?? (0, 0) }
+
     /// The newest version of an owned shard that this node considers committed; zero when there is none.
     package func committed(of shard: UInt16) -> ShardVersion { shards?.committed(shard) ?? .zero }
 }

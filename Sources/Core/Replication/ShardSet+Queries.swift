@@ -48,6 +48,11 @@ extension ShardSet {
         shard <= Shard.registry ? shards[Int(shard)].table.purge : .zero
     }
 
+    package func rowCounts(_ shard: UInt16) -> (live: Int, tombstones: Int) {
+        let held: HeldShard = shards[Int(min(shard, Shard.registry))]
+        return (held.table.rows.count - held.table.tombstoneCount, held.table.tombstoneCount)
+    }
+
     /// The newest version of the shard that is on a write quorum; zero if there is none or this node is not writing to
     /// the shard as its owner.
     package func committed(_ shard: UInt16) -> ShardVersion {

@@ -20,6 +20,7 @@ struct ReplicaChecks: Sendable {
         var watermark = ShardVersion.zero
         var openedEpoch: UInt64 = 0
         var purged = ShardVersion.zero
+        var isMostlyTombstones: Bool = false
         var isActive = false
         /// An epoch whose commits on this node the operator has given up, although the node was only cut off.
         var lostEpoch: UInt64?
@@ -27,10 +28,15 @@ struct ReplicaChecks: Sendable {
         var leftAt = Int64.min
     }
 
+    /// An owner keeps this many tombstones for a replica that is away, even if they outnumber the live rows.
+    private static let tombstonesKept: Int = 64
+
     let watched: [UInt16]
     private var places: [[Place]]
     private var contents: [Moment: Content] = [:]
     private var committed: [ShardVersion]
+    /// By shard: the version up to which an owner has purged tombstones while they outnumbered the live rows.
+    private var earlyPurges: [UInt16: ShardVersion] = [:]
     private var openings: [[(epoch: UInt64, base: ShardVersion)]]
 
     init(nodes: Int, watched: [UInt16]) {
@@ -68,7 +74,7 @@ struct ReplicaChecks: Sendable {
     }
 
     /// Checks a core after its turn. Appends to `begun` the shards that it has started to serve, and to `purged` the
-    /// served shards whose tombstones it has purged.
+    /// served shards whose tombstones it has purged, unless there were too many to keep.
     mutating func turned(
         _ core: NodeCore, on node: Int, at time: Int64, begun: inout [UInt16], purged: inout [UInt16]
     ) -> Checks.Problem? {
@@ -76,7 +82,11 @@ struct ReplicaChecks: Sendable {
             if let problem = looked(core, node, at, shard, time, &begun) { return problem }
             guard places[node][at].isActive else { continue }
             let purge = core.purged(of: shard)
-            if purge > places[node][at].purged { purged.append(shard) }
+            if purge > places[node][at].purged, purge > earlyPurges[shard] ?? .zero {
+                if places[node][at].isMostlyTombstones { earlyPurges[shard] = purge } else { purged.append(shard) }
+            }
+            let (live, tombstones): (Int, Int) = core.rowCounts(of: shard)
+            places[node][at].isMostlyTombstones = tombstones > max(Self.tombstonesKept, live)
             places[node][at].purged = purge
         }
         return nil

@@ -192,10 +192,9 @@ extension World {
     private mutating func checkPurge(_ node: SimulatedNode, _ shard: UInt16) {
         let purge = node.core.purged(of: shard)
         for replica in node.core.state.placement[shard].replicas {
-            // A replica that came back from a backup had applied the deletion before, and gets the whole shard. So does
-            // one that has stored nothing for minutes, once deletions outnumber the rows.
+            // A replica that came back from a backup had applied the deletion before, and gets the whole shard.
             guard let home = self.node(withID: replica), !mayCountOn(diskLostAt: home.lostAt, node),
-                home.outdated != replica, scheme.longSickness == 0,
+                home.outdated != replica,
                 home.core.watermark(of: shard) < purge, home.core.watermark(of: shard) != .zero
             else { continue }
             return fail(
