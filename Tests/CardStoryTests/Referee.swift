@@ -17,7 +17,7 @@ enum Excuse: String, CaseIterable {
     case formerGuest = "a former guest who was started anew in a split activity"
     case idlePhone = "the wait for a repeat at priority 10"
 
-    /// How many flaws it may excuse in 1,000 screens: at least twice the measured rate.
+    /// How many flaws it may excuse in 1,000 screens: well above the rate over thousands of stories.
     var ceiling: Int {
         switch self {
         case .startBudget: 5
