@@ -85,24 +85,22 @@ import Testing
         #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
     }
 
-    /// A list of cards reaches a node whose clock is an hour ahead for a moment.
-    @Test(.enabled(if: isSoak)) func aListDatedAheadDoesNotHideLaterOnes() {
+    @Test(
+        .enabled(if: isSoak),
+        arguments: [
+            // A list of cards reaches a node whose clock is an hour ahead for a moment.
+            (31_000_022, .renewal),
+            // Faults lose all starts of a full phone, and a long backoff delays its first list.
+            (34_000_019, .renewal),
+            // Tombstones outnumber a shard's rows while a replica is cut off.
+            (34_004_117, .audiences),
+            // An update that had timed out arrives between an erasure and its response.
+            (35_002_022, .erasure),
+        ] as [(UInt64, NemesisPlan)])
+    func promisesHoldInARareCase(seed: UInt64, plan: NemesisPlan) {
         var options = SimulationOptions()
-        (options.nodes, options.plan) = (5, .renewal)
-        #expect(Simulation.run(seed: 31_000_022, options: options).violations.isEmpty)
-    }
-
-    /// Faults lose all starts of a full phone, and a long backoff delays its first list until the story is nearly over.
-    @Test(.enabled(if: isSoak)) func aFullPhoneThatListsLateGetsItsCards() {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (5, .renewal)
-        #expect(Simulation.run(seed: 34_000_019, options: options).violations.isEmpty)
-    }
-
-    @Test(.enabled(if: isSoak)) func aReplicaCatchesUpAfterItsTombstonesWereDroppedEarly() {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (5, .audiences)
-        #expect(Simulation.run(seed: 34_004_117, options: options).violations.isEmpty)
+        (options.nodes, options.plan) = (5, plan)
+        #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
     }
 
     /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.

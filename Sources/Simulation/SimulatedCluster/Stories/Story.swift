@@ -81,11 +81,11 @@ final class Story {
     /// The activity that only an erased user has, which is erased too.
     var erasedActivity: StoryActivity? { plan == .erasure ? activities[2] : nil }
 
-    /// Whether an attempt that had timed out has reached a node after the erasure, and so is stored as usual.
+    /// Whether an attempt that had timed out has reached a node after the erasure began, and so may be stored.
     private(set) var hasEventAfterErasure: Bool = false
 
     func noteArrival(of forward: Forward) {
-        guard let erasedActivity, phones[0].actedAt != nil, case .event(let event, _) = forward.content else { return }
+        guard let erasedActivity, phones[0].hasAsked, case .event(let event, _) = forward.content else { return }
         if event.target.name.name == erasedActivity.name { hasEventAfterErasure = true }
     }
 

@@ -58,7 +58,8 @@ final class StoryPhone {
     /// Lets a full phone report although it has had no start, since faults may have lost them all.
     var mayReport: Bool = false
     private(set) var registeredAt: Int64?
-    /// When the cluster confirmed the request that the role is about.
+    /// Whether the app has made the request that the role is about, and when the cluster confirmed it.
+    private(set) var hasAsked: Bool = false
     private(set) var actedAt: Int64?
     private(set) var alertedAt: Int64 = 0
     private var device: String = "d"
@@ -237,6 +238,7 @@ final class StoryPhone {
     }
 
     private func act() {
+        hasAsked = true
         let done: () -> Void = { [unowned self] in actedAt = client.now }
         switch role {
         case .mutes: update(fields: #""muted":true"#, completion: done)
