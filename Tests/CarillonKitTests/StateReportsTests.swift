@@ -42,6 +42,15 @@ import Testing
         #expect(state("ann", live + [.add("b1"), .stop("b1", .ended)]).awaited.isEmpty, "nothing more will come")
     }
 
+    @Test func aDisownedCardStillReportsItsSwipeButNotItsToken() {
+        var s = state("ann", live + [.add("b1"), .token("b1"), .stop("b1", .dismissed)])
+        s.queueChanges(settings, now: now)
+        #expect(queue(s) == "profile activity/b activity/a start/T")
+        s.isSignedOut = true
+        s.queueChanges(settings, now: now)
+        #expect(queue(s) == "profile activity/b start/T")
+    }
+
     @Test func aCardIsCheckedUnlessTheAnswerIsKnown() {
         func row(_ name: Comment, _ isChecked: Bool, at age: TimeInterval = 21, _ edit: (inout Store.State) -> Void) {
             var s = state("ann", live + [.add("b0", channel: true), .add("c1"), .stop("c1", .ended)])
