@@ -96,6 +96,8 @@ import Testing
             (34_004_117, .audiences),
             // An update that had timed out arrives between an erasure and its response.
             (35_002_022, .erasure),
+            // A failover takes back an erasure, and the activity moves to a node that never saw it.
+            (36_002_003, .erasure),
         ] as [(UInt64, NemesisPlan)])
     func promisesHoldInARareCase(seed: UInt64, plan: NemesisPlan) {
         var options = SimulationOptions()

@@ -39,6 +39,19 @@ import Wire
         #expect(rows(with: "benjamin") != [])
     }
 
+    @Test func aCancelledStartForAnotherUserDoesNotKeepAPersonalActivity() {
+        var planned = Stadium.start("p", user: "benjamin")
+        planned.notBeforeMilliseconds = CoreDriver.start + 3_600_000
+        start(planned)
+        stadium.send(.schedule(ScheduleInput(origin: 1, .cancel, key: CoreDriver.activity())))
+        stadium.reportToken(of: "annabel")
+        start(Stadium.event("s"))
+        #expect(rows(with: "state-s") != [])
+        erase("annabel")
+        stadium.run()
+        #expect(rows(with: "annabel") + rows(with: "state-s") == [])
+    }
+
     @Test(arguments: ["topic", "first", "second"]) func aSharedActivityGoesOnForTheOthers(audience: String) {
         let (own, other) = (Stadium.start("a", user: "annabel"), Stadium.start("b", user: "benjamin"))
         switch audience {
@@ -66,6 +79,60 @@ import Wire
         erase("annabel")
         stadium.run()
         #expect(rows(with: "annabel") == [] && rows(with: "unnamed").isEmpty == (count == 1))
+    }
+
+    @Test func aStartRecordStaysUntilItsErasureIsCommitted() {
+        start(Stadium.start())
+        stadium.reportToken(of: "annabel")
+        stadium.driver.core.confirmRegistryRows { _ in nil }
+        erase("annabel")
+        start(Stadium.event("goal"))
+        #expect(rows(with: "annabel") != [])
+        #expect(!stadium.arrived.contains { $0.has("state-goal") && $0.destination == CoreDriver.token("tannabel") })
+        stadium.driver.core.confirmRegistryRows { $0 }
+        stadium.run(after: 100)
+        #expect(rows(with: "annabel") == [])
+    }
+
+    @Test func anEarlierErasureDoesNotCountAsTheCommitOfTheNext() {
+        var first: RowContent?
+        stadium.driver.core.confirmRegistryRows {
+            first = first ?? $0
+            return first
+        }
+        start(Stadium.start())
+        erase("annabel")
+        stadium.run(after: 2_000)
+        #expect(rows(with: "annabel") == [])
+        stadium.add([Stadium.fan("annabel")])
+        stadium.run(after: 2_000)
+        erase("annabel")
+        stadium.run(after: 2_000)
+        #expect(rows(with: "annabel") != [])
+    }
+
+    @Test func aUserWhoReturnsBeforeTheCommitIsKnownIsStartedAnew() {
+        start(Stadium.start())
+        stadium.reportToken(of: "annabel", end: .dismissed)
+        stadium.driver.core.confirmRegistryRows { _ in nil }
+        erase("annabel")
+        stadium.add([Stadium.fan("annabel")])
+        stadium.run()
+        stadium.driver.core.confirmRegistryRows { $0 }
+        stadium.run(after: 100)
+        #expect(stadium.started == ["annabel", "annabel", "benjamin"])
+    }
+
+    @Test func aLateCommitDoesNotMakeAnUnnamedTokenTheUsers() {
+        start(Stadium.start("s", user: "annabel"))
+        stadium.reportToken(of: "annabel")
+        let token = CoreDriver.token("unnamed")
+        stadium.send(.register(RegisterInput(origin: 1, key: CoreDriver.activity(), destination: token)))
+        stadium.driver.core.confirmRegistryRows { _ in nil }
+        erase("annabel")
+        stadium.driver.core.confirmRegistryRows { $0 }
+        stadium.run(after: 100)
+        #expect(rows(with: "annabel") == [] && rows(with: "unnamed") != [])
     }
 
     @Test func theNextOwnerFinishesAnErasure() {

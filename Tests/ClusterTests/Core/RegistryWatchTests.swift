@@ -12,9 +12,9 @@ import Wire
         var watch = RegistryWatch()
         for count in UInt64(1)...100 { watch.hear(version(10 * count), askedAt: Int64(500 * count)) }
         watch.noteCopy(at: version(9))
-        #expect(watch.completeUntil == nil)
+        #expect(watch.completeUntil == nil && watch.committed == .zero)
         watch.noteCopy(at: version(999))
-        #expect(watch.completeUntil == 500)
+        #expect(watch.completeUntil == 500 && watch.committed == version(10))
         watch.noteCopy(at: ShardVersion(epoch: 4, count: 1))
         #expect(watch.completeUntil == 50_000)
     }

@@ -44,6 +44,9 @@ package final class DeviceRegistry {
 
     private var renewals: TokenRenewals = TokenRenewals()
 
+    /// The replica's row of the same kind and key, if that is known to be on a write quorum and so survives a failover.
+    package var committedRow: (RowContent) -> RowContent? = { $0 }
+
     private let context: OwnerContext
 
     package init(context: OwnerContext) {
@@ -181,8 +184,11 @@ package final class DeviceRegistry {
         erasures.count > 0 && precedes(time, signOutAt: erasureTime(of: device))
     }
 
-    package func isBeingErased(_ device: DeviceName, since time: Int64) -> Bool {
-        erasures.mayCover(Erasures.pseudonym(of: device, seed: context.shards.shardSeed), since: time, now: now)
+    package func isErasureCommitted(of name: DeviceName) -> Bool {
+        let pseudonym: DeviceName = Erasures.pseudonym(of: name, seed: context.shards.shardSeed)
+        guard let time = erasures.time(of: pseudonym) else { return false }
+        let row: RowContent = SignOut(stopsUpTo: time).row(of: pseudonym, app: app(of: name), kind: .erasure)
+        return committedRow(row).flatMap { SignOut.decode($0) }?.stopsUpTo == time
     }
 
     package func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
@@ -351,7 +357,7 @@ package final class DeviceRegistry {
         if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
         table = DeviceTable(tableVersion: tableVersion + 1)
         (signOuts, unconfirmed, isReplaced) = (SignOuts(), UnconfirmedRows(), true)
-        erasures.removeAll(now: now)
+        erasures.removeAll()
         context.unread.dropDevices()
     }
 
@@ -430,11 +436,7 @@ package final class DeviceRegistry {
             let signOut = SignOut.decode(row)
             guard signOut != nil || !row.hasValue else { return false }
             let name = RegistryKey(row.bytes).name(app: app)
-            switch (kind, signOut) {
-            case (.erasure, nil): erasures.remove(name, now: now)
-            case (.erasure, _): erasures.set(signOut, of: name)
-            default: signOuts.set(signOut, of: name)
-            }
+            if kind == .erasure { erasures.set(signOut, of: name) } else { signOuts.set(signOut, of: name) }
         default:
             guard !row.hasValue || DeviceTokenRow.hasValidValue(row) else { return false }
             apply(token: row, app: app)

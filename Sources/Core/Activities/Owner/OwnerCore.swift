@@ -110,6 +110,11 @@ package final class OwnerCore {
     /// A counter that rises whenever an erasure of a user is added, loaded or expired on this node.
     package var erasureRevision: Int { registry.erasures.revision }
 
+    /// Sets `DeviceRegistry.committedRow`.
+    package func confirmRegistryRows(with committedRow: @escaping (RowContent) -> RowContent?) {
+        registry.committedRow = committedRow
+    }
+
     /// Applies one input. Its rows are written at the end of the turn.
     package func handle(_ input: OwnerInput, now: Moment) {
         context.now = now

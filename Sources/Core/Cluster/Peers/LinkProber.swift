@@ -68,6 +68,12 @@ final class LinkProber {
         return registryWatch.completeUntil.map { now.wallMilliseconds - (now.bootMilliseconds - $0) } ?? .min
     }
 
+    /// This node's copy of a row of the device registry; nil unless it is known to be committed.
+    func committedRegistryRow(named name: RowContent) -> RowContent? {
+        guard let row = shards.row(Shard.registry, named: name.tombstone) else { return nil }
+        return row.version <= max(registryWatch.committed, shards.committed(Shard.registry)) ? row.content : nil
+    }
+
     /// Probes the other members' data ports, and announces when this node becomes or stops being stranded (unable to
     /// reach a write quorum). The coordinator decides whether to move its shards.
     func watchLinks(now: Moment) {
@@ -102,7 +108,7 @@ final class LinkProber {
         case .linkAsked(let number, let padding):
             // Without a lease, this node may not know that another has taken the registry over.
             let servesRegistry: Bool = shards.isActive(Shard.registry) && lease.maySend(now: now)
-            let version: ShardVersion = servesRegistry ? shards.watermark(Shard.registry) : .zero
+            let version: ShardVersion = servesRegistry ? shards.committed(Shard.registry) : .zero
             peers.replicate(
                 .linkHeard(number: number, padding: padding, registry: version), to: header.sender,
                 isAfterStored: false)
@@ -122,10 +128,11 @@ final class LinkProber {
         return false
     }
 
-    /// An owner that runs 0.5 names no version, so its response counts once the copy is in that owner's epoch.
+    /// An owner that runs 0.5 names no version, so the copy counts as it is, once it is in that owner's epoch.
     private func hearRegistry(at version: ShardVersion, _ header: MeshHeader, askedAt: Int64) {
         let entry: ShardEntry = log.state.placement[Shard.registry]
-        let newest: ShardVersion = header.minor >= 6 ? version : ShardVersion(epoch: entry.epoch, count: 0)
+        let assumed: ShardVersion = max(ShardVersion(epoch: entry.epoch, count: 0), shards.watermark(Shard.registry))
+        let newest: ShardVersion = header.minor >= 6 ? version : assumed
         if header.sender == entry.owner, newest.epoch >= entry.epoch { registryWatch.hear(newest, askedAt: askedAt) }
     }
 

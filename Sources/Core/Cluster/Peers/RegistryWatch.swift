@@ -2,8 +2,8 @@ import Wire
 
 /// Knows up to when this node's copy of the device registry is complete. Times are in milliseconds since boot.
 ///
-/// The registry's owner puts its newest version into each response to a probe. Once the copy has reached that version,
-/// it has every change that was acknowledged before the probe left.
+/// The registry's owner puts its committed version into each response to a probe. Once the copy has reached that
+/// version, it has every change that was acknowledged before the probe left.
 struct RegistryWatch: Sendable {
     private typealias Response = (askedAt: Int64, version: ShardVersion)
 
@@ -12,6 +12,8 @@ struct RegistryWatch: Sendable {
 
     /// Nil until the copy has reached the version of a response.
     private(set) var completeUntil: Int64?
+    /// The version up to which the copy's rows are known to be committed.
+    private(set) var committed: ShardVersion = .zero
     /// The oldest and the newest response whose version the copy lacks. A copy that is always a little behind still
     /// reaches the oldest.
     private var awaited: [Response] = []
@@ -21,6 +23,7 @@ struct RegistryWatch: Sendable {
     mutating func noteCopy(at watermark: ShardVersion) {
         guard let reached = awaited.lastIndex(where: { $0.version <= watermark }) else { return }
         completeUntil = max(completeUntil ?? .min, awaited[reached].askedAt)
+        committed = max(committed, awaited[reached].version)
         awaited.removeFirst(reached + 1)
     }
 

@@ -17,6 +17,8 @@ package struct CardErasure {
         case tables([Table])
         /// An entry of an erased user. The caller runs `removal`, or forgets the whole activity.
         case erased(in: KeyState, removal: () -> Void)
+        /// An entry to visit again. A failover may take its erasure back, and the device would then be started twice.
+        case uncommitted
     }
 
     fileprivate enum Kind {
@@ -60,15 +62,20 @@ package struct CardErasure {
             return .erased(in: plan.keyState) { self.narrow(request, to: kept) }
         case .ledger(let plan):
             guard covers(plan.ledger[position]) else { return nil }
+            let device: DeviceName = plan.ledger.device(at: position)
+            var isShared: Bool { plan.keyState.share != nil || !coversAllStarts(of: plan.keyState) }
+            if !registry.isErasureCommitted(of: device), isShared { return .uncommitted }
             // Also erase the record that the device ID had without a user, unless the phone is registered that way now.
             // After a sign-out, nothing else links the two.
-            let guest: DeviceName = plan.ledger.device(at: position).asGuest
+            let guest: DeviceName = device.asGuest
             let former: Int? = registry.table.slot(of: guest) == nil ? plan.ledger.ordinal(of: guest) : nil
             return .erased(in: plan.keyState) {
                 for ordinal in Set([position, former ?? position]).sorted() {
                     records.eraseName(at: ordinal, in: plan)
                     editor.apply(.erased, at: ordinal, in: plan)
                 }
+                // The record may have held back the start of a user who has returned already.
+                if registry.table.slot(of: device) != nil { reconciler.reconsider(device) }
             }
         case .startTimes:
             let device: DeviceName = limits.history.times.entry(at: position).key

@@ -26,6 +26,8 @@ final class FactCollector {
     /// The tolerance when the time of a sign-out, unfollow or list is compared with that of a start. The start may have
     /// left before this node heard of the change, and nodes' clocks differ.
     private static let lagMilliseconds: Int64 = 60_000
+    /// For how long a change that a failover has taken back is expected to be requested again.
+    private static let retryMilliseconds: Int64 = 120_000
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -170,7 +172,7 @@ final class FactCollector {
             if wanted.mayTryToken, token.fault != nil { wanted.mayTryToken = registry.isWorthATrial(token) }
         }
         if wanted.stage == .running, !wanted.isFirstPass, let time = wanted.startToken?.registeredAt,
-            registry.isBeingErased(name, since: time) || isBeingMoved(name, sent, registeredAt: time, in: plan)
+            isBeingMoved(name, sent, registeredAt: time, in: plan)
         {
             wanted.stage = .paused
         }
@@ -205,7 +207,7 @@ final class FactCollector {
 
     /// Whether a failover has just taken back the phone's move to another name, which may have had a start already.
     private func isBeingMoved(_ name: DeviceName, _ sent: CardRecord, registeredAt: Int64, in plan: StartPlan) -> Bool {
-        guard sent.phase == .withdrawn, now - sent.since < Erasures.retryMilliseconds else { return false }
+        guard sent.phase == .withdrawn, now - sent.since < Self.retryMilliseconds else { return false }
         return registeredAt <= plan.ledger.ordinal(of: name).flatMap { plan.moves[$0]?.at } ?? .min
     }
 

@@ -140,6 +140,9 @@ final class StartReconciler {
         }
     }
 
+    /// Has the next `follow` treat the device as changed.
+    func reconsider(_ device: DeviceName) { changed.append(device) }
+
     func admit(_ device: DeviceName, to request: StartRequest) {
         guard registry.table.isServed(device, by: request.keyState) else { return }
         request.walks[registry.table.provider(of: device)].addLatecomer(device)

@@ -25,6 +25,7 @@ package final class UserEraser {
 
     private static let entriesPerStep: Int = 2_000
     private static let stepMilliseconds: Int64 = 10
+    private static let revisitMilliseconds: Int64 = 50
     private static let restMilliseconds: Int64 = 1_000
 
     /// The tables left to scan for erased users, as a stack. Each is scanned backwards from `end`, so that insertions
@@ -33,6 +34,9 @@ package final class UserEraser {
     /// `revision` when the last pass began; nil if that pass had to skip a shard.
     private var scanned: Int?
     private var stepAt: Int64 = 0
+    /// The entries that wait for their erasure to be committed.
+    private var postponed: [(table: Table, position: Int)] = []
+    private var revisitAt: Int64 = 0
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -58,12 +62,25 @@ package final class UserEraser {
     private var revision: Int { registry.erasures.revision + context.shards.openCount }
 
     /// When `step` next has work, in milliseconds since boot; `.max` if no scan is needed.
-    package var deadline: Int64 { !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .max }
+    package var deadline: Int64 { min(scanAt, postponed.isEmpty ? .max : revisitAt) }
+
+    private var scanAt: Int64 { !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .max }
 
     package func step(now: Int64) {
-        guard deadline <= now else { return }
+        if !postponed.isEmpty, revisitAt <= now { revisit(now: now) }
+        if scanAt <= now { scan(now: now) }
+    }
+
+    private func revisit(now: Int64) {
+        let entries: [(table: Table, position: Int)] = Array(postponed.prefix(Self.entriesPerStep))
+        postponed.removeFirst(entries.count)
+        for (table, position) in entries where position < count(of: table) { visit(table, at: position) }
+        revisitAt = now + Self.revisitMilliseconds
+    }
+
+    private func scan(now: Int64) {
         if pass.isEmpty {
-            scanned = revision
+            (scanned, postponed) = (revision, [])
             let tables: [Table] = [
                 .signOuts, .cards(cards.erasure.startTimes), .signOutEnds, .quarantine, .tokens,
                 .cards(cards.erasure.activities),
@@ -96,6 +113,7 @@ package final class UserEraser {
             switch cards.erasure.visit(table, at: position, mayChange: mayChange) {
             case .tables(let further): pass += further.map { (.cards($0), .max) }
             case .erased(let keyState, let removal): erase(from: keyState, removal: removal)
+            case .uncommitted: postponed.append((.cards(table), position))
             case nil: break
             }
         case .tokens:
