@@ -46,7 +46,6 @@ final class NodeRun {
         directory = DataDirectory(settings, membership, log, outbox, peers, trust, backup, identity: identity)
         duplicates = DuplicateNodeDetector(membership, log, outbox, directory, lease)
         links = LinkProber(settings, me, membership, shards, log, outbox, peers, lease, now: now.bootMilliseconds)
-        owner.confirmRegistryRows { [weak links] in links?.committedRegistryRow(named: $0) }
         let post = PartitionPost(me, owner, membership, log, peers)
         let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers, post)
         health = HealthMonitor(settings, membership, shards, log, outbox, lease, links, bridge)

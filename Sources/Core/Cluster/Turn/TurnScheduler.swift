@@ -42,6 +42,7 @@ final class TurnScheduler {
         self.loop = loop
         self.drain = drain
         self.timers = timers
+        owner.confirmRegistryRows { [weak links] in links?.committedRegistryRow(named: $0) }
     }
 
     /// Ends a turn: runs the timers, releases the keys that are due, sends changes to replicas and closes the turn's
