@@ -3,7 +3,9 @@ import PackageDescription
 
 let features: [SwiftSetting] =
     ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
-let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)] + features
+// Only the test scripts turn warnings into errors, so that a newer compiler's warning cannot stop a user's build.
+let isTestBuild: Bool = Context.environment["CARILLON_FAST_TESTS"] != nil
+let strict: [SwiftSetting] = (isTestBuild ? [.treatAllWarnings(as: .error)] : []) + features
 
 // The modules, by their folder in Sources. Each may import those that it lists, and what those may import.
 // `--explicit-target-dependency-import-check error` refuses any other import (Docs/Internals/Architecture.md).
@@ -89,17 +91,21 @@ let cli: [Target] = folder(
     "CLI",
     module("DeviceCSV", ["Wire"]),
     module("Terminal", ["LiveActivity", "CLinux"]),
+    module("Import", ["CarillonClient", "DeviceCSV", "Telemetry", "Terminal"]),
     .executableTarget(
-        name: "carillon", dependencies: uses(["DeviceCSV", "LocalCluster", "Node", "SimulatedCluster", "Terminal"]),
+        name: "carillon", dependencies: uses(["Import", "LocalCluster", "Node", "SimulatedCluster"]),
         swiftSettings: strict, linkerSettings: [.linkedLibrary("jemalloc", .when(configuration: .release))]))
 
-// Optimization takes three quarters of a module's build time, and nothing in these runs per request or per push.
+// Without this, the compiler reads each module twice: once for its interface, and once for its code.
+let singlePass: String = "-no-emit-module-separately-wmo"
+
+// Optimization takes three quarters of a module's build time, and none of these runs per event, push or imported row.
 // A module that a library product needs cannot be listed: SwiftPM may refuse dependencies with unsafe flags.
 #if os(Linux)
-    let unoptimized: [String] = ["Configuration", "LocalCluster"]
-    for target in server + simulation where unoptimized.contains(where: target.name.hasSuffix) {
+    let unoptimized: [String] = ["Configuration", "LocalCluster", "Overview", "Pages", "carillon"]
+    for target in server + simulation + cli where unoptimized.contains(where: target.name.hasSuffix) {
         target.swiftSettings?.append(
-            .unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))
+            .unsafeFlags(["-Onone", "-assert-config", "Release", singlePass], .when(configuration: .release)))
     }
 #endif
 
@@ -135,14 +141,16 @@ var tools: [Target] = [
 if let wanted = Context.environment["CARILLON_TESTS"]?.split(separator: ",") {
     suites.removeAll { suite in !wanted.contains { $0 + "Tests" == suite.name } }
 }
-// Tests spend most of their time in the core's loops over 4,096 shards, and TidyTests in reading every file.
-if Context.environment["CARILLON_FAST_TESTS"] != nil {
-    var flags: [String] = ["-O", "-assert-config", "Debug"]
-    // Optimizing a whole module at once takes a third less time, but then any change compiles all of it again.
-    if Context.environment["CI"] != nil { flags += ["-whole-module-optimization", "-num-threads", "2"] }
+if isTestBuild {
+    // One compiler process for a module repeats less work than many, but any change compiles all of the module again.
+    let wholeModule: [String] = ["-whole-module-optimization", "-num-threads", "2", singlePass]
+    for target in [formats, activities, core, io, server, clients, simulation, cli, suites, tools].joined() {
+        target.swiftSettings?.append(.unsafeFlags(wholeModule, .when(configuration: .debug)))
+    }
+    // Tests spend most of their time in the core's loops over 4,096 shards, and TidyTests in reading every file.
     let tidy: [Target] = suites.filter { $0.name == "TidyTests" }
     for target in core + activities + tidy where !["Delivery", "Gateway"].contains(where: target.name.hasSuffix) {
-        target.swiftSettings?.append(.unsafeFlags(flags, .when(configuration: .debug)))
+        target.swiftSettings?.append(.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
     }
 }
 // Pure modules share nothing between threads, and their simulations would take hours under the thread sanitizer.

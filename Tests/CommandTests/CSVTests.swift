@@ -3,6 +3,7 @@ import Testing
 import Wire
 
 @testable import CarillonDeviceCSV
+@testable import CarillonImport
 @testable import carillon
 
 /// Device tokens in CSV, as spreadsheets and other providers save them. `@`, `%` and `$` stand for tokens.

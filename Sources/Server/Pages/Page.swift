@@ -23,16 +23,16 @@ public struct Page: Sendable {
     }
 
     /// The path of the overview page; all other pages and the assets are under `root`.
-    static let home = "/"
-    static let root = "/console/"
+    @inlinable static var home: String { "/" }
+    @inlinable static var root: String { "/console/" }
 
     let view: View
 
     /// Whether the page exists only with the simulator.
     package var showsPhones: Bool { view == .phones }
 
-    /// Whether a request target belongs to the console.
-    public static func serves(_ target: String) -> Bool {
+    /// Whether a request target belongs to the console. Every HTTP request asks, so this is optimized with its caller.
+    @inlinable public static func serves(_ target: String) -> Bool {
         let path = target.prefix { $0 != "?" }
         return path == home || path.hasPrefix(root) || path == root.dropLast()
     }

@@ -49,4 +49,10 @@ package final class ChunkReader {
         }
         return text.isEmpty && !bytes.isEmpty ? try next() : Array(text.utf8)
     }
+
+    /// Whether `path` can be read twice, unlike a pipe.
+    package static func isRegularFile(_ path: String) -> Bool {
+        var status = stat()
+        return path != "-" && stat(path, &status) == 0 && status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG)
+    }
 }

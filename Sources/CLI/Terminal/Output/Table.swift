@@ -77,3 +77,12 @@ public struct Table: Sendable, Hashable {
         return text + "\n"
     }
 }
+
+extension Table {
+    /// The table with rows.
+    package func with(_ rows: [[Cell]]) -> Table {
+        var table = self
+        for row in rows { table.append(row) }
+        return table
+    }
+}

@@ -1,4 +1,5 @@
 internal import CarillonClient
+internal import CarillonImport
 internal import CarillonOverview
 internal import CarillonTerminal
 internal import Codes

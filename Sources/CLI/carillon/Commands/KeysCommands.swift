@@ -153,12 +153,3 @@ enum KeysCommands {
         }
     }
 }
-
-extension Table {
-    /// The table with rows.
-    func with(_ rows: [[Cell]]) -> Table {
-        var table = self
-        for row in rows { table.append(row) }
-        return table
-    }
-}

@@ -1,4 +1,5 @@
 internal import CarillonClient
+internal import CarillonImport
 internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
@@ -69,9 +70,4 @@ enum ExportCommand {
         }
         return trailer.records
     }
-}
-
-/// Runs file operations between a client's requests, which fail with a `Refusal`.
-func locally<Value>(_ body: () throws(Fault) -> Value) throws(Refusal) -> Value {
-    do { return try body() } catch { throw Refusal(error) }
 }

@@ -1,5 +1,6 @@
 internal import CLinux
 internal import CarillonClient
+internal import CarillonImport
 internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
@@ -24,7 +25,7 @@ enum ImportCommand {
             status 65. An export needs an admin of all apps.
             """,
         arguments: [CommandArgument("FILE", "The file to import; - is standard input.", path: true)],
-        options: modes + CSVImport.options + ExportCommand.askingOptions,
+        options: modes + CSVImportCommand.options + ExportCommand.askingOptions,
         examples: [
             CommandExample("carillon import backup.ndjson --dry-run", "Checks a backup."),
             CommandExample("carillon import backup.ndjson", "Restores it."),
@@ -32,8 +33,8 @@ enum ImportCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        if try CSVImport.handles(invocation) { return try CSVImport.run(program, invocation) }
-        try invocation.refuse(CSVImport.ownOptions, because: "applies only to CSV files")
+        if try CSVImportCommand.handles(invocation) { return try CSVImportCommand.run(program, invocation) }
+        try invocation.refuse(CSVImportCommand.ownOptions, because: "applies only to CSV files")
         let (path, console) = (invocation.argument("FILE") ?? "-", program.console)
         let total: Int? = try countRecords(in: path)
         let (result, plans): (BulkResult, PlanList) = try program.ask(invocation) { client throws(Refusal) in

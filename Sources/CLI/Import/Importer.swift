@@ -1,11 +1,11 @@
-internal import CarillonClient
-internal import CarillonTerminal
+package import CarillonClient
+package import CarillonTerminal
 internal import Codes
 internal import Loops
-internal import Wire
+package import Wire
 
 /// Sends export records to a cluster batch by batch, and names each refused line on standard error.
-final class Importer {
+package final class Importer {
     /// One batch holds records of one group, so that the groups are stored in the order of the file.
     private enum Group {
         case channels, keys, devices
@@ -15,7 +15,7 @@ final class Importer {
     private static let channelsAtOnce: Int = 32
 
     private(set) var result: BulkResult = BulkResult()
-    private(set) var plans: PlanList = PlanList()
+    package private(set) var plans: PlanList = PlanList()
     private let console: Console
     private let client: CarillonProducer
     private var options: ImportOptions
@@ -28,12 +28,12 @@ final class Importer {
     /// Whether a refused line may have been a start record.
     private var mayLackStarts: Bool = false
 
-    init(_ client: CarillonProducer, _ options: ImportOptions, _ console: Console, total: Int? = nil) {
+    package init(_ client: CarillonProducer, _ options: ImportOptions, _ console: Console, total: Int? = nil) {
         (self.client, self.options, self.console) = (client, options, console)
         progress = TransferProgress(options.isDryRun ? "Checked" : "Imported", console, total: total)
     }
 
-    func addAll(from reader: inout ExportReader) async throws(Refusal) -> BulkResult {
+    package func addAll(from reader: inout ExportReader) async throws(Refusal) -> BulkResult {
         defer { progress.clear() }
         do throws(Refusal) {
             while let (line, number) = try locally({ () throws(Fault) in try reader.next() }) {

@@ -1,20 +1,20 @@
-internal import CarillonTerminal
+package import CarillonTerminal
 internal import Loops
 
 /// Shows progress on standard error: one line that updates on a terminal, and otherwise a line every five seconds.
-final class TransferProgress {
+package final class TransferProgress {
     private let label: String
     private let console: Console
     private let total: Int?
     private var line: ProgressLine
     private var loggedAt: Int64 = Clock.bootMilliseconds()
 
-    init(_ label: String, _ console: Console, total: Int? = nil) {
+    package init(_ label: String, _ console: Console, total: Int? = nil) {
         (self.label, self.console, self.total) = (label, console, total)
         line = ProgressLine(label, isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())
     }
 
-    func show(_ done: Int) {
+    package func show(_ done: Int) {
         let now: Int64 = Clock.bootMilliseconds()
         Descriptor.writeAll(2, line.update(done: done, total: total, at: now) ?? "")
         guard !console.diagnosticsAreTerminal, now - loggedAt >= 5_000 else { return }
@@ -22,10 +22,10 @@ final class TransferProgress {
         console.say("\(label) \(Humanised.count(done))\(total.map { " of " + Humanised.count($0) } ?? "") records")
     }
 
-    func say(_ text: String) {
+    package func say(_ text: String) {
         clear()
         console.say(Printable.text(text))
     }
 
-    func clear() { Descriptor.writeAll(2, line.finish() ?? "") }
+    package func clear() { Descriptor.writeAll(2, line.finish() ?? "") }
 }

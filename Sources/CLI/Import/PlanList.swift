@@ -1,11 +1,12 @@
-internal import CarillonClient
-internal import CarillonTerminal
+package import CarillonClient
+internal import CarillonTelemetry
+package import CarillonTerminal
 internal import Codes
-internal import LiveActivity
+package import LiveActivity
 internal import Wire
 
 /// The scheduled starts, scheduled events and timeline entries that a command has revived or found lost.
-struct PlanList: Sendable {
+package struct PlanList: Sendable {
     private struct Row: Hashable, Sendable {
         let app: String
         let name: String
@@ -17,13 +18,13 @@ struct PlanList: Sendable {
     private static let shownMax: Int = 50
 
     /// How many lost plans are known only by their number.
-    private(set) var unnamedCount: Int = 0
+    package private(set) var unnamedCount: Int = 0
     private var isLost: [Row: Bool] = [:]
 
-    init() {}
+    package init() {}
 
     /// Lists what the cluster has lost.
-    init(lostIn apps: [String], _ client: CarillonProducer) async throws(Refusal) {
+    package init(lostIn apps: [String], _ client: CarillonProducer) async throws(Refusal) {
         for app in apps {
             var cursor: String?
             repeat {
@@ -35,7 +36,7 @@ struct PlanList: Sendable {
         }
     }
 
-    var isEmpty: Bool { isLost.isEmpty }
+    package var isEmpty: Bool { isLost.isEmpty }
 
     /// A plan that is named more than once, as by the parts of a split activity, is lost if any part has lost it.
     mutating func add(_ imported: ImportedPlan, of key: Key) {
@@ -55,12 +56,12 @@ struct PlanList: Sendable {
         for row in Array(isLost.keys) where row.plan.kind == .start && !row.isChannel { isLost[row] = true }
     }
 
-    var json: JSONValue {
+    package var json: JSONValue {
         .array(rows(lost: true).map { json($0, "lost") } + rows(lost: false).map { json($0, "revived") })
     }
 
     /// Prints the table, unless the output is JSON, and says what to do.
-    func show(on console: Console) {
+    package func show(on console: Console) {
         let (lost, revived): ([Row], [Row]) = (rows(lost: true), rows(lost: false))
         if console.format != .json, !isEmpty {
             let columns: [Table.Column] = ["FATE", "APP", "NAME", "KIND", "ID", "DUE"].map { Table.Column.text($0) }
@@ -110,7 +111,7 @@ struct PlanList: Sendable {
 
     private func cells(_ row: Row, _ fate: String) -> [Table.Cell] {
         let name: String = row.isChannel ? "\(row.name) (channel)" : row.name
-        return [fate, row.app, name, row.plan.kind.rawValue, row.plan.id, TimeText.utc(milliseconds: row.plan.dueAt)]
+        return [fate, row.app, name, row.plan.kind.rawValue, row.plan.id, Timestamp.text(max(0, row.plan.dueAt))]
             .map { Table.Cell(Printable.text($0)) }
     }
 }

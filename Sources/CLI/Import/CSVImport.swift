@@ -1,23 +1,13 @@
-internal import CLinux
-internal import CarillonClient
-internal import CarillonConfiguration
+package import CarillonClient
 internal import CarillonDeviceCSV
-internal import CarillonTerminal
-internal import Codes
+package import CarillonTerminal
+package import Codes
 internal import LiveActivity
 internal import Loops
-internal import Wire
+package import Wire
 
-/// `carillon import` for a CSV file: sends its rows through the bulk device upload, and names each refused line.
-final class CSVImport {
-    static let options: [CommandOption] = [
-        .word("format", ["ndjson", "csv"], "The file's format. Detected by default; a pipe is CSV if --app is given."),
-        .text("app", "APP", "For CSV: the app of the devices. Optional if you may use only one.")
-            .variable("CARILLON_APP"),
-        .text("column", "FIELD=HEADER", "For CSV: the header or number of the column that has a field.").repeatable(),
-        .word("kind", ["start", "ordinary"], "For CSV: whether a plain token column is for push-to-start or alerts."),
-    ]
-    static let ownOptions: [String] = ["app", "column", "kind"]
+/// Sends a CSV file's rows through the bulk device upload, and names each refused line.
+package final class CSVImport {
     private static let previewMax: Int = 10
 
     private let reader: CSVDeviceReader
@@ -33,61 +23,9 @@ final class CSVImport {
     /// Rows that count as Android only because they have an FCM token.
     private var presumedAndroid: Int = 0
 
-    /// Whether the input is CSV. A pipe can be read only once, so the options decide for it.
-    static func handles(_ invocation: Invocation) throws(Fault) -> Bool {
-        if let format = invocation.text("format") { return format == "csv" }
-        let path: String = invocation.argument("FILE") ?? "-"
-        guard isRegularFile(path) else {
-            return ownOptions.contains { invocation.origin($0) == .commandLine }
-        }
-        if path.lowercased().hasSuffix(".csv") { return true }
-        if [".ndjson", ".jsonl", ".json"].contains(where: path.hasSuffix) { return false }
-        return try ChunkReader(path).next().first { $0 > 0x20 && $0 < 0x80 }.map { !"{[".utf8.contains($0) } ?? false
-    }
+    package var skippedAndroid: Int { reader.skippedAndroid }
 
-    private static func isRegularFile(_ path: String) -> Bool {
-        var status = stat()
-        return path != "-" && stat(path, &status) == 0 && status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG)
-    }
-
-    static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        try invocation.refuse(["resume"], because: "does not apply to CSV files")
-        let console = program.console
-        let (result, skippedAndroid): (BulkResult, Int)
-        let android: Bool? = configuredForAndroid(program, invocation)
-        if invocation.flag("dry-run") {
-            let trial: CSVImport = try CSVImport(invocation, console, isConfiguredForAndroid: android)
-            result = try trial.check()
-            skippedAndroid = trial.reader.skippedAndroid
-        } else {
-            let app: String = try program.app(invocation)
-            (result, skippedAndroid) = try program.ask(invocation) { client throws(Refusal) in
-                let upload: CSVImport
-                do throws(Fault) { upload = try CSVImport(invocation, console, isConfiguredForAndroid: android) } catch
-                {
-                    throw Refusal(error)
-                }
-                return (try await upload.send(client, app: app), upload.reader.skippedAndroid)
-            }
-        }
-        guard result.accepted + result.refused > 0 else {
-            let hint: String =
-                skippedAndroid > 0 ? "; Android devices need an FCM token and the app's fcm_key_file" : ""
-            throw Fault(.badCSV, "the file has no active iOS devices" + hint)
-        }
-        FileUpload.showCounts(result, console)
-        return result.refused == 0 ? .success : .data
-    }
-
-    private static func configuredForAndroid(_ program: Program, _ invocation: Invocation) -> Bool? {
-        guard (try? RemoteCluster(program, invocation)) == nil, let settings = try? program.settingsToAsk() else {
-            return nil
-        }
-        let apps: [AppSettings] = settings.apps.filter { $0.name == invocation.text("app") ?? $0.name }
-        return apps.isEmpty ? nil : apps.contains(where: \.sendsToAndroid)
-    }
-
-    private init(_ invocation: Invocation, _ console: Console, isConfiguredForAndroid: Bool?) throws(Fault) {
+    package init(_ invocation: Invocation, _ console: Console, isConfiguredForAndroid: Bool?) throws(Fault) {
         let mapping = try CSVColumns.mapping(invocation.all("column"))
         let path: String = invocation.argument("FILE") ?? "-"
         func open() throws(Fault) -> CSVDeviceReader {
@@ -99,11 +37,11 @@ final class CSVImport {
         progress = ProgressLine("Devices", isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())
         say(reader.columns.summary)
         if let warning = reader.columns.warning { say(warning) }
-        if Self.isRegularFile(path) { try reader.survey(try open()) }
+        if ChunkReader.isRegularFile(path) { try reader.survey(try open()) }
     }
 
     /// Checks every row as a node would, except for rights and limits, and shows how the first ones were read.
-    private func check() throws(Fault) -> BulkResult {
+    package func check() throws(Fault) -> BulkResult {
         if isConfiguredForAndroid == false { reader.skipAndroid() }
         var androidCount: Int = 0
         while let row = try next() {
@@ -121,7 +59,7 @@ final class CSVImport {
         return finish()
     }
 
-    private func send(_ client: CarillonProducer, app: String) async throws(Refusal) -> BulkResult {
+    package func send(_ client: CarillonProducer, app: String) async throws(Refusal) -> BulkResult {
         var (ios, android): (CSVBatch, CSVBatch) = (CSVBatch(), CSVBatch())
         var androidRows: [CSVDeviceReader.Row] = []
         while true {
