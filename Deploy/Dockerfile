@@ -23,9 +23,12 @@ ENV CARILLON_TESTS=none
 RUN mkdir -p Tests/CoreFixtures && touch Tests/CoreFixtures/Empty.swift
 COPY Package.swift Deploy/release-flags.txt ./
 COPY Sources Sources
-RUN swift build -c release --static-swift-stdlib --product carillon -debug-info-format none \
+# The compiler runs faster with jemalloc.
+RUN echo "Compiling takes about 12 minutes on two CPUs." \
+    && set -- --build-system native -c release --static-swift-stdlib \
+    && LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=thp:always swift build "$@" --product carillon -debug-info-format none \
         --explicit-target-dependency-import-check error $(cat release-flags.txt) \
-    && install -D -s "$(swift build -c release --static-swift-stdlib --show-bin-path)/carillon" /out/carillon
+    && install -D -s "$(swift build "$@" --show-bin-path)/carillon" /out/carillon
 # The names of library packages differ between releases, so they are taken from the binary.
 RUN ldd /out/carillon | awk '$2 == "=>" { print "*/" $1 }' | xargs dpkg-query --search \
     | awk -F : '!/^diversion / { print $1 }' | sort -u >/out/libraries

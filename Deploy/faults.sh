@@ -64,7 +64,8 @@ for name in "$@"; do
         load=(CARILLON_FAULT_KEYS="${CARILLON_FAULT_KEYS:-2000}" CARILLON_FAULT_RATE="${CARILLON_FAULT_RATE:-2000}")
         ;;
     esac
-    if env "${load[@]}" CARILLON_FAULTS="$name" swift test --skip-build --filter 'EndToEnd/FaultTests' \
+    if env "${load[@]}" CARILLON_FAULTS="$name" \
+        swift test --build-system native --skip-build --filter 'EndToEnd/FaultTests' \
         >"$log.one" 2>&1; then
         table+=$(grep -a '^row: ' "$log.one" | head -n 1 | cut -c6-)$'\n'
     else

@@ -31,27 +31,45 @@ pure_suites='^(Activities|API|Cards|CardStory|Cluster|Codes|Decoder|Delivery|Gat
 pure_suites+='LiveActivity|Pages|Simulated(APNs|Cluster|FCM)|Tidy|Wire)Tests\.'
 
 source Deploy/stages.sh
+source Deploy/compile.sh
 
 as_root() {
     if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi
 }
 
 need_swift() {
-    need_packages "${toolchain_packages[@]}"
+    local version
+    need_apt
     if ! command -v swift >/dev/null; then
         echo "swift is not on the PATH. Install a Swift 6.3 toolchain from swift.org, then run this again." >&2
         exit 69
     fi
-    swift --version 2>&1 | head -n 1
+    # A toolchain cannot tell its version while it lacks its own libraries.
+    swift --version >/dev/null 2>&1 || need_packages "${toolchain_packages[@]}"
+    version=$(swift --version 2>&1 | sed -nE 's/.*Swift version ([0-9]+\.[0-9]+(\.[0-9]+)?).*/\1/p') || true
+    case $version in
+    6.3 | 6.3.*) echo "Swift $version" ;;
+    '' | [0-5].* | 6.[0-2] | 6.[0-2].*)
+        echo "Carillon needs Swift 6.3, but $(command -v swift) is ${version:-not working}." \
+            "Install 6.3 from swift.org, or run Carillon in a container: Deploy/start.sh" >&2
+        exit 69
+        ;;
+    *) echo "warning: Swift $version is untested. If the build fails, install Swift 6.3 from swift.org." >&2 ;;
+    esac
+    need_packages "${toolchain_packages[@]}"
 }
 
-need_packages() { # NAME...: installs the Debian packages that are missing
-    local missing=() name
+need_apt() {
     if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
         echo "This script needs Debian or Ubuntu. Elsewhere, as on a Mac, run Carillon in a container:" \
             "Deploy/start.sh" >&2
         exit 69
     fi
+}
+
+need_packages() { # NAME...: installs the Debian packages that are missing
+    local missing=() name
+    need_apt
     for name in "$@"; do
         if ! dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed'; then missing+=("$name"); fi
     done
@@ -132,55 +150,4 @@ need_compose() { # podman-compose in a private environment under .build
         .build/python-compose/bin/pip install --quiet --disable-pip-version-check 'podman-compose>=1.5,<2'
     fi
     compose="$PWD/$compose"
-}
-
-swift_build() { # ARGUMENT...: the compiler spends a tenth of its time in malloc, and less in jemalloc's with huge pages
-    LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=thp:always swift build --explicit-target-dependency-import-check error "$@"
-}
-
-build_debug() { # ARGUMENT...: with the flags of the tests, so that quick and full runs share their modules
-    CARILLON_FAST_TESTS=1 swift_build -debug-info-format none "$@"
-}
-
-build_tests() { # builds everything with its tests, and nothing for debuggers
-    build_debug --build-tests
-}
-
-build_stories() { # builds the card stories optimized, with the assertions, for runs of thousands
-    CARILLON_TESTS=CardStory swift_build -c release --scratch-path .build/stories --product carillonPackageTests \
-        -debug-info-format none -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug \
-        -Xswiftc -enforce-exclusivity=unchecked
-}
-
-check_benchmarks() { # checks their types against the modules of the debug build, which takes seconds and no rapidjson
-    local flags=() name package
-    # SwiftPM derives the name for `package` access from the checkout's folder.
-    package=$(grep -m 1 -oP '"-package-name","\K[^"]+' .build/debug.yaml | sed -n 1p)
-    for name in Sources/Bindings/* .build/debug/CToml.build Tests/Benchmarks/CBaseline/include; do
-        if [ -f "$name/module.modulemap" ]; then flags+=(-Xcc "-fmodule-map-file=$PWD/$name/module.modulemap"); fi
-    done
-    for name in ExistentialAny MemberImportVisibility InternalImportsByDefault; do
-        flags+=(-enable-upcoming-feature "$name")
-    done
-    find Tests/Benchmarks -name '*.swift' -exec swiftc -typecheck -wmo -swift-version 6 -parse-as-library \
-        -warnings-as-errors -module-name carillon_bench -package-name "$package" \
-        -I .build/debug/Modules "${flags[@]}" {} +
-    cc -fsyntax-only -Wall -Werror -I Tests/Benchmarks/CBaseline/include Tests/Benchmarks/*/*.c
-}
-
-build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need
-    # Deploy/Dockerfile reads these flags too. Only debug builds, and so the tests, check at run time that accesses to
-    # an object do not overlap, and that an actor's closures run on its thread.
-    local release_flags
-    read -ra release_flags < <(paste -s Deploy/release-flags.txt)
-    # SwiftPM locks its directory, so this one has its own and can run beside a debug build.
-    swift_build -c release --scratch-path .build/optimised --static-swift-stdlib --product "$1" \
-        "${release_flags[@]}" -debug-info-format none -Xswiftc -gline-tables-only
-    ln -sfn optimised/release .build/release
-}
-
-build_release() { # builds the carillon command as it is shipped
-    build_optimised carillon
-    carillon="$PWD/.build/release/carillon"
-    export carillon
 }

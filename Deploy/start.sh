@@ -86,7 +86,7 @@ find_engine() {
 build_image() {
     image=localhost/carillon:latest
     clone=$(dirname "$0")/..
-    echo "Building $image. The first build compiles the server, which takes several minutes."
+    echo "Building $image. The first build compiles the server, which takes about 12 minutes on two CPUs."
     "$engine" build --file "$clone/Deploy/Dockerfile" --tag "$image" "$clone" >&2 ||
         fail 70 "The image did not build. If the compiler was killed, give the engine's virtual machine more memory."
 }

@@ -40,15 +40,15 @@ jobs:
             .build/build.db
             .build/*-linux-gnu
             .build/optimised
-          key: swift-6.3.1-${{ hashFiles('Package.swift', 'Deploy/install.sh') }}-${{ github.sha }}
-          restore-keys: swift-6.3.1-${{ hashFiles('Package.swift', 'Deploy/install.sh') }}-
+          key: swift-6.3.1-${{ hashFiles('Package.swift', 'Deploy/compile.sh') }}-${{ github.sha }}
+          restore-keys: swift-6.3.1-${{ hashFiles('Package.swift', 'Deploy/compile.sh') }}-
       # Swift recompiles a file whose modification time differs, and a checkout gives every file a new one.
       - name: Derive each Swift file's modification time from its content
         run: |
           git ls-files --stage '*.swift' | while read -r _ hash _ file; do
             touch --date "@$((1000000000 + 16#${hash:0:7}))" "$file"
           done
-      - run: Deploy/test.sh
+      - run: Deploy/test.sh --release
       - name: Install the languages of the example clients
         run: bash -c 'source Deploy/install.sh && need_packages "${example_packages[@]}"'
       - name: Test the guides, the libraries, the API and the console

@@ -22,7 +22,7 @@ stage "attacks"
 log=.build/attacks.log
 status=0
 export CARILLON_ATTACK_SECONDS="${CARILLON_ATTACK_SECONDS:-10}" CARILLON_ATTACKS="$*"
-swift test --skip-build --filter 'EndToEnd/AttackTests' >"$log" 2>&1 || status=$?
+swift test --build-system native --skip-build --filter 'EndToEnd/AttackTests' >"$log" 2>&1 || status=$?
 printf '%-18s %9s %9s %9s %9s %9s  %s\n' attack p50 p99 phone memory "no CPU" "what the attacker got"
 grep -a '^attack: ' "$log" | cut -d' ' -f2- || true
 grep -aE '^✘|error:' "$log" | cut -c1-300 | head -n 40 || true

@@ -23,7 +23,7 @@ fuzzer=$home/release/carillon-fuzzer
 if [ -n "$build" ]; then
     need_swift
     need_packages "${build_packages[@]}" xz-utils
-    CARILLON_FUZZER=1 nice -n 15 swift build -c release --sanitize=fuzzer --scratch-path "$home" \
+    CARILLON_FUZZER=1 nice -n 15 swift build --build-system native -c release --sanitize=fuzzer --scratch-path "$home" \
         --product carillon-fuzzer -Xswiftc -enable-testing
 fi
 

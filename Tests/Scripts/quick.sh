@@ -36,14 +36,9 @@ suites=$(sed -n 's/^suite //p' <<<"$plan" | paste -sd ,)
 echo "${plan:-No test is near these files.}"
 
 # A change to a client leaves the server as it is, so a release build that is newer than all sources will do.
-release=.build/release/carillon
-newer_sources() {
-    find Package.swift Sources -regex 'Sources/Clients/\(Kotlin\|Python\|TypeScript\)' -prune -o \
-        -type f -newer $release -print -quit
-}
 if grep -qE '^(python|script Tests/Scripts/|suite (CarillonKit|Command|EndToEnd)$)' <<<"$plan"; then
-    if [ -x $release ] && [ -z "$(newer_sources)" ]; then
-        export CARILLON_BINARY="$PWD/$release"
+    if has_current_release; then
+        export CARILLON_BINARY="$PWD/.build/release/carillon"
     else
         stage "build carillon"
         build_debug --product carillon

@@ -24,6 +24,6 @@ rm -rf "$reports" && mkdir "$reports"
 export ASAN_OPTIONS=detect_leaks=0:quarantine_size_mb=4:log_path=$reports/address SWIFT_BACKTRACE=enable=no
 export TSAN_OPTIONS=exitcode=0:suppressions=$PWD/Tests/Tools/thread-sanitizer.supp:log_path=$reports/thread
 status=0
-CARILLON_BINARY=$PWD/.build/debug/carillon swift test --skip-build "$@" || status=$?
+CARILLON_BINARY=$PWD/.build/debug/carillon swift test --build-system native --skip-build "$@" || status=$?
 if grep -r SUMMARY "$reports"; then exit 1; fi
 exit "$status"

@@ -82,8 +82,9 @@ def build(app: Path) -> None:
     variables["SWIFTPM_MODULECACHE_OVERRIDE"] = str(app.parent / "modules")
     variables["LD_PRELOAD"] = "libjemalloc.so.2"
     command = ["swift", "build", "--product", "App", "-debug-info-format", "none", "--disable-index-store"]
-    command += ["--cache-path", app.parent, "--security-path", app.parent]
+    command += ["--build-system", "native", "--cache-path", app.parent, "--security-path", app.parent]
     command += ["-Xswiftc", "-whole-module-optimization", "-Xswiftc", "-num-threads", "-Xswiftc", "1"]
+    command += ["-Xswiftc", "-no-emit-module-separately-wmo"]
     result = subprocess.run(command, cwd=app, env=variables, capture_output=True, text=True, check=False)
     if result.returncode != 0:
         sys.exit(f"package: {app.name} does not build:\n{result.stdout[-3000:]}{result.stderr[-3000:]}")
