@@ -1,7 +1,7 @@
-package import CarillonClient
+internal import CarillonClient
 internal import Codes
 
 /// Runs file operations between a client's requests, which fail with a `Refusal`.
-package func locally<Value>(_ body: () throws(Fault) -> Value) throws(Refusal) -> Value {
+func locally<Value>(_ body: () throws(Fault) -> Value) throws(Refusal) -> Value {
     do { return try body() } catch { throw Refusal(error) }
 }

@@ -38,7 +38,8 @@ enum ImportCommand {
         let (path, console) = (invocation.argument("FILE") ?? "-", program.console)
         let total: Int? = try countRecords(in: path)
         let (result, plans): (BulkResult, PlanList) = try program.ask(invocation) { client throws(Refusal) in
-            var reader: ExportReader = try locally { () throws(Fault) in try open(path) }
+            var reader: ExportReader
+            do throws(Fault) { reader = try open(path) } catch { throw Refusal(error) }
             var options = ImportOptions()
             (options.isDryRun, options.resumes) = (invocation.flag("dry-run"), invocation.flag("resume"))
             options.exportedAt = reader.header.exportedAt
