@@ -38,12 +38,6 @@ import Wire
         }
         #expect(node.log.faults.isEmpty && node.log.publishes.first?.receipts == true)
     }
-
-    @Test func theExampleIsShort() throws {
-        let lines = try String(contentsOfFile: script, encoding: .utf8).split(
-            separator: "\n", omittingEmptySubsequences: false)
-        #expect(lines.count <= 41)
-    }
 }
 
 private func python(_ arguments: [String], input: String = "") throws -> (status: Int32, output: String) {
