@@ -23,6 +23,7 @@ extension Gateway {
     ) {
         counters.messages += 1
         arrivedAt = since ?? now.bootMilliseconds
+        if connection.isLockstep, !admitLockstep(message, from: connection, now: now, who: who) { return }
         guard let session = sessions.session(of: connection.number) else {
             return meet(message, connection, now: now, who: who)
         }
@@ -51,11 +52,11 @@ extension Gateway {
     /// Whether the session's request may have been queued while this node was paused. Its caller may since have sent
     /// newer state through another node (see `noteTime`).
     private func mayBeOutdated(_ session: Session, now: Moment) -> Bool {
-        session.isGreetedByListener ? now.bootMilliseconds < staleRequestsUntil : session.mustGreet
+        session.sendsHello ? session.mustGreet : now.bootMilliseconds < staleRequestsUntil
     }
 
     private func refusal(ofOutdated sequence: Int64, _ session: Session) -> Nack {
-        guard session.isGreetedByListener else { return Nack(.helloRequired, sequence: sequence) }
+        guard !session.sendsHello else { return Nack(.helloRequired, sequence: sequence) }
         return Self.outdated(sequence, because: "The node was paused")
     }
 
@@ -69,7 +70,8 @@ extension Gateway {
         switch message {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, visitor.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, visitor.user, connection)
-        case .success(.hello(let hello)): open(hello, connection, visitor, now: now)
+        case .success(.hello(let hello)):
+            if let session = open(hello, connection, visitor, now: now) { welcome(session, hello) }
         case .success(let request): respond(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
         }
     }
@@ -108,7 +110,7 @@ extension Gateway {
         undecodable fault: WireFault, _ isWithinRate: Bool, _ user: String, _ connection: Connection
     ) {
         counters.undecodable += 1
-        guard !isWithinRate else { return respond(.nack(Nack(fault)), to: connection) }
+        guard !isWithinRate, !connection.isLockstep else { return respond(.nack(Nack(fault)), to: connection) }
         if let sequence = fault.sequence { refuseForRate(sequence, user, connection) }
     }
 
@@ -128,14 +130,16 @@ extension Gateway {
         return Nack(.producerLimit, sequence: sequence, detail: detail, retryMilliseconds: 1000)
     }
 
-    private mutating func open(_ hello: Hello, _ connection: Connection, _ visitor: Visitor, now: Moment) {
+    /// Returns the session, or else responds with the refusal.
+    mutating func open(_ hello: Hello, _ connection: Connection, _ visitor: Visitor, now: Moment) -> Session? {
         guard let role = visitor.role, role.has(.speak) else {
-            return respond(.nack(Nack(.notAllowed, sequence: hello.sequence)), to: connection)
+            respond(.nack(Nack(.notAllowed, sequence: hello.sequence)), to: connection)
+            return nil
         }
         // A repeated `hello` keeps the session, so that its unanswered requests still count against its credit.
         if let former = sessions.session(of: connection.number), former.credential == visitor.credential {
             (former.address, former.role, former.mustGreet) = (visitor.address, role, false)
-            return welcome(former, hello, role)
+            return former
         }
         let session = Session(
             visitor, connection: connection, allowance: allowance(of: visitor.user),
@@ -148,24 +152,27 @@ extension Gateway {
                 .producerLimit, sequence: hello.sequence,
                 detail: CallerLimit.connections.reached(by: session.user, value: most),
                 field: "connections", retryMilliseconds: 5000)
-            return respond(.nack(nack), to: connection)
+            respond(.nack(nack), to: connection)
+            return nil
         }
         guard sessions.open(session, now: now.bootMilliseconds) else {
             effects.append(.session(session.who, client: hello.client, refusal: .overloaded))
-            return respond(.nack(noPlace(hello.sequence)), to: connection)
+            respond(.nack(noPlace(hello.sequence)), to: connection)
+            return nil
         }
-        welcome(session, hello, role)
+        return session
     }
 
-    private mutating func welcome(_ session: Session, _ hello: Hello, _ role: Role) {
+    private mutating func welcome(_ session: Session, _ hello: Hello) {
+        let lacking: [String] = session.connection.isLockstep ? Self.dealerCapabilities : []
         effects.append(.session(session.who, client: hello.client, refusal: nil))
         respond(
             .ready(
                 Ready(
                     sequence: hello.sequence, node: settings.node, software: settings.software,
-                    cluster: settings.cluster, producer: session.user, role: role.rawValue,
+                    cluster: settings.cluster, producer: session.user, role: session.role?.rawValue ?? "",
                     credit: backpressure.credit,
-                    capabilities: Self.capabilities)),
+                    capabilities: Self.capabilities.filter { !lacking.contains($0) })),
             to: session.connection)
     }
 

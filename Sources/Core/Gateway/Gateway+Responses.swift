@@ -87,8 +87,7 @@ extension Gateway {
 
     /// Answers a `bye` and closes its session, once every other request has its response.
     mutating func closeIfDone(_ session: Session) {
-        guard let sequence = session.bye, session.credit.unanswered + session.credit.unansweredRequests == 0
-        else { return }
+        guard let sequence = session.bye, !session.hasUnansweredRequests else { return }
         respond(.bye(sequence: sequence), to: session.connection)
         sessions.close(session)
     }

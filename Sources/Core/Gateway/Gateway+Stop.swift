@@ -29,7 +29,7 @@ extension Gateway {
         let goAway = GoAway(
             reason: "the node is shutting down", endpoints: others.prefix(16).map(\.producers), afterMilliseconds: 1000)
         for serial in sessions.serials {
-            guard let session = sessions[serial] else { continue }
+            guard let session = sessions[serial], !session.connection.isLockstep else { continue }
             respond(.goAway(goAway), to: session.connection)
         }
         effects.append(.input(.drain(isFinal: isFinal)))

@@ -140,7 +140,7 @@ package struct Gateway {
             guard let session = sessions[serial], !session.isGreetedByListener,
                 session.credit.change(to: backpressure.credit)
             else { continue }
-            respond(.credit(backpressure.credit), to: session.connection)
+            if !session.connection.isLockstep { respond(.credit(backpressure.credit), to: session.connection) }
         }
     }
 

@@ -47,6 +47,10 @@ final class Session {
 }
 
 extension Session {
+    /// Whether the caller opens the session with `hello`, and repeats that when asked.
+    var sendsHello: Bool { !isGreetedByListener && !connection.isLockstep }
+    var hasUnansweredRequests: Bool { credit.unanswered + credit.unansweredRequests > 0 }
+
     /// Whether the session may open even if the table is full, which holds for authenticated readers and admins.
     fileprivate var hasReservedPlace: Bool { role != .producer && !user.isEmpty }
 }
@@ -130,7 +134,9 @@ final class SessionTable {
 
     /// A producer's most recently active session, for receipts of events whose own connection is gone.
     func newest(user: [UInt8]) -> Session? {
-        byUser[user]?.reversed().max { $0.heardAtMilliseconds < $1.heardAtMilliseconds }
+        byUser[user]?.reversed().lazy.filter { !$0.connection.isLockstep }.max {
+            $0.heardAtMilliseconds < $1.heardAtMilliseconds
+        }
     }
 
     private func closeSilent(now: Int64) -> Bool {

@@ -4,11 +4,15 @@ package struct Connection: Hashable, Sendable {
     package let number: UInt64
     /// The routing bytes that the listener needs to send to this connection.
     package let route: [UInt8]
+    /// Whether the caller reads exactly one response after each request, as a ZeroMQ REQ socket does. It needs no
+    /// `hello`, and gets nothing unasked.
+    package let isLockstep: Bool
 
     /// Makes a connection identifier.
-    package init(number: UInt64, route: [UInt8] = []) {
+    package init(number: UInt64, route: [UInt8] = [], isLockstep: Bool = false) {
         self.number = number
         self.route = route
+        self.isLockstep = isLockstep
     }
 }
 

@@ -33,11 +33,14 @@ struct ConnectionTable {
         var sight: Sight?
         /// Whether the client has sent `PackedFrames`, and so can read them.
         var packs: Bool = false
+        /// The frames that a REQ socket expects before the response to its latest request.
+        var envelope: [[UInt8]] = []
 
         fileprivate mutating func send(_ frames: [[UInt8]], to identity: [UInt8], on socket: Socket)
             -> Socket.SendResult
         {
-            let frames: [[UInt8]] = packs ? PackedFrames.pack(frames) : frames
+            var frames: [[UInt8]] = packs ? PackedFrames.pack(frames) : frames
+            if !envelope.isEmpty { frames = envelope + frames }
             let result: Socket.SendResult = socket.send(frames, to: identity)
             guard case .sent = result else { return result }
             for frame in frames {
@@ -108,6 +111,10 @@ struct ConnectionTable {
         return true
     }
 
+    mutating func setEnvelope(_ envelope: [[UInt8]], of number: UInt64) {
+        if let descriptor = descriptors[number] { open[descriptor]?.envelope = envelope }
+    }
+
     /// Sends a message in the form that the connection with this routing identity uses, and adds to its `sentBytes`.
     mutating func send(_ frames: [[UInt8]], to identity: [UInt8], on socket: Socket) -> Socket.SendResult {
         guard let descriptor = byIdentity[identity], let index = open.index(forKey: descriptor) else {
@@ -122,6 +129,7 @@ struct ConnectionTable {
         guard var entry = open[descriptor], entry.number < number else { return }
         if entry.number == 0 { unheardCount -= 1 } else { end(entry) }
         (entry.number, entry.userID, entry.identity, entry.packs) = (number, userID, identity, false)
+        entry.envelope = []
         open[descriptor] = entry
         byIdentity[identity] = descriptor
         descriptors[number] = descriptor

@@ -131,6 +131,7 @@ public final class ProducerPort {
             guard result != .empty else { return taken }
             if !noteRead(buffer), !introduce(buffer) { continue }
             if result == .received { counters.received += 1 } else { counters.tooManyFrames += 1 }
+            if buffer.isFromRequestSocket { connections.setEnvelope(buffer.takeEnvelope(), of: buffer.connection) }
             body(buffer)
             bytes += buffer.wireBytes
             if bytes >= bytesMax { break }

@@ -20,6 +20,8 @@ public struct Multipart: Sendable {
     public private(set) var descriptor: Int32 = -1
     /// The sender's network address; empty when it is not known.
     public private(set) var peerAddress = ""
+    /// Whether the sender is a REQ socket. Only an `unpacking` buffer finds that out.
+    package private(set) var isFromRequestSocket: Bool = false
 
     private(set) var count = 0
     /// The size of the message on the wire.
@@ -51,6 +53,14 @@ public struct Multipart: Sendable {
 
     mutating func finish() {
         if frames.count > count { frames.removeLast(frames.count - count) }
+    }
+
+    /// Removes and returns the frames that a REQ socket puts before a message, and expects before the response: an
+    /// empty one, which follows a request number with `ZMQ_REQ_CORRELATE`.
+    mutating func takeEnvelope() -> [[UInt8]] {
+        guard let end = frames.prefix(2).firstIndex(where: \.isEmpty) else { return [] }
+        defer { frames.removeFirst(end + 1) }
+        return Array(frames[...end])
     }
 
     mutating func setIdentity(_ body: UnsafeRawBufferPointer) {
@@ -97,12 +107,18 @@ public struct Multipart: Sendable {
             if !userID.isEmpty { (userID, origin) = ("", [0]) }
             descriptor = zmq_msg_get(message, ZMQ_SRCFD)
             connection = UInt64(truncatingIfNeeded: max(0, descriptor))
-            return
+            return readSocketType(of: message)
         }
         guard strcmp(text, origin) != 0 else { return }
         origin = Array(UnsafeBufferPointer(start: text, count: strlen(text) + 1))
         (userID, connection) = Authenticator.parse(String(cString: text))
         descriptor = zmq_msg_get(message, ZMQ_SRCFD)
+        readSocketType(of: message)
+    }
+
+    private mutating func readSocketType(of message: UnsafeMutablePointer<zmq_msg_t>) {
+        guard unpacks else { return }
+        isFromRequestSocket = Self.property("Socket-Type", of: message).map { strcmp($0, "REQ") == 0 } ?? false
     }
 
     private static func property(

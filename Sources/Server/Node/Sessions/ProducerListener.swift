@@ -102,7 +102,8 @@ final class ProducerListener {
         var lines = 0
         let count = port.receive(budget: IngestBudget.step, bytesMax: IngestBudget.stepBytes) { message in
             gateway.nanoseconds = Clock.monotonicNanoseconds()
-            let connection = Connection(number: message.connection, route: message.identity)
+            let connection = Connection(
+                number: message.connection, route: message.identity, isLockstep: message.isFromRequestSocket)
             let request = ProducerMessage.decode(message.frames)
             if case .success(.devices(let devices)) = request { lines += ProducerMessage.devices(devices).lineCost }
             gateway.take(request, from: connection, core, now: now) {
