@@ -1,5 +1,6 @@
 import CLinux
 import CarillonHTTP2
+import Loops
 import Testing
 
 @testable import CarillonWeb
@@ -17,5 +18,15 @@ import Testing
         var size = socklen_t(MemoryLayout<UInt32>.size)
         getsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, &size)
         #expect(Int64(limit) == HTTPServer.transferMilliseconds)
+    }
+
+    @Test(arguments: [true, false]) func onlyATrustedProxyMayIdleForTenMinutes(isFromProxy: Bool) {
+        let connection = HTTPConnection(-1)
+        connection.isFromProxy = isFromProxy
+        connection.waitForNextRequest()
+        let left = connection.deadline - Clock.bootMilliseconds()
+        #expect(isFromProxy ? left > 600_000 : left <= 60_000)
+        connection.waitForHeader()
+        #expect(connection.deadline - Clock.bootMilliseconds() <= 60_000)
     }
 }

@@ -248,7 +248,7 @@ extension WebSettings.Place {
     /// Opens the port.
     func listen() throws(Fault) -> Listener {
         guard host == "*" else {
-            return try Listener(host: String(host.filter { $0 != "[" && $0 != "]" }), port: port)
+            return try Listener(host: LocalAddresses.of(host)[0], port: port)
         }
         // Prefer a dual-stack socket, and fall back to IPv4.
         if let listener = try? Listener(host: "::", port: port) { return listener }

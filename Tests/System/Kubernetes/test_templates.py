@@ -30,8 +30,8 @@ EVERYTHING = {
 }
 
 
-def render_anew(values: str) -> dict[str, Any]:
-    text = run("helm", "template", "carillon", CHART, "--namespace", "push", "-f", "-", stdin=values)
+def render_anew(values: str, *options: str) -> dict[str, Any]:
+    text = run("helm", "template", "carillon", CHART, "--namespace", "push", *options, "-f", "-", stdin=values)
     items = yaml.load_all(text, yaml.CSafeLoader)
     return {f"{item['kind']}/{item['metadata']['name']}": item for item in items if item}
 
@@ -151,6 +151,27 @@ class TemplateTests(unittest.TestCase):
         for name, port in (("carillon", "http"), ("carillon-phones", "phones")):
             backend = objects[f"Ingress/{name}"]["spec"]["rules"][0]["http"]["paths"][0]["backend"]
             self.assertEqual(backend["service"], {"name": name, "port": {"name": port}})
+
+    def test_the_clouds_check_ready(self) -> None:
+        key = {"algorithm": "HS256", "existingSecret": "jwt", "secretKey": "current"}
+        ingress = {"enabled": True, "host": "push.example"}
+        phones = {"enabled": True, "keys": {"cricket": [key]}, "ingress": ingress}
+        values = {"ingress": ingress, "phones": phones, "tls": {"existingSecret": "tls"}}
+        path, config = "alb.ingress.kubernetes.io/healthcheck-path", "cloud.google.com/backend-config"
+        on_gke = "--api-versions=cloud.google.com/v1/BackendConfig"
+        self.assertNotRegex(json.dumps(render(**values)), "(?i)backend-?config")
+        objects = render_anew(json.dumps(values), on_gke)
+        for name, kind in (("carillon", "HTTPS"), ("carillon-phones", "HTTP")):
+            self.assertEqual(objects[f"Ingress/{name}"]["metadata"]["annotations"][path], "/ready")
+            linked = json.loads(objects[f"Service/{name}"]["metadata"]["annotations"][config])["default"]
+            check = objects[f"BackendConfig/{linked}"]["spec"]["healthCheck"]
+            self.assertEqual(check, {"type": kind, "requestPath": "/ready"})
+
+        own = {config: '{"default":"own"}', "alb.ingress.kubernetes.io/success-codes": "401"}
+        objects = render_anew(json.dumps({"ingress": ingress, "service": {"annotations": own}}), on_gke)
+        self.assertEqual(objects["Service/carillon"]["metadata"]["annotations"], own)
+        self.assertNotIn(path, objects["Ingress/carillon"]["metadata"]["annotations"])
+        self.assertNotIn("BackendConfig/carillon", objects)
 
     def test_values_reach_the_configuration_unchanged(self) -> None:
         actual = settings(**EVERYTHING)

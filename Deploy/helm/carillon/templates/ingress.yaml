@@ -1,4 +1,4 @@
 {{- if .Values.ingress.enabled }}
-{{- $service := dict "suffix" "" "component" "api" "port" "http" }}
+{{- $service := dict "suffix" "" "component" "api" "port" "http" "service" .Values.service "tls" .Values.tls }}
 {{- include "carillon.ingress" (merge (dict "root" . "values" .Values.ingress "path" "ingress") $service) }}
 {{- end }}

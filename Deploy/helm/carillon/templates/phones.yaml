@@ -10,7 +10,8 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "carillon.metadata" (list . "-phones" "phones") | nindent 2 }}
-  annotations: {{- toYaml .Values.phones.service.annotations | nindent 4 }}
+  {{- $exposed := dict "root" . "values" .Values.phones.ingress "service" .Values.phones.service "suffix" "-phones" }}
+  annotations: {{- include "carillon.serviceAnnotations" $exposed | nindent 4 }}
 spec:
   type: {{ .Values.phones.service.type }}
   selector: {{- include "carillon.selector" (list . "node") | nindent 4 }}
@@ -22,8 +23,8 @@ spec:
       appProtocol: https
       {{- end }}
 {{- if .Values.phones.ingress.enabled }}
-{{- $service := dict "suffix" "-phones" "component" "phones" "port" "phones" "path" "phones.ingress" }}
+{{- $service := dict "tls" .Values.phones.tls "component" "phones" "port" "phones" "path" "phones.ingress" }}
 ---
-{{ include "carillon.ingress" (merge (dict "root" . "values" .Values.phones.ingress) $service) }}
+{{ include "carillon.ingress" (merge $exposed $service) }}
 {{- end }}
 {{- end }}

@@ -3,7 +3,8 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "carillon.metadata" (list . "" "api") | nindent 2 }}
-  annotations: {{- toYaml .Values.service.annotations | nindent 4 }}
+  {{- $exposed := dict "root" . "values" .Values.ingress "service" .Values.service "suffix" "" }}
+  annotations: {{- include "carillon.serviceAnnotations" $exposed | nindent 4 }}
 spec:
   type: {{ .Values.service.type }}
   selector: {{- include "carillon.selector" (list . "node") | nindent 4 }}

@@ -44,6 +44,13 @@ final class HTTPConnection {
 
     func wait(_ milliseconds: Int64) { deadline = Clock.bootMilliseconds() + milliseconds }
 
+    func waitForNextRequest() { wait(isFromProxy ? HTTPServer.proxyIdleMilliseconds : HTTPServer.headerMilliseconds) }
+
+    /// Once a proxy has begun a request, it has no more time for the header than other clients.
+    func waitForHeader() {
+        if isFromProxy { deadline = min(deadline, Clock.bootMilliseconds() + HTTPServer.headerMilliseconds) }
+    }
+
     /// Shuts the socket down and stops counting it against the limits. libmicrohttpd then closes it as if the client
     /// had left.
     func cut() {

@@ -178,7 +178,7 @@ public final class HTTPExchange {
         phase = .answered
         connection?.idleSince = Clock.bootMilliseconds()
         connection?.exchange = nil
-        connection?.wait(HTTPServer.headerMilliseconds)
+        connection?.waitForNextRequest()
         stream?.isOver = true
         if let forwardedClient { server.shared.forwarded?.withLock { $0.end(forwardedClient) } }
         server.handler.end(self)

@@ -64,6 +64,9 @@ public final class HTTPServer {
     /// Longest time from one request to the complete header of the next, in milliseconds. It disconnects clients that
     /// send a header byte by byte.
     static let headerMilliseconds: Int64 = 60_000
+    /// How long a trusted proxy's connection may be idle. It must outlast the proxy's own limit, which is a fixed 600 s
+    /// at Google's load balancers, or a request could cross the close.
+    static let proxyIdleMilliseconds: Int64 = 650_000
     /// Longest time that a client may take to send a body or to read a response.
     static let transferMilliseconds: Int64 = 30_000
     /// How many connections libmicrohttpd may hold beyond `Limits.connections`, for evicted ones that have not closed
@@ -130,7 +133,7 @@ public final class HTTPServer {
         var settings = crl_http_settings()
         settings.listener = listener.descriptor
         settings.connections_max = UInt32(clamping: limits.connections + leavingMax)
-        settings.timeout_s = UInt32(headerMilliseconds / 1000)
+        settings.timeout_s = UInt32((limits.proxies == nil ? headerMilliseconds : proxyIdleMilliseconds) / 1000)
         settings.memory_bytes = limits.connectionBytes
         var server: OpaquePointer?
         if let identity {
@@ -298,6 +301,7 @@ public final class HTTPServer {
     fileprivate func begin(_ target: String, _ pointer: OpaquePointer, _ connection: HTTPConnection?) -> HTTPExchange {
         let exchange = HTTPExchange(self, pointer, connection, target: target)
         connection?.exchange = exchange
+        connection?.waitForHeader()
         if let connection { handshakes?.remove(connection.descriptor) }
         return exchange
     }
