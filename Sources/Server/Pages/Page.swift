@@ -105,7 +105,8 @@ public struct Page: Sendable {
         case .why(let text), .devices(let text):
             text.isEmpty ? [] : nodes.map { Question(.phone(text), of: $0) }
         case .event(let id, _): nodes.map { Question(.trace(id), of: $0) }
-        case .apns, .cluster, .publish: []
+        case .cluster: nodes.count > 1 ? [Question(.placement)] : []
+        case .apns, .publish: []
         }
     }
 

@@ -53,17 +53,33 @@ public struct Table: Sendable, Hashable {
 
     /// The lines, each with its line break.
     public func text(wide: Bool = false, painter: Painter = Painter(isOn: false)) -> String {
-        let shown = columns.indices.filter { wide || !columns[$0].isWide }
+        text(of: columns.indices.filter { wide || !columns[$0].isWide }, gap: "   ", painter)
+    }
+
+    /// The lines within `width`, if narrower gaps and leaving out the columns of `expendable`, in that order, allow it.
+    package func lines(fitting width: Int, expendable: [String], wide: Bool, painter: Painter) -> [String] {
+        var shown: [Int] = columns.indices.filter { wide || !columns[$0].isWide }
+        var next: ArraySlice<String> = expendable[...]
+        while true {
+            let lines: [String] = text(of: shown, gap: "  ", painter).split(separator: "\n").map(String.init)
+            guard lines.contains(where: { TextWidth.columns($0) > width }), let header = next.popFirst() else {
+                return lines
+            }
+            shown.removeAll { columns[$0].header == header }
+        }
+    }
+
+    private func text(of shown: [Int], gap: String, _ painter: Painter) -> String {
         let widths = shown.map { index in
             rows.map { TextWidth.columns($0[index].text) }.reduce(TextWidth.columns(columns[index].header), max)
         }
         let header = shown.map { Cell(columns[$0].header, .bold) }
         return ([header] + rows.map { row in shown.map { row[$0] } }).map { cells in
-            line(cells, shown, widths, painter)
+            line(cells, shown, widths, gap: gap, painter)
         }.joined()
     }
 
-    private func line(_ cells: [Cell], _ shown: [Int], _ widths: [Int], _ painter: Painter) -> String {
+    private func line(_ cells: [Cell], _ shown: [Int], _ widths: [Int], gap: String, _ painter: Painter) -> String {
         var text = ""
         for (position, cell) in cells.enumerated() {
             let isNumber = columns[shown[position]].isNumber
@@ -71,7 +87,7 @@ public struct Table: Sendable, Hashable {
             let space = String(repeating: " ", count: widths[position] - TextWidth.columns(cell.text))
             let value = cell.style.map { painter(cell.text, $0) } ?? cell.text
             text += isNumber ? space + value : value + (isLast ? "" : space)
-            text += isLast ? "" : "   "
+            text += isLast ? "" : gap
         }
         while text.last == " " { text.removeLast() }
         return text + "\n"

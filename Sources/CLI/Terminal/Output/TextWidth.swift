@@ -66,4 +66,22 @@ public enum TextWidth {
         default: return 1
         }
     }
+
+    /// Breaks a line at spaces to fit `columns`. The continuations of an indented line are indented by four.
+    package static func wrapped(_ text: String, to columns: Int) -> [String] {
+        let indent: String = text.hasPrefix(" ") ? "    " : "  "
+        var lines: [String] = []
+        var line: String = String(text.prefix { $0 == " " })
+        for (index, word) in text.split(separator: " ").enumerated() {
+            if index == 0 {
+                line += word
+            } else if Self.columns(line + " " + word) <= columns {
+                line += " " + word
+            } else {
+                lines.append(line)
+                line = indent + word
+            }
+        }
+        return lines + [line]
+    }
 }

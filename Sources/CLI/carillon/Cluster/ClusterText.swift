@@ -135,9 +135,20 @@ struct ClusterText {
 
     /// The summary, and a table of nodes.
     func text(wide: Bool, painter: Painter) -> String {
+        head.map { $0 + "\n" }.joined() + "\n" + table.text(wide: wide, painter: painter)
+    }
+
+    /// The same for a live view, which cuts off what exceeds `width`.
+    func lines(fitting width: Int, wide: Bool, painter: Painter) -> [String] {
+        let expendable: [String] = ["CONFIGURATION", "LEASE", "UP", "ZONE", "REPLICAS", "BEHIND", "OWNED"]
+        return head.flatMap { TextWidth.wrapped($0, to: width) } + [""]
+            + table.lines(fitting: width, expendable: expendable, wide: wide, painter: painter)
+    }
+
+    private var head: [String] {
         var lines = summary
         if let note = documents.first(where: { $0["nodes"]?.integer == 1 })?["note"]?.string { lines.append(note) }
-        return lines.map { Printable.text($0) + "\n" }.joined() + "\n" + table.text(wide: wide, painter: painter)
+        return lines.map { Printable.text($0) }
     }
 
     private var table: Table {

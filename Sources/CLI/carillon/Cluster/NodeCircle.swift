@@ -38,6 +38,10 @@ final class NodeCircle: Sendable {
     ) throws(Fault) {
         let only = asksAll ? nil : invocation.text("node")
         guard let remote = try RemoteCluster(program, invocation) else {
+            if let only, let own = program.peers?.own.name, only != own {
+                try self.init(program, invocation, relayingTo: only)
+                return
+            }
             let discovers = asksAll || only == nil && invocation.text("endpoint") == nil
             try self.init(configured: program, invocation, patience: patience, asksAll: asksAll, discovers: discovers)
             return
@@ -50,6 +54,15 @@ final class NodeCircle: Sendable {
         } else {
             self.init(links: [], entrance: (remote.url, client), discovers: true)
         }
+    }
+
+    /// A container's admin key is valid only on its own node, which therefore relays.
+    private convenience init(_ program: Program, _ invocation: Invocation, relayingTo name: String) throws(Fault) {
+        let settings: Settings = try program.settingsToAsk()
+        let client: CarillonProducer = try CarillonProducer(
+            program.connection(settings, Reach(invocation), settings.nodes))
+        try RemoteCluster.requireMember(name, client)
+        self.init(links: [(name, .success(client.relaying(to: name)))], discovers: false)
     }
 
     /// Connects to every node that the command line or the configuration names. `patience` caps `--timeout`, in

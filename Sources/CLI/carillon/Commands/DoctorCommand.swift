@@ -42,7 +42,7 @@ enum DoctorCommand {
         let apps = try apps(settings, invocation)
         let update = try testUpdate(apps, settings, invocation)
         let (skipped, reach) = (invocation.all("skip"), Reach(invocation))
-        report.add(findings + nodeKeys(nodes, settings))
+        report.add(findings + apps.compactMap(cardIdentity) + nodeKeys(nodes, settings))
         for app in apps {
             report.add(
                 AppDoctor.examine(
@@ -98,6 +98,17 @@ enum DoctorCommand {
         found += warnings.map { Diagnosis(.configuration, .warning, $0) }
         if found.isEmpty { found = [Diagnosis(.configuration, .ok, "\(program.configPath) is valid")] }
         return (faults.isEmpty ? settings : nil, found)
+    }
+
+    private static func cardIdentity(_ app: AppSettings) -> Diagnosis? {
+        guard !app.tracksCards else { return nil }
+        var found: Diagnosis = Diagnosis(
+            .configuration, .warning,
+            "identify_cards is off, so a card that a push starts gets no updates with CarillonKit",
+            remedy:
+                "Set identify_cards = true in [app.\(app.name)], unless your app matches cards to activities itself.")
+        found.app = app.name
+        return found
     }
 
     /// Reads each node's public key, and its secret key if that is on this machine.

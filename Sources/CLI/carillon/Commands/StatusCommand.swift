@@ -203,8 +203,8 @@ private final class StatusWatch {
         if console.format == .json {
             console.write(text.json.line + "\n")
         } else if screen.isLive && watches {
-            let picture = text.text(wide: console.format == .wide, painter: console.painter)
-            screen.draw(picture.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
+            let width: Int = screen.terminalSize.columns - 1
+            screen.draw(text.lines(fitting: width, wide: console.format == .wide, painter: console.painter))
         } else {
             let picture = text.summary(toStop: toStop.map { [$0] } ?? inZone).joined(separator: "\n")
             guard picture != shown else { return }

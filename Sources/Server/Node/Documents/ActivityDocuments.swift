@@ -240,6 +240,9 @@ struct ActivityDocuments {
     /// failed, such as refused starts, quarantined tokens or a lost channel.
     private func writeAudience(of row: KeyRow, starts: [String: Int], now: Moment, _ json: inout JSONWriter) {
         json.tally("start_counts", starts)
+        if settings.apps.contains(where: { $0.name == row.key.app && !$0.tracksCards }) {
+            json.member("identifies_cards", false)
+        }
         let diagnosis: KeyDiagnosis = core.owner.inspector.diagnosis(of: row.key, now: now)
         devices.write(diagnosis, &json)
         if let timeline = diagnosis.timeline {

@@ -91,10 +91,11 @@ struct CardStatus {
                 isCause: false,
                 fact: "The card of \(key.link) is being replaced, as after a restart, a renewal or a change of muting.")
         case "no-update-token":
+            let guess: String = key.hasUnidentifiedCards ? "" : " The user may not have tapped Allow yet."
             return rejection
                 ?? Finding(
-                    fact: "\(key.link) was started, but has no update token. The user may not have tapped Allow yet.",
-                    advice: Words.allowPrompt)
+                    fact: "\(key.link) was started, but has no update token.\(guess)",
+                    advice: Words.missingToken(of: key))
         case "token-lost":
             return rejection
                 ?? Finding(
@@ -152,12 +153,14 @@ struct CardStatus {
         case "awaiting-phone":
             let age: String = Format.duration(now - (start?["since_ms"]?.integer ?? now))
             let sent: String = start?.text("state") == "unknown" ? "APNs may have accepted" : "APNs accepted"
+            let silence: String =
+                key.hasUnidentifiedCards ? "" : "It has sent no update token, and may be offline or locked. "
             let waiting: Finding = Finding(
                 isCause: false,
                 fact: "\(sent) the start of \(key.link) \(age) ago. The phone has not confirmed the card yet.",
                 advice: isOnChannel
                     ? "That is normal on a channel. It does when the app opens."
-                    : "It has sent no update token, and may be offline or locked. \(Words.allowPrompt)")
+                    : silence + Words.missingToken(of: key))
             return (isOnChannel ? updateProblem : rejection) ?? waiting
         case "start-lost":
             let next: String = nextAt.map { " The next start is due in \(Format.duration($0 - now))." } ?? ""

@@ -110,7 +110,7 @@ extension Finding {
                 fact: "The device's update token for \(key.link) is no longer registered.",
                 advice: "It was unregistered, or APNs reported it as invalid. The app must register a new token.")
         } else {
-            let words = Words.start(state, on: key.platform)
+            let words = Words.start(state, of: key)
             self.init(
                 isCause: !["joined", "channel", "sending", "pending", "ended", "wanted"].contains(state),
                 fact: "\(words.fact)",
@@ -179,7 +179,7 @@ extension Finding {
         guard count == key.details.metric("start_counts", "known"), count > 0 || isRecent else { return nil }
         return Finding(
             fact: "The start of \(key.link) was not delivered: \(Words.failure(state)).",
-            advice: Words.start(state, on: key.platform).advice)
+            advice: Words.start(state, of: key).advice)
     }
 
     /// The finding for a pending event that is late, or that APNs or FCM refuses because of the app's settings. Nil if
@@ -283,7 +283,7 @@ extension Finding {
         let unsent: Int64 = state == "refused" ? key.details.metric("start_counts", activitiesOff) : 0
         let count: Int64 = key.details.metric("start_counts", state) - unsent
         guard count > 0 else { return nil }
-        let words = Words.start(state, on: key.platform)
+        let words = Words.start(state, of: key)
         return Finding(fact: "\(words.fact)", advice: words.advice).affecting(count, of: key)
     }
 

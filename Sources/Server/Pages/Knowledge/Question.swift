@@ -2,8 +2,10 @@ public import Wire
 
 /// A query for a document that a page needs.
 public struct Question: Hashable, Sendable {
-    /// A request that readers may not make, so the console makes it for them as a caller of its own.
+    /// A request other than a query for a document.
     enum Errand: Hashable {
+        /// The coordinator's report on the moves of shards.
+        case placement
         case devices(app: String)
         case sample(Publish)
     }
@@ -30,18 +32,27 @@ public struct Question: Hashable, Sendable {
 
     init(_ errand: Errand) { (subject, node, self.errand) = (nil, nil, errand) }
 
-    /// The producer that makes the request in the visitor's place, if any.
+    /// The producer that makes the request in the visitor's place, because readers may not.
     package var caller: String? {
-        if case .sample = errand { Self.callers.samples } else { errand == nil ? nil : Self.callers.devices }
+        switch errand {
+        case .sample: Self.callers.samples
+        case .devices: Self.callers.devices
+        case .placement, nil: nil
+        }
     }
 
     /// Whether the response may be cached and reused for other callers with the same role.
-    public var isShared: Bool { subject == .status || subject == .waiting }
+    public var isShared: Bool { subject == .status || subject == .waiting || errand == .placement }
 
     /// The message that asks this question, including payloads if the caller may see them.
     public func message(sequence: Int64) -> ProducerMessage {
         if case .devices(let app) = errand {
             return .devices(DeviceRequest(sequence: sequence, app: app, .list(topic: "", cursor: 0, limit: 200)))
+        }
+        if errand == .placement {
+            var request: PlacementRequest = PlacementRequest(.status)
+            request.sequence = sequence
+            return .placement(request)
         }
         if case .sample(var publish) = errand {
             publish.sequence = sequence

@@ -188,4 +188,7 @@ struct KeyRow {
 
     /// A link to the key's page. `bdi` isolates names in right-to-left scripts.
     var link: HTML { "<a href=\"\(address.text)\"><bdi>\(name)</bdi></a>" }
+
+    /// Whether its starts do not tell the app which activity they belong to.
+    var hasUnidentifiedCards: Bool { details["identifies_cards"]?.bool == false }
 }

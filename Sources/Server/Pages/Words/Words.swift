@@ -111,6 +111,19 @@ enum Words {
         AndroidWords.start(state, on: platform) ?? start(state)
     }
 
+    /// The same for a start of `key`, whose app's settings may explain a missing update token.
+    static func start(_ state: String, of key: KeyRow) -> (fact: String, advice: String) {
+        let words: (fact: String, advice: String) = start(state, on: key.platform)
+        return words.advice == allowPrompt ? (words.fact, missingToken(of: key)) : words
+    }
+
+    static func missingToken(of key: KeyRow) -> String {
+        guard key.hasUnidentifiedCards else { return allowPrompt }
+        return "`identify_cards` is off, so CarillonKit cannot tell which activity the card shows, and sends no "
+            + "update token. Set `identify_cards = true` in [app.\(key.app)], reload, and start a new card. If your "
+            + "app matches cards to activities itself: \(allowPrompt)"
+    }
+
     /// Describes the state of a push-to-start on one phone, with advice.
     static func start(_ state: String) -> (fact: String, advice: String) {
         switch state {
