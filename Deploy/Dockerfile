@@ -2,7 +2,7 @@
 #
 #     docker build -f Deploy/Dockerfile -t carillon .
 #
-# Without a command it runs a single node on a volume (Docs/Hosting.md).
+# Without a command it runs a node on a volume, alone or in a cluster (Docs/Hosting.md).
 #
 # To pin the base images, pass SWIFT_IMAGE and DEBIAN_IMAGE with digests that you have verified. Both must be of the
 # same Debian release.
@@ -50,8 +50,9 @@ RUN apt-get update -qq \
     && mkdir -p /var/lib/carillon/data/keys /var/lib/carillon/data/simulator \
         /var/lib/carillon/data/n1 /var/lib/carillon/data/n2 /var/lib/carillon/data/n3 \
         /var/lib/carillon/keys-of/n1 /var/lib/carillon/keys-of/n2 /var/lib/carillon/keys-of/n3 \
-        /var/lib/carillon/keys-of/ops /var/lib/carillon/keys-of/scores /var/lib/carillon/single \
-    && chown -R 900:900 /var/lib/carillon/data /var/lib/carillon/keys-of /var/lib/carillon/single
+        /var/lib/carillon/keys-of/ops /var/lib/carillon/keys-of/scores \
+        /var/lib/carillon/single /var/lib/carillon/shared \
+    && chown -R 900:900 /var/lib/carillon/*
 COPY --from=build /out/carillon /usr/local/bin/carillon
 # The licence, and a list of everything that is in here.
 COPY LICENSE Deploy/contents.sh /usr/share/doc/carillon/
@@ -60,7 +61,9 @@ RUN cd /usr/share/doc/carillon \
     && sh contents.sh "${version#carillon }" "$SWIFT_VERSION" >contents.spdx \
     && rm contents.sh
 # Relative paths of the configuration are relative to its directory, so databases and keys lie below data/ here.
-COPY cluster.toml Deploy/match.json /var/lib/carillon/
+# Deployments of Deploy/compose.yaml run on this file, so its settings must not change.
+COPY Deploy/image-cluster.toml /var/lib/carillon/cluster.toml
+COPY Deploy/match.json /var/lib/carillon/
 WORKDIR /var/lib/carillon
 USER 900:900
 # Producers and admins, control plane, data plane of the mesh; HTTP for phones, callers, probes and metrics.

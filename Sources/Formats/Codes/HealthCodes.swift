@@ -1,7 +1,7 @@
 /// The health conditions that `carillon status` can report. One with exit status 5 makes the cluster unhealthy, because
 /// devices miss their newest state or one more failure could not be tolerated. The others are warnings.
 extension Code {
-    private static func condition(
+    static func condition(
         _ number: Int, _ slug: String, _ meaning: String, _ action: String, isWarning: Bool = false
     ) -> Code {
         Code("CRL-T\(number)", slug, meaning, action, exit: isWarning ? .success : .unhealthy)
@@ -117,6 +117,11 @@ extension Code {
         149, "names-unknown", "A node cannot resolve the host names of its peers, which may still be running.",
         "Check DNS on its host and the addresses in cluster.toml. Container names resolve only while the containers "
             + "run. No data is lost, and the node retries automatically.")
+    /// A running peer does not accept this node's shared key.
+    public static let secretsDiffer: Code = condition(
+        200, "secrets-differ", "Two nodes have different cluster secrets or shared node keys.",
+        "Restart the node that differs with the CARILLON_SECRET, or the shared node key, of the others.",
+        isWarning: true)
     /// Nodes bootstrapped a new cluster from empty directories, perhaps because their volumes are not mounted.
     public static let clusterRefounded = condition(
         125, "cluster-refounded", "Existing nodes bootstrapped a new cluster from empty data directories.",
@@ -295,176 +300,6 @@ extension Code {
             + "Docs/APNs.md 3.4 explains each reason.",
         isWarning: true)
 
-    // MARK: Machines
-
-    /// The disk is full, read-only or broken.
-    public static let diskFailing = condition(
-        140, "disk-failing", "A node cannot write to its disk, or cannot compact its growing database.",
-        "Free disk space or replace the disk. A running node recovers automatically; restart it if it has exited.")
-    /// A running node's database is corrupt. Compaction rereads old batches, so it finds this before a restart would.
-    public static let databaseDamaged = condition(
-        174, "database-damaged", "A node's database is corrupt. The node is serving from memory and cannot restart.",
-        "If the cluster is otherwise healthy, restart the node with an empty data directory on a working disk. Keep a "
-            + "single-node cluster running until you can restore a backup (Docs/Backup.md): its only intact data is "
-            + "in memory.")
-    /// A node's disk writes are slow, for example because its volume is throttled.
-    public static let diskSlow = condition(
-        171, "disk-slow", "Slow disk writes on a node are delaying acknowledgements and elections.",
-        "Check for other workloads on the disk, and check the volume's limits (IOPS, burst credits).", isWarning: true)
-    /// A node skipped stored rows at startup because their checksums were wrong.
-    public static let rowsSpoilt = condition(
-        172, "rows-spoilt", "A node skipped corrupt rows at startup.",
-        "Replace the disk. The rows are restored from other replicas. In a single-node cluster, republish the latest "
-            + "states and register the tokens again.", isWarning: true)
-    /// A node's data directory, or a file in it, disappeared while the node was running.
-    public static let directoryGone = condition(
-        148, "directory-gone", "A running node's data directory, or a file in it, was unmounted, moved or deleted.",
-        "Remount it before you restart the node, or the node starts empty. If the data is lost, restart the nodes one "
-            + "at a time, each once the cluster is healthy. If only node.sqlite-wal is missing, stop the node with "
-            + "SIGTERM to save its contents, then start it again.")
-    /// A node is refused a lease because its clock is too far from the cluster's median.
-    public static let clockWrong = condition(
-        141, "clock-wrong", "A node cannot get a lease because its clock differs from its peers' by more than 2 s.",
-        "Synchronize the clock with NTP.")
-    /// A node's settings allow more connections than its file descriptor limit does.
-    public static let descriptorsShort = condition(
-        142, "descriptors-short", "A node's file descriptor limit is too low for its configuration.",
-        "Raise the hard limit with LimitNOFILE=, --ulimit nofile= or ulimit -Hn.",
-        isWarning: true)
-    /// A node is close to its file descriptor limit. At the limit it keeps its connections, but can add no more.
-    public static let descriptorsRunOut = condition(
-        186, "descriptors-run-out",
-        "A node is using at least 90% of its file descriptors. At the limit, new connections fail.",
-        "Look for unexpected connections with ss -tn, or raise the limit: immediately with prlimit --pid PID "
-            + "--nofile=N, and permanently with LimitNOFILE= or --ulimit nofile=.", isWarning: true)
-
-    /// A node cannot read its key directory, which is gone or has the wrong permissions.
-    public static let keysUnreadable = condition(
-        143, "keys-unreadable", "A node cannot read its key directory, so new and revoked keys do not take effect.",
-        "Restore the directory and its permissions. To revoke a key, delete its file, not the directory.",
-        isWarning: true)
-
-    /// A node's HTTPS certificate or key file was replaced by one that it cannot load.
-    public static let tlsUnusable = condition(
-        185, "tls-unusable",
-        "A node cannot load its new HTTPS certificate or key and is still using the previous pair.",
-        "Install a valid certificate and key before the next restart. The node reloads them automatically.",
-        isWarning: true
-    )
-
-    private static let certificateAdvice =
-        "Renew the files in http_certificate_file and http_key_file, or their phones_ counterparts. The node reloads "
-        + "them automatically."
-
-    /// The HTTPS certificate expires so soon that automatic renewal should already have replaced it.
-    public static let certificateEnds = condition(
-        195, "certificate-ends",
-        "The HTTPS certificate has less than 30 days and less than a sixth of its lifetime left.",
-        certificateAdvice, isWarning: true)
-    /// The HTTPS certificate has expired. The node can still run and restart, since nothing else needs it.
-    public static let certificateExpired = condition(
-        196, "certificate-expired", "The HTTPS certificate has expired, so clients reject it.",
-        certificateAdvice)
-
-    /// A node replaced its data or Raft log with its peers', as its own was outdated or `cluster recover` was run.
-    public static let dataGivenUp = condition(
-        144, "data-given-up", "A node discarded its local data in favor of its peers' data.",
-        "Ignore this if it was intended. If all nodes were restored from backups, or the discarded data was newer, see "
-            + "Docs/Backup.md.", isWarning: true)
-    /// A node is running with `--restored`, which should be removed before its next restart.
-    public static let restoredStart = condition(
-        145, "restored-start", "A node was started with --restored and does not send events that were due before.",
-        "Remove --restored before the next restart, or the events pending at that time are skipped too.",
-        isWarning: true)
-
-    /// A node's disk is nearly full. Nodes with replicas of the same data tend to fill up together.
-    public static let diskFilling = condition(
-        146, "disk-filling", "A node's disk is nearly full. Once it is full, the node rejects events.",
-        "Free space on the data volume. Check the other nodes too: replicas grow at the same rate.",
-        isWarning: true)
-    /// An HTTP bearer token expires within a month, after which its callers are refused.
-    public static let tokenEnds = condition(
-        147, "token-ends", "An HTTP token expires within a month.",
-        "Create a new token with carillon keys new --role ROLE --http NAME and deploy it before the old one expires.",
-        isWarning: true
-    )
-
-    // MARK: Bounds
-
-    /// A node refuses new keys or tokens because a limit in `[limits]` is reached. Existing ones are still served.
-    public static let limitReached = condition(
-        180, "limit-reached", "A node has reached its limit of channels, activities or tokens and rejects new ones.",
-        "Raise the setting in [limits] and restart the nodes one at a time, or delete unused entries.")
-    /// A node is above 90% of its limit on keys or tokens. Nothing is refused yet.
-    public static let limitNear = condition(
-        181, "limit-near", "A node has used more than 90% of its limit of channels, activities or tokens.",
-        "Raise the setting in [limits] before the limit is reached.", isWarning: true)
-    /// The cluster refuses new data for lack of memory. Updates, ends and replacement tokens are still accepted.
-    public static let memoryFull: Code = condition(
-        187, "memory-full", "A node is short of memory, so the cluster refuses new devices, tokens and keys.",
-        "Give the nodes more memory, one at a time, or remove devices and activities.")
-    /// A node needs more than 80% of its memory, counting its failover reserve. Nothing is refused yet.
-    public static let memoryShort: Code = condition(
-        188, "memory-short", "A node needs more than 80% of its memory, including its reserve for a failover.",
-        "Give the nodes more memory before the cluster refuses new data.", isWarning: true)
-    /// The phone listener recently refused requests. This is only a warning, because any caller can cause it.
-    public static let phonesRefused: Code = condition(
-        189, "phones-refused", "The phone listener has turned phones away in the last minute.",
-        "Raise the limit that the text names, or spread the phones over more nodes.", isWarning: true)
-    /// A node's clock differs from that of APNs. This also detects a cluster whose clocks are all equally wrong.
-    public static let clockUnlikeAPNs = condition(
-        182, "clock-unlike-apns", "A node's clock differs from the time in the latest APNs response.",
-        "Synchronize the clock with NTP. Timestamps, expiration and provider tokens depend on it.", isWarning: true)
-    /// Stored keys have timestamps far in the future: all clocks were ahead, or a compromised node forged them.
-    public static let stampsAhead = condition(
-        183, "stamps-ahead", "A node loaded channels or activities with timestamps more than an hour in the future.",
-        "Delivery continues. If no clock was wrong, a node may be compromised: see Docs/Security.md.", isWarning: true)
-    /// libzmq may hold much unreadable input, from an attack or from two clients with the same routing identity.
-    public static let memoryFlooded = condition(
-        184, "memory-flooded", "Clients sent large amounts of unreadable data, which libzmq may never free.",
-        "Find the responsible client among those listed and revoke its key. Restart the node to free the memory.",
-        isWarning: true)
-
-    // MARK: The configuration
-
-    /// A node could not reload its configuration file because it is invalid. A restart with that file would fail.
-    public static let fileRefused = condition(
-        150, "file-refused", "A node rejected its configuration file and is still using the previous configuration.",
-        "Fix the errors that carillon reload --dry-run reports, then run carillon reload.", isWarning: true)
-    /// Changed settings are waiting for a restart. Only some, such as rights, schemas and keys, apply on a reload.
-    public static let restartNeeded = condition(
-        151, "restart-needed", "Some changed settings take effect only after a restart.",
-        "Restart the nodes one at a time. carillon status shows which are safe to stop.", isWarning: true)
-
-    /// The nodes' configurations differ, so some nodes would refuse requests that others accept.
-    public static let configurationsDiffer = condition(
-        152, "configurations-differ", "Apps, permissions or cluster-wide settings differ between nodes.",
-        "Deploy the same cluster.toml to all nodes, run carillon reload, and restart any node that requires it.")
-
-    /// The nodes' configurations began to differ recently, which is normal during a rolling reload or restart.
-    public static let configurationsChange = condition(
-        153, "configurations-change", "A change to cluster.toml has not reached all nodes yet.",
-        "Deploy the same file to the listed nodes, then run carillon reload or restart them. The cluster becomes "
-            + "unhealthy if they still differ after 10 minutes.", isWarning: true)
-
-    /// A node stores data of an app that is not configured. Only a warning, since the removal may be intended.
-    public static let appMissing = condition(
-        190, "app-missing", "A node stores activities, tokens or channels of an app that is not in its configuration.",
-        "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, delete its "
-            + "data: see 'Remove an app' in Docs/Operating.md.", isWarning: true)
-    /// Acknowledged events cannot be sent, as their app is not configured. This later becomes `appMissing`.
-    public static let appUnserved = condition(
-        191, "app-unserved",
-        "A node cannot send recently acknowledged events because their app is not in its configuration.",
-        "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, this becomes "
-            + "a warning an hour after its last event was due.")
-    /// A node withholds acknowledged events because their producer is not authorized. They fail after 10 minutes.
-    public static let eventsWithheld = condition(
-        192, "events-withheld",
-        "A node is holding events because its configuration does not authorize their producer.",
-        "Grant the permission in [producer.NAME] on that node and run carillon reload. Held events, including ends, "
-            + "fail after 10 minutes. If you meant to revoke the permission, let them fail.")
-
     // MARK: Newer nodes
 
     private static let newerAdvice = "Run this command with the node's version of carillon for details."
@@ -479,6 +314,7 @@ extension Code {
 
     /// All codes of area T, in the order in which they are reported: causes before their consequences.
     public static let troubles: [Code] = [
+        secretsDiffer,
         nodeDoubled, namesUnknown, nodeSilent, nodeStopping, nodeRemoved, nodeForgotten, nodeFlapping, nodeUnlisted,
         linkMissing, nodeUnheard, nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, registryBehind,
         historiesDiffer, voteDamaged, nodeLeftBehind, nodeOutdated,

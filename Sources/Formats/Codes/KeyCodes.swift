@@ -78,7 +78,7 @@ extension Code {
     /// The client speaks HTTP, TLS or ZeroMQ before version 4, or has the wrong socket type. libzmq does not say which.
     public static let notZeroMQ = Code(
         "CRL-K115", "not-zeromq", "The client does not use ZeroMQ 4, or has the wrong socket type.",
-        "Check the port and libzmq version of the client at that address. Producers need a DEALER socket.",
+        "Check the port and libzmq version of the client at that address. Producers need a DEALER or REQ socket.",
         exit: .permission)
     /// A key was not revoked, because its holder may still use it and would be disconnected.
     public static let keyInUse = Code(

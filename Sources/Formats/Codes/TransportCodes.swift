@@ -71,11 +71,17 @@ extension Code {
         "CRL-H116", "proxy-refused", "The proxy did not open a tunnel to APNs.",
         "Check the proxy's log. It must allow CONNECT to APNs on port 443, and on 2195 or 2196 for channels.",
         retryable: true, exit: .unavailable)
+    /// No network interface has the address that a listener is to bind.
+    public static let addressMissing: Code = Code(
+        "CRL-H117", "address-missing", "This machine does not have the address to listen on.",
+        "Use one of its own addresses. Behind NAT or in a container, listen on * and set advertise_host.",
+        retryable: true, exit: .unavailable)
 
     /// The codes of area H: HTTP/2 and TLS.
     static let transportCodes: [Code] = [
         resolveFailed, connectFailed, tlsFailed, unknownAuthority, wrongServerName, serverCertificateExpired,
         serverCertificateRefused, noHTTP2, connectionLost, protocolViolation, tlsSettings, listenFailed,
         clientCertificateRefused, issueFailed, proxyUnreachable, proxyAuthentication, proxyRefused,
+        addressMissing,
     ]
 }

@@ -59,12 +59,17 @@ public struct Settings: Sendable, Hashable {
     /// The node of this name.
     public func node(_ name: String) -> NodeSettings? { nodes.first { $0.name == name } }
 
-    /// Presumed settings for each named seed that is not in `nodes`: a copy of `[this_node]` with the seed's name and
-    /// host. Empty if the file has no `[this_node]`.
+    /// Presumed settings for each named seed that is not in `nodes`: a copy of this node's with the seed's name and
+    /// address. Empty unless all nodes are configured alike, by `[this_node]` or by one section and a shared key.
     public var seedNodes: [NodeSettings] {
-        cluster.seedEndpoints.compactMap { seed in
-            guard var other = thisNode, node(seed.name) == nil else { return nil }
+        let isAlike: Bool = nodes.count == 1 && !keys.sharedNodeKey.isEmpty
+        guard let model = isAlike ? thisNode ?? nodes[0] : thisNode, let control = Endpoint(model.control) else {
+            return []
+        }
+        return cluster.seedEndpoints.filter { node($0.name) == nil }.map { seed in
+            var other: NodeSettings = model
             (other.name, other.advertiseHost) = (seed.name, seed.control.host)
+            other.advertiseAs = model.portsShifted(by: seed.control.port - control.port)
             return other
         }
     }

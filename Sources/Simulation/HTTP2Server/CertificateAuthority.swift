@@ -41,8 +41,12 @@ public final class CertificateAuthority {
     private let key: OpaquePointer
 
     /// Makes a new authority, valid from yesterday for `lifetimeDays` days. Throws `issue-failed`.
-    public init(commonName: String = "Carillon local authority", lifetimeDays: Int = 365) throws(Fault) {
-        let made = try makeKey()
+    ///
+    /// Authorities with the same name and `keyPEM` accept each other's certificates. Without it, the key is fresh.
+    public init(commonName: String = "Carillon local authority", lifetimeDays: Int = 365, keyPEM: [UInt8]? = nil)
+        throws(Fault)
+    {
+        let made: OpaquePointer = if let keyPEM { try readKey(keyPEM) } else { try makeKey() }
         let draft = CertificateDraft(
             commonName: commonName, alternativeNames: [], isAuthority: true, startsInDays: -1,
             lifetimeDays: lifetimeDays)
@@ -114,6 +118,13 @@ private func isPlainName(_ name: String) -> Bool {
 private func makeKey() throws(Fault) -> OpaquePointer {
     ERR_clear_error()
     guard let key = crl_generate_p256_key() else { throw Fault(.issueFailed, tlsErrorText()) }
+    return key
+}
+
+private func readKey(_ text: [UInt8]) throws(Fault) -> OpaquePointer {
+    guard let key = read(text, { PEM_read_bio_PrivateKey($0, nil, refusePassword, nil) }) else {
+        throw Fault(.issueFailed, tlsErrorText())
+    }
     return key
 }
 

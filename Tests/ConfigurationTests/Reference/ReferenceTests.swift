@@ -21,8 +21,8 @@ import Testing
         #expect(current == text, "\(path) is out of date: run with CARILLON_UPDATE_DOCS=1")
     }
 
-    @Test func clusterTomlHasTheSettingsOfTheDefaultFile() throws {
-        let path: String = root + "/cluster.toml"
+    @Test func theImagesClusterTomlHasTheSettingsOfTheDefaultFile() throws {
+        let path: String = root + "/Deploy/image-cluster.toml"
         let example: LoadedSettings = try Settings.load(path: path, environment: [:]).get()
         #expect(try example.settings == load(Settings.defaultFile, file: path).settings)
         #expect(example.warnings.isEmpty)

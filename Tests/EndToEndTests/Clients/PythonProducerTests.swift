@@ -59,7 +59,8 @@ extension EndToEnd {
             #expect(run.output.split(separator: "\n").filter { $0.hasPrefix("ready") }.count == 2)
             #expect(shows(counter, channel, trial))
 
-            #expect(run.closeInput() == .exited(0), "\(run.output)")
+            #expect(run.closeInput() == .exited(1), "\(run.output)")
+            #expect(run.has("ball-2 was refused") && !run.has("was not acknowledged"), "\(run.output)")
             for word in ["receipt", "apns_accepted", "\nbye"] { #expect(run.output.contains(word), "\(run.output)") }
         }
 

@@ -42,6 +42,7 @@ import Wire
         (.clusterUnmade, "n1", facts { $0.awaitedVoters = ["n1", "n2"] }),
         (.nodeDoubled, "n2", facts { $0.duplicates = [("n2", "tcp://a:1", "tcp://b:1")] }),
         (.nodeDoubled, "n1", facts { ($0.duplicateOf, $0.hasCoordinator) = ("n1 runs at tcp://a:1 too", false) }),
+        (.secretsDiffer, "n2", facts { $0.refusingSeeds = ["n2"] }),
         (.namesUnknown, "n1", facts { ($0.unknownNames, $0.hasCoordinator) = (["n2", "n3"], false) }),
         (.nodeSilent, "n3", facts { $0.members[2].isHeard = false }),
         (.nodeFlapping, "n2", facts { $0.members[1].flapMilliseconds = 18_000 }),

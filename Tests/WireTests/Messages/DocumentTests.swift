@@ -17,10 +17,7 @@ import Wire
         for part in try page().components(separatedBy: "<!-- golden: ").dropFirst() {
             let name = String(part.prefix { $0 != " " })
             let block = part.components(separatedBy: "```")[1]
-            examples[name] = try block.components(separatedBy: "frame ").dropFirst().map { frame in
-                let digits = frame.split(separator: "\n").dropFirst().joined().filter { $0 != " " }
-                return try #require(Golden.bytes(hex: digits))
-            }
+            examples[name] = block.split(separator: "\n").map { Array($0.utf8) }
         }
         return examples
     }

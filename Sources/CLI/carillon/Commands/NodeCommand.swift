@@ -26,7 +26,8 @@ enum NodeCommand {
             .flag("restored", "Start after restoring all nodes from backups, without resending old events."),
             .flag(
                 "container",
-                "First set up a single node from variables (Docs/Hosting.md). Serves plain HTTP on every interface."),
+                "First set up the node from variables (Docs/Hosting.md). A single node serves plain HTTP on every "
+                    + "interface."),
             .flag("end-with-parent", "Exit when the parent process exits."),
         ],
         examples: [
@@ -106,6 +107,12 @@ enum NodeCommand {
         return child
     }
 
+    private static func awaitAddresses(of node: NodeSettings, _ console: Console) throws(Fault) {
+        let hosts: ListenerHosts = ListenerHosts(node)
+        try hosts.wait { console.warn($0) }
+        for warning in hosts.warnings { console.warn(warning) }
+    }
+
     /// Waits for the next signal, and gives memory back once the start or reload before it is over.
     private static func wait(for signals: inout Signals) -> Int32 {
         if let signal = signals.next(withinSeconds: startSeconds) { return signal }
@@ -122,10 +129,15 @@ enum NodeCommand {
                 return .success
             }
         }
+        return try run(program.confiningPlainHTTP(), invocation, isTrial: isTrial)
+    }
+
+    private static func run(_ program: Program, _ invocation: Invocation, isTrial: Bool) throws(Fault) -> ExitStatus {
         var settings = try program.settings()
         let name = try name(invocation, settings)
         if isTrial { return check(program, settings, name, isRestored: invocation.flag("restored")) }
         if invocation.flag("restored"), let node = settings.node(name) { try NodeCheck.requireBackup(of: node) }
+        if let node = settings.node(name) { try awaitAddresses(of: node, program.console) }
         let simulator =
             settings.simulator.startsWithNode ? try startSimulator(settings, variables: program.environment) : nil
         defer { simulator?.end() }

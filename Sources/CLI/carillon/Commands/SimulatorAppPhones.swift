@@ -70,20 +70,26 @@ extension PhoneApp {
     /// Listeners with TLS are left out, because their certificates are for names that may not lead here.
     init(_ app: AppSettings, in settings: Settings) {
         self.init(name: app.name, bundleID: app.bundleID, servesAndroid: app.simulatesAndroid)
-        func url(_ bound: String, certificate: String, of node: NodeSettings) -> String? {
-            guard certificate.isEmpty, let endpoint = Endpoint(bound) else { return nil }
-            let anyHost: String = node.advertiseHost.isEmpty ? "127.0.0.1" : node.advertiseHost
-            return "http://\(endpoint.isWildcard ? anyHost : endpoint.host):\(endpoint.port)"
+        let isBesideNode: Bool = settings.simulator.startsWithNode
+        let nodes: [NodeSettings] =
+            isBesideNode || settings.nodes.isEmpty ? settings.nodes : settings.nodes + settings.seedNodes
+        func url(_ listener: NodeSettings.Listener, certificate: String, of node: NodeSettings) -> String? {
+            guard certificate.isEmpty, var endpoint = Endpoint(node.bound(listener)) else { return nil }
+            if endpoint.isWildcard {
+                let remote: Endpoint? = isBesideNode ? nil : node.advertised(listener)
+                endpoint = remote ?? endpoint.at("127.0.0.1")
+            }
+            return "http://\(endpoint.host):\(endpoint.port)"
         }
-        let listeners = settings.nodes.compactMap { url($0.phones, certificate: $0.phonesCertificateFile, of: $0) }
-        let interfaces = settings.nodes.compactMap { url($0.http, certificate: $0.httpCertificateFile, of: $0) }
+        let listeners: [String] = nodes.compactMap { url(.phones, certificate: $0.phonesCertificateFile, of: $0) }
+        let interfaces: [String] = nodes.compactMap { url(.http, certificate: $0.httpCertificateFile, of: $0) }
         let key: PhoneKeyFile? = settings.phoneKeyFiles(of: app).first { $0.algorithm == "HS256" }
-        if let listener = listeners.first, let key {
-            route = .direct(url: listener, secretFile: key.path)
-        } else if let interface = interfaces.first {
+        if !listeners.isEmpty, let key {
+            route = .direct(urls: listeners, secretFile: key.path)
+        } else if !interfaces.isEmpty {
             let directory: String = settings.file.lastIndex(of: "/").map { String(settings.file[...$0]) } ?? ""
             route = .relay(
-                url: interface, tokenFile: settings.cluster.insecure ? nil : directory + NewCluster.tokenFile)
+                urls: interfaces, tokenFile: settings.cluster.insecure ? nil : directory + NewCluster.tokenFile)
         }
     }
 }

@@ -60,6 +60,7 @@ enum SimulatorCommand {
             .integer("sick-connections", 0...1_000_000, "Connections that get the fault; 0 means all.").fallback("1"),
             .integer("sick-after", 0...1_000_000_000, "Requests served before the fault starts.").fallback("0"),
             .integer("seed", 0...Int.max, "Random seed, for repeatable channel IDs and tokens."),
+            .flag("container", "Serve a cluster of containers from a container of its own, with a node's variables."),
             .flag("end-with-parent", "Exit when the parent process exits."),
         ],
         examples: [
@@ -76,7 +77,7 @@ enum SimulatorCommand {
     private static let optionsByAction: [String?: [String]] = [
         nil: [
             "schemas", "devices", "attributes-type", "watch", "environment", "sick", "sick-connections", "sick-after",
-            "seed", "end-with-parent",
+            "seed", "container", "end-with-parent",
         ],
         "state": ["watch"],
         "add": ["devices", "tokens", "channel", "attributes-type", "app", "ios", "user"] + SimulatorAppPhones.options,
@@ -101,6 +102,7 @@ enum SimulatorCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         try checkOptions(invocation)
+        if invocation.flag("container") { _ = try ContainerVolume(program).prepare(isTrial: false) }
         let settings = try program.settings()
         switch invocation.argument("ACTION") {
         case nil: return try serve(settings, program, invocation)
@@ -142,7 +144,8 @@ enum SimulatorCommand {
                 illness, count: invocation.integer("sick-connections") ?? 1,
                 after: invocation.integer("sick-after") ?? 0)
         }
-        let memory = settings.simulator.startsWithNode ? ChannelMemory(directory: own.credentialsDirectory) : nil
+        let stopsWithNodes: Bool = settings.simulator.startsWithNode || invocation.flag("container")
+        let memory = stopsWithNodes ? ChannelMemory(directory: own.credentialsDirectory) : nil
         own.channels = memory?.read() ?? []
         let simulator = try APNsSimulator(own)
         // The control command `stop` ends the process like a signal does.

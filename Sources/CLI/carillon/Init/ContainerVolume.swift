@@ -1,91 +1,121 @@
 internal import CLinux
+internal import CarillonAPNsSimulator
 internal import CarillonConfiguration
 internal import CarillonNode
 internal import CarillonTerminal
-internal import CarillonWeb
 internal import Codes
 internal import Loops
 
 /// `carillon node --container`: brings a volume in line with the variables, and writes only what differs.
 struct ContainerVolume {
-    /// Where the image expects the volume of a single node.
+    /// Where the image expects the volume of a node.
     static let configPath: String = "/var/lib/carillon/single/cluster.toml"
-    /// A token lasts as long as its variable, because a platform may offer no other way to renew it. This is 2100.
-    private static let givenTokenEnd: Int64 = 4_102_444_800_000
 
     private let program: Program
     private let place: InitPlace
-    private let plan: ContainerPlan
+    private let variables: ContainerVariables
+    private let peers: ContainerPeers?
 
-    init(_ program: Program) {
+    init(_ program: Program) throws(Fault) {
         self.program = program
-        (place, plan) = (InitPlace(configuration: program.configPath), ContainerPlan(program.environment))
+        (place, variables) = (InitPlace(configuration: program.configPath), ContainerVariables(program.environment))
+        peers = try ContainerPeers(program.environment)
     }
+
+    private var node: String { peers?.own.name ?? NewCluster.node }
 
     /// Checks the variables and the volume before it writes anything. A trial writes nothing. Returns whether the
     /// volume was set up already.
     func prepare(isTrial: Bool) throws(Fault) -> Bool {
         try checkAccess()
-        let secrets: [String?] = try ContainerPlan.slots.map(plan.secret)
-        for warning in plan.warnings { program.console.warn(warning) }
-        let former: String? = try read(place.configuration)
-        let cluster: NewCluster? = try plan.cluster(replacing: former.map(apps) ?? [])
+        var given: [Credential: String] = [:]
+        for credential in Credential.all {
+            given[credential] = try credential.given(in: variables)
+            if let warning = credential.warning(in: variables) { program.console.warn(warning) }
+        }
+        let secret: ClusterSecret? = try clusterSecret()
+        let file: VolumeFile = VolumeFile(place.configuration)
+        let former: String? = try file.read()
+        let cluster: NewCluster? = try newCluster(replacing: former.map(storedSettings))
         let text: String = ContainerPlan.openingListeners(in: cluster?.configuration ?? former ?? "")
         let settings: Settings = try program.settings(Array(text.utf8))
         try SuppliedKey.check(settings)
         let isNew: Bool = former == nil || access(settings.keys.directory(of: .node), F_OK) != 0
-        guard !isTrial else { return !isNew && cluster == nil }
-        if isNew { try place.writeKeys(in: settings.keys.directory) }
-        for (slot, given) in zip(ContainerPlan.slots, secrets) where isNew || given != nil {
-            try store(given, in: slot, keys: settings.keys.directory)
-        }
-        try makePrivate(settings.keys.secretFile(.node, NewCluster.node))
-        try makePrivate(settings.keys.secretFile(.admin, NewCluster.admin))
+        let isGrowing: Bool = secret != nil && !belongsToCluster
+        guard !isTrial else { return !isNew && !isGrowing && cluster == nil }
+        try writeKeys(settings, given: given, secret: secret, isNew: isNew)
         if let former, cluster != nil {
-            try store(former, at: place.configuration + ".old", mode: 0o644)
+            try VolumeFile(file.path + ".old").store(former, mode: 0o644)
             program.console.say("Replaced the simulator's configuration, which is kept as \(place.configuration).old.")
         }
         // The configuration comes last, so that the next start completes an interrupted setup.
-        try store(text, at: place.configuration, mode: 0o644)
+        try file.store(text, mode: 0o644)
         if former == nil { program.console.say("Set up a node. Its secrets are in \(place.path("data")).") }
         return former != nil
     }
 
-    private func apps(in text: String) throws(Fault) -> [AppSettings] {
+    private var belongsToCluster: Bool { VolumeFile(place.path(VolumeCredentials.recordFile)).exists }
+
+    /// Nil for a single node. One that was meant for a cluster must not start alone, where it would create its own.
+    private func clusterSecret() throws(Fault) -> ClusterSecret? {
+        guard peers == nil else { return try ClusterSecret(variables) }
+        if belongsToCluster {
+            throw Fault(variable: ContainerPeers.variable, "is required, because this volume belongs to a cluster")
+        }
+        for name in [ClusterSecret.variable, ClusterSecret.fileVariable] where variables[name] != nil {
+            throw Fault(variable: ContainerPeers.variable, "is required with \(name); a single node needs neither")
+        }
+        return nil
+    }
+
+    private func storedSettings(_ text: String) throws(Fault) -> Settings {
         switch Settings.parse(Array(text.utf8), file: place.configuration, environment: [:]) {
-        case .success(let loaded): return loaded.settings.apps
+        case .success(let loaded): return loaded.settings
         case .failure(let problems):
-            guard let apps = problems.readable?.apps, !apps.isEmpty else { throw problems.faults[0] }
-            return apps
+            guard let readable = problems.readable, !readable.apps.isEmpty else { throw problems.faults[0] }
+            return readable
         }
     }
 
-    private func store(_ given: String?, in slot: ContainerPlan.Slot, keys: String) throws(Fault) {
-        let kept: String? = try read(place.path(slot.file))?.filter { !$0.isWhitespace }
-        let text: String = given ?? kept ?? (slot.caller.isEmpty ? "" : "crl_") + InitPlace.newSecret()
-        try store(text + "\n", at: place.path(slot.file), mode: 0o600)
-        guard let name = slot.caller.last else { return }
-        let end: Int64 = given == nil ? Clock.wallMilliseconds() + InitPlace.tokenMilliseconds : Self.givenTokenEnd
-        let file: String = AccessToken.file(for: text, of: name, expiresAtMilliseconds: end)
-        try store(file, at: "\(keys)/\(slot.caller[0])/\(name).token", mode: 0o644)
-    }
-
-    private func read(_ path: String) throws(Fault) -> String? {
-        access(path, F_OK) == 0 ? SavedText(try CommandFiles.read(path, bytesMax: 1 << 20).get()).string : nil
-    }
-
-    private func store(_ text: String, at path: String, mode: UInt32) throws(Fault) {
-        guard try read(path) != text else { return }
-        try KeysCommands.makeDirectory(InitPlace(configuration: path).directory)
-        try CommandFiles.write(Array(text.utf8), to: path + ".part", permissions: mode).get()
-        guard rename(path + ".part", path) == 0 else {
-            throw Fault(.outputUnwritable, String(cString: strerror(crl_errno())), at: path)
+    /// The configuration to write, or nil if the volume's stays.
+    private func newCluster(replacing stored: Settings?) throws(Fault) -> NewCluster? {
+        let kept: NodeSettings? = stored?.node(node)
+        if peers != nil, kept == nil, let other = stored?.nodes.first {
+            let detail: String = "the volume holds the node \(other.name); use that name, or a new volume"
+            throw Fault(variable: "CARILLON_NAME", detail)
         }
+        guard var cluster = try ContainerPlan(variables).cluster(replacing: stored?.apps ?? []) else { return nil }
+        (cluster.node, cluster.producers) = (node, kept?.producers ?? "tcp://*:7701")
+        return cluster
+    }
+
+    private func writeKeys(_ settings: Settings, given: [Credential: String], secret: ClusterSecret?, isNew: Bool)
+        throws(Fault)
+    {
+        let keys: KeySettings = settings.keys
+        let nodeKey: String = keys.nodeKeyName(node)
+        if isNew { try place.writeKeys(in: keys.directory, node: nodeKey) }
+        for note in try VolumeCredentials(place, keys).update(given: given, secret: secret, hasNewKeys: isNew) {
+            program.console.say(note)
+        }
+        try makePrivate(keys.secretFile(.node, nodeKey))
+        try makePrivate(keys.secretFile(.admin, NewCluster.admin))
+        // The node does not need this one, so a failure is left for `keys export` to report.
+        try? makePrivate(keys.secretFile(.producer, NewCluster.producer))
+        guard let secret else { return }
+        // The key of a former single node would stay valid between nodes.
+        if nodeKey != node {
+            for path in [keys.publicFile(.node, node), keys.secretFile(.node, node)] { unlink(path) }
+        }
+        guard settings.apps.contains(where: { $0.environment == .simulator }) else { return }
+        let simulation: SimulationSettings = SimulationSettings(settings)
+        try SimulatorCredentials(directory: simulation.credentialsDirectory, keyID: simulation.keyID)
+            .derive(serverNames: simulation.serverNames, seed: secret.bytes)
     }
 
     private func checkAccess() throws(Fault) {
         var (status, root, user): (stat, stat, uid_t) = (stat(), stat(), geteuid())
-        for path in [place.directory] + ["data", "data/n1", "data/n1/node.sqlite"].map(place.path)
+        for path in [place.directory] + ["data", "data/\(node)", "data/\(node)/node.sqlite"].map(place.path)
         where stat(path, &status) == 0 && access(path, R_OK | W_OK) != 0 {
             guard crl_errno() != EROFS, status.st_uid != user else {
                 throw Fault(.outputUnwritable, "is read-only; mount a writable volume at \(place.directory)", at: path)

@@ -55,9 +55,9 @@ struct InitPlace {
     }
 
     /// Creates a directory for each role below `root`, and the node's and the admin's key unless they exist.
-    func writeKeys(in root: String) throws(Fault) {
+    func writeKeys(in root: String, node: String = NewCluster.node) throws(Fault) {
         for role in Certificate.Role.allCases { try KeysCommands.makeDirectory("\(root)/\(role.rawValue)") }
-        for (role, name) in [(Certificate.Role.node, NewCluster.node), (.admin, NewCluster.admin)]
+        for (role, name) in [(Certificate.Role.node, node), (.admin, NewCluster.admin)]
         where access("\(root)/\(role.rawValue)/\(name).key_secret", F_OK) != 0 {
             try Certificate.generate(name: name, role: role).write(directory: "\(root)/\(role.rawValue)")
         }

@@ -11,6 +11,8 @@ struct NewCluster {
     /// The address of the HTTP interface and the console.
     static let address = "http://127.0.0.1:7781"
 
+    var node: String = NewCluster.node
+    var producers: String = "tcp://127.0.0.1:7701"
     var app = "cricket"
     var bundleID = "com.example.cricket"
     var environment = PushEnvironment.simulator
@@ -62,13 +64,13 @@ struct NewCluster {
             config_version = 1
 
             [cluster]
-            voters = ["\(Self.node)"]   # list three once you have three nodes; further nodes need not vote
+            voters = ["\(node)"]   # list three once you have three nodes; further nodes need not vote
 
-            [node.\(Self.node)]
-            producers = "tcp://127.0.0.1:7701"   # ZeroMQ producers and the CLI
+            [node.\(node)]
+            producers = "\(producers)"   # ZeroMQ producers and the CLI
             http = "tcp://127.0.0.1:7781"        # HTTP API and console\(listener)
             probes = "tcp://127.0.0.1:7791"      # health checks and metrics
-            data_dir = "data/\(Self.node)"
+            data_dir = "data/\(node)"
 
             [app.\(app)]
             bundle_id = "\(bundleID)"

@@ -118,7 +118,8 @@ extension Program {
     func nodes(_ settings: Settings, _ invocation: Invocation) throws(Fault) -> [NodeSettings] {
         guard let name = invocation.text("node") else {
             guard let first = settings.nodes.first else {
-                throw Fault(.unknownNode, "no [node.…] section", at: settings.file)
+                let detail: String = "[this_node] has no name; set CARILLON_NAME to that of this host's node"
+                throw Fault(.unknownNode, detail, at: settings.file)
             }
             guard let endpoint = invocation.text("endpoint") else { return settings.nodes }
             // An endpoint says which node is meant, if it is one of the configuration.
@@ -138,7 +139,7 @@ extension Program {
         // A node whose key was withdrawn must not keep a command from asking the others.
         let known = nodes.filter { hasKey($0, settings) }
         for node in known.isEmpty ? nodes : known {
-            let endpoint = reach.endpoint ?? node.clientEndpoint
+            let endpoint = reach.endpoint ?? (node.name == peers?.own.name ? node.localEndpoint : node.clientEndpoint)
             guard !settings.cluster.insecure else {
                 addresses.append(.init(endpoint))
                 continue
@@ -216,7 +217,13 @@ extension NodeSettings {
     /// Where a client connects: the advertised endpoint, or loopback for a wildcard without `advertise_host`.
     var clientEndpoint: String {
         if let advertised = advertisedProducers { return advertised.description }
-        return Endpoint(producers).map { $0.at("127.0.0.1").description } ?? producers
+        return localEndpoint
+    }
+
+    /// Where a client in the node's own container connects, which may have no route to the advertised address.
+    var localEndpoint: String {
+        guard let bound = Endpoint(producers), bound.isWildcard else { return producers }
+        return bound.at("127.0.0.1").description
     }
 }
 

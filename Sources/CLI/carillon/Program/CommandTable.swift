@@ -20,6 +20,7 @@ enum CommandTable {
         (SimulateCommand.command, SimulateCommand.run),
         (KeysCommands.new, KeysCommands.new),
         (KeysCommands.list, KeysCommands.list),
+        (KeysExportCommand.command, KeysExportCommand.run),
         (KeysRotateCommand.command, KeysRotateCommand.run),
         (ChannelCommands.create, ChannelCommands.create),
         (ChannelCommands.list, ChannelCommands.list),

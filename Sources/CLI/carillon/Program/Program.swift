@@ -11,7 +11,7 @@ struct Program {
     /// Where the Debian package and the image keep the configuration.
     static let systemConfigPath: String = "/etc/carillon/cluster.toml"
 
-    let environment: [String: String]
+    private(set) var environment: [String: String]
     let console: Console
     /// The error from writing to standard output, if any.
     private let loss: Lock<Fault?>
@@ -24,7 +24,8 @@ struct Program {
         if let invocation, ["node", "cluster recover"].contains(invocation.command) {
             environment["CARILLON_NAME"] = invocation.text("name")
         }
-        let isContainer: Bool = invocation.map { $0.command == "node" && $0.flag("container") } ?? false
+        let isContainer: Bool =
+            invocation.map { ["node", "apns-simulator"].contains($0.command) && $0.flag("container") } ?? false
         // Hosting platforms pass fields that were left blank as empty variables.
         if isContainer { environment = environment.filter { !$0.key.hasPrefix("CARILLON_APP_") || !$0.value.isEmpty } }
         self.environment = environment
@@ -69,7 +70,7 @@ struct Program {
 
     /// Checks a configuration that is not written yet. Its warnings are left for when it is read.
     func settings(_ text: [UInt8]) throws(Fault) -> Settings {
-        try Settings.parse(text, file: configPath, environment: environment).mapError { $0.faults[0] }.get().settings
+        try Settings.parse(text, file: configPath, environment: overrides()).mapError { $0.faults[0] }.get().settings
     }
 
     /// Like `settings()`, but errors become warnings as long as the nodes can be read: a mistake elsewhere in the file
@@ -86,10 +87,34 @@ struct Program {
 
     /// Reads the configuration whenever it is called.
     var loader: @Sendable () -> Result<LoadedSettings, SettingsProblems> {
-        let variables = Grammar.carillon.variables.union(Self.ownVariables).union(ContainerPlan.slots.map(\.variable))
-        return { [configPath, environment] in
-            Settings.load(path: configPath, environment: environment, otherVariables: variables)
+        let variables = Grammar.carillon.variables.union(Self.ownVariables).union(ContainerVariables.own)
+        let environment: Result<[String: String], Fault> = Result(catching: overrides)
+        return { [configPath] in
+            environment.mapError(SettingsProblems.init).flatMap {
+                Settings.load(path: configPath, environment: $0, otherVariables: variables)
+            }
         }
+    }
+
+    /// The cluster, if this runs in one of its containers. Loading the configuration reports invalid variables.
+    var peers: ContainerPeers? { try? ContainerPeers(environment) }
+
+    /// The variables that override settings.
+    private func overrides() throws(Fault) -> [String: String] {
+        try ContainerPeers(environment).map { ClusterOverrides($0, environment).environment } ?? environment
+    }
+
+    /// The program for a cluster's container, which must not offer plain HTTP to the network unasked.
+    func confiningPlainHTTP() -> Program {
+        guard let peers, let node = (try? load().get())?.settings.node(peers.own.name) else { return self }
+        var confined: Program = self
+        let moved: [String: String] = ClusterOverrides(peers, environment).confiningPlainHTTP(of: node)
+        for (name, endpoint) in moved.sorted(by: <) {
+            confined.environment[name] = endpoint
+            console.say(
+                "Plain HTTP stays on \(endpoint), since no port mapping guards it. \(name) sets another address.")
+        }
+        return confined
     }
 
     /// Variables beginning with CARILLON_ that tools beside the command read.

@@ -1,6 +1,7 @@
 """One ZeroMQ connection to one node. It never reconnects: after a failure, the transport opens a new session."""
 
 import asyncio
+import contextlib
 import itertools
 import json
 from collections import deque
@@ -12,6 +13,7 @@ import zmq
 import zmq.asyncio
 from zmq.utils.monitor import parse_monitor_message
 
+from ._addresses import numeric_endpoints
 from ._encoding import encode
 from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
 from ._results import Outcome, read_outcome
@@ -72,9 +74,8 @@ class Session:
         self._is_draining: bool = False
         self._heard_at: float = 0
         self._socket: zmq.asyncio.Socket = _dealer(context, keys)
-        self._socket.ipv6 = endpoint.startswith("tcp://[")
         self._monitor: zmq.asyncio.Socket = self._socket.get_monitor_socket(_FAILURES)
-        self._reader: asyncio.Task[None] = self._loop.create_task(self._read())
+        self._reader: asyncio.Task[None] = self._loop.create_task(self._run(context, keys))
 
     async def send(self, requests: Sequence[Request], timeout_s: float) -> list[Response]:
         began = self._loop.time()
@@ -96,12 +97,16 @@ class Session:
             return
         self.is_closed = True
         self._reader.cancel()
-        self._socket.disable_monitor()
-        self._monitor.close(linger=0)
-        self._socket.close(linger=0)
+        self._close_socket()
         for window in (self._publishes, self._others):
             for call in (*window.sent.values(), *window.queued):
                 _resolve(call, error)
+
+    def _close_socket(self) -> None:
+        if not self._socket.closed:
+            self._socket.disable_monitor()
+        self._monitor.close(linger=0)
+        self._socket.close(linger=0)
 
     def _submit(self, request: Request) -> asyncio.Future[Response]:
         seq, body, is_publish = next(self._numbers), request.body or b"", request.command == "publish"
@@ -141,23 +146,37 @@ class Session:
         if error := self._socket.send_multipart(frames, zmq.DONTWAIT).exception():  # type: ignore[attr-defined]
             self.close(UnavailableError(f"Cannot send to {self._endpoint}: {error}"))
 
-    async def _read(self) -> None:
-        poller = zmq.asyncio.Poller()
-        poller.register(self._socket, zmq.POLLIN)
-        poller.register(self._monitor, zmq.POLLIN)
+    async def _run(self, context: zmq.asyncio.Context, keys: CurveKeys | None) -> None:
         try:
-            self._socket.connect(self._endpoint)
-            self._write([_TAG, encode({"command": "hello", "seq": 0, "client": "carillon-client/python"})])
-            while not self.is_closed:
-                if self._socket in dict(await poller.poll()):
-                    self._receive(_unpack(await self._socket.recv_multipart()))
-                    self._flush()
-                else:
-                    self.close(self._failure(parse_monitor_message(await self._monitor.recv_multipart())["event"]))
-        except (zmq.ZMQError, ValueError, LookupError, TypeError) as error:
+            first, *others = await numeric_endpoints(self._endpoint)
+            event = await self._read(first)
+            while others and not self._is_ready and not self.is_closed:
+                self._close_socket()
+                self._socket = _dealer(context, keys)
+                self._monitor = self._socket.get_monitor_socket(_FAILURES)
+                event = await self._read(others.pop(0))
+            self.close(self._failure(event))
+        except (zmq.ZMQError, OSError, ValueError, LookupError, TypeError) as error:
             self.close(UnavailableError(f"The connection to {self._endpoint} failed: {error!r}"))
         finally:
             self.close(UnavailableError("The event loop has stopped"))
+
+    async def _read(self, address: str) -> int:
+        """Connects and handles responses. Returns the socket's event that ended the connection."""
+        poller = zmq.asyncio.Poller()
+        poller.register(self._socket, zmq.POLLIN)
+        poller.register(self._monitor, zmq.POLLIN)
+        self._socket.ipv6 = address.startswith("tcp://[")
+        self._socket.connect(address)
+        hello = [_TAG, encode({"command": "hello", "seq": 0, "client": "carillon-client/python"})]
+        with contextlib.suppress(zmq.Again):  # The connection has failed already, as the monitor will say.
+            await self._socket.send_multipart(hello, zmq.DONTWAIT)
+        while not self.is_closed:
+            if self._socket not in dict(await poller.poll()):
+                return parse_monitor_message(await self._monitor.recv_multipart())["event"]
+            self._receive(_unpack(await self._socket.recv_multipart()))
+            self._flush()
+        return zmq.EVENT_CLOSED
 
     def _failure(self, event: int) -> UnavailableError:
         if self._is_ready or event == zmq.EVENT_CLOSED:

@@ -1,10 +1,12 @@
 """Connects a client over ZeroMQ instead of HTTP. Needs the extra `zeromq`."""
 
+import json
 import operator
 import os
 import re
 from collections.abc import Callable, Mapping
-from typing import TypeAlias
+from pathlib import Path
+from typing import Self, TypeAlias
 
 try:
     import zmq.asyncio
@@ -48,6 +50,21 @@ class ZeroMQ:
             (endpoint, _load_keys(key_file, node_file)) for endpoint, node_file in nodes.items()
         ]
         self._on_receipt: Callable[[Outcome], object] | None = on_receipt
+
+    @classmethod
+    def from_file(cls, path: _Path, *, on_receipt: Callable[[Outcome], object] | None = None) -> Self:
+        """Takes the keys and endpoints from the file that `carillon keys export` wrote."""
+        if not os.path.isfile(path):  # Not quoted, in case it is the file's text.
+            raise FileNotFoundError("The file does not exist. Create it with: carillon keys export > producer.json")
+        try:
+            access = json.loads(Path(path).read_bytes())
+            own = access["public_key"].encode(), access["secret_key"].encode()
+            nodes = [(node["endpoint"], CurveKeys(*own, node["server_key"].encode())) for node in access["nodes"]]
+        except (ValueError, LookupError, TypeError, AttributeError):
+            raise ValueError(f"{path} is not the JSON that `carillon keys export` writes") from None
+        cluster = cls({endpoint: None for endpoint, _ in nodes}, key_file=None, on_receipt=on_receipt)
+        cluster._nodes = list(nodes)
+        return cluster
 
     def _open(self, dispatch: Dispatch = operator.call) -> AsyncTransport:
         if (on_receipt := self._on_receipt) is None:

@@ -84,7 +84,8 @@ public final class MeshPort {
             socket = try Socket(.dealer, context: context, options: options)
             monitor = try SocketMonitor(socket, context: context)
             endpoint = try socket.bind(plane == .control ? settings.control : settings.data)
-            handshakes = HandshakeWatch(endpoint)
+            handshakes = HandshakeWatch(
+                endpoint, wrongKey: settings.security?.sharedName == nil ? .serverKeyWrong : .secretsDiffer)
         }
     }
 

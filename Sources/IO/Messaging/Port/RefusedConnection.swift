@@ -25,14 +25,16 @@ struct HandshakeWatch {
     }
 
     private let endpoint: String
+    private let wrongKey: Code
     private var guests: [Int32: Guest] = [:]
     /// The number of handshakes that succeeded or that the ZAP handler refused. Those connections may close at any
     /// later time.
     private var verdicts: UInt64 = 0
     private var reason: Code?
 
-    /// Creates a watch for the socket that listens at `endpoint`, which is named in the faults.
-    init(_ endpoint: String) { self.endpoint = endpoint }
+    /// Creates a watch for the socket that listens at `endpoint`, which is named in the faults. `wrongKey` is the
+    /// code for a peer that expects another key.
+    init(_ endpoint: String, wrongKey: Code = .serverKeyWrong) { (self.endpoint, self.wrongKey) = (endpoint, wrongKey) }
 
     /// Takes the next monitor event. Returns a refusal if it is the disconnect of a connection that failed before
     /// presenting a key, and otherwise nil. With an `accepted` event, pass the peer's `address`.
@@ -40,7 +42,7 @@ struct HandshakeWatch {
         switch event {
         case .accepted(let descriptor): guests[descriptor] = Guest(address: address, verdictsBefore: verdicts)
         case .handshakeSucceeded, .handshakeRefused: verdicts += 1
-        case .handshakeFailed(.wrongServerKey): reason = .serverKeyWrong
+        case .handshakeFailed(.wrongServerKey): reason = wrongKey
         case .handshakeFailed(.otherMechanism): reason = .encryptionDiffers
         case .handshakeFailed(.brokenOff): reason = reason ?? .handshakeBrokenOff
         case .disconnected(let descriptor):

@@ -88,4 +88,18 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
 
     /// The same as `description`.
     public var debugDescription: String { description }
+
+    /// The key pair of a secret key that is 40 letters and digits, or Z85.
+    package init(name: String, role: Role, secretText: String, from origin: String) throws(Fault) {
+        let text: [UInt8] = try CertificateText.pair(of: Array(secretText.utf8), path: origin)
+        self = try CertificateText.parse(text, stem: name, path: origin, place: role)
+    }
+
+    /// The secret key in Z85, as ZeroMQ libraries take it.
+    package func secretText() throws(Fault) -> String { Z85.encode(try secretBytes()) }
+
+    /// The contents of `NAME.key` and `NAME.key_secret`.
+    package func fileTexts() throws(Fault) -> (public: String, secret: String) {
+        (CertificateText.write(self, secret: nil), CertificateText.write(self, secret: try secretBytes()))
+    }
 }

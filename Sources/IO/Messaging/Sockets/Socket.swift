@@ -1,5 +1,6 @@
 internal import CZeroMQ
 public import Codes
+internal import Loops
 
 /// One libzmq socket.
 ///
@@ -101,12 +102,27 @@ public final class Socket {
     var isReadable: Bool { events & Int32(ZMQ_POLLIN) != 0 }
 
     /// Listens at `endpoint`, for example `tcp://0.0.0.0:7400`; returns the endpoint with the port that was chosen for
-    /// `:0` or `:*`.
+    /// `:0` or `:*`. For a host name, it listens on each of the name's addresses that this machine has.
     @discardableResult
     public func bind(_ endpoint: String) throws(Fault) -> String {
         isSettled = false
-        guard zmq_bind(pointer, endpoint) == 0 else { throw Fault(.badEndpoint, ZMQError.last.text, at: endpoint) }
-        return lastEndpoint
+        // libzmq takes every name for that of a network interface.
+        guard let named = TCPEndpoint(named: endpoint), !LocalAddresses.isInterface(named.host) else {
+            try listen(at: endpoint)
+            return lastEndpoint
+        }
+        for address in try LocalAddresses.of(named.host) {
+            try listen(at: TCPEndpoint(host: address, port: named.port).text)
+        }
+        return endpoint
+    }
+
+    private func listen(at endpoint: String) throws(Fault) {
+        guard zmq_bind(pointer, endpoint) != 0 else { return }
+        switch zmq_errno() {
+        case EADDRNOTAVAIL, ENODEV: throw Fault(.addressMissing, at: endpoint)
+        default: throw Fault(.badEndpoint, ZMQError.last.text, at: endpoint)
+        }
     }
 
     /// Connects, and connects again whenever the connection is lost.

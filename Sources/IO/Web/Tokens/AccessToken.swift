@@ -41,6 +41,16 @@ public struct AccessToken: Sendable {
         TokenFile(hash: hash(token), expiresAtMilliseconds: expiresAtMilliseconds).text(of: name)
     }
 
+    /// Whether a file in the role's directory lets `name` in with this token now.
+    package static func isAccepted(_ token: String, of name: String, directory: String) -> Bool {
+        [ending, nextEnding].map { KeyDirectory.locate("\(directory)/\(name)\($0)") }.compactMap(content(at:))
+            .contains { $0.hash == hash(token) && $0.expiresAtMilliseconds > Clock.wallMilliseconds() }
+    }
+
+    private static func content(at path: String) -> TokenFile? {
+        try? TokenDirectory.parse(SmallFile.read(path, bytesMax: TokenFile.bytesMax, .tokenMalformed), path: path)
+    }
+
     /// The name and expiry of an existing token, read from its file. The token itself is not stored.
     public struct Known: Sendable, Hashable {
         /// The name of the token's owner.
@@ -54,9 +64,7 @@ public struct AccessToken: Sendable {
     /// The tokens whose files lie in the directory of a role; those that cannot be read are left out.
     public static func list(directory: String) -> [Known] {
         ((try? TokenDirectory.list(directory, role: "")) ?? []).compactMap { file in
-            guard let bytes = try? SmallFile.read(file.path, bytesMax: TokenFile.bytesMax, .tokenMalformed),
-                let content = try? TokenDirectory.parse(bytes, path: file.path)
-            else { return nil }
+            guard let content = content(at: file.path) else { return nil }
             return Known(
                 name: file.name, isNext: file.isNext, expiresAtMilliseconds: content.expiresAtMilliseconds)
         }

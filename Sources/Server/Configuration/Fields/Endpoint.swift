@@ -11,13 +11,16 @@ public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
             let port = Int(text[text.index(after: colon)...]), (1...65535).contains(port)
         else { return nil }
         let host = String(text.dropFirst(6)[..<colon])
-        guard host == "*" || TextForm.isHost(host) else { return nil }
+        guard host == "*" || TextForm.hasHostCharacters(host) else { return nil }
         (self.host, self.port) = (host, port)
     }
 
     /// Whether the host means "all interfaces", which can be bound but not connected to. Covers the many spellings of
     /// 0.0.0.0 and ::.
     public var isWildcard: Bool { host == "*" || host.utf8.allSatisfy { "0.:[]".utf8.contains($0) } }
+
+    /// Whether a client can connect to it.
+    package var isDestination: Bool { !isWildcard && TextForm.isHost(host) }
 
     /// Whether only this machine can connect to it.
     public var isLoopback: Bool {
@@ -28,10 +31,10 @@ public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
         byte == UInt8(ascii: ".") || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
     }
 
-    /// Returns a copy of this endpoint with its host replaced by `host`.
+    /// Returns a copy of this endpoint with its host replaced by `host`. An IPv6 address needs no brackets.
     public func at(_ host: String) -> Endpoint {
         var endpoint = self
-        endpoint.host = host
+        endpoint.host = host.contains(":") && !host.hasPrefix("[") ? "[\(host)]" : host
         return endpoint
     }
 

@@ -1,3 +1,5 @@
+internal import Loops
+
 /// A validation rule for a text setting.
 struct TextForm: Sendable {
     /// What the rule accepts, such as `a host name or address`. Error messages and the settings reference put this
@@ -22,9 +24,13 @@ struct TextForm: Sendable {
 
     /// An entry of `cluster.seeds`: another node's control endpoint, optionally preceded by its name and `=`.
     static let seed = TextForm(description: "nodes as [NAME=]tcp://HOST:PORT") { text in
-        guard let sign = text.firstIndex(of: "=") else { return Endpoint(text)?.isWildcard == false }
+        guard let sign = text.firstIndex(of: "=") else { return Endpoint(text)?.isDestination == true }
         let address = Endpoint(String(text[text.index(after: sign)...]))
-        return isNodeName(String(text[..<sign])) && address.map { !$0.isWildcard } ?? false
+        return isNodeName(String(text[..<sign])) && address?.isDestination == true
+    }
+
+    static let advertisedAddress: TextForm = TextForm(description: "addresses as LISTENER=[HOST:]PORT") {
+        AdvertisedAddress($0) != nil
     }
 
     /// The name of an app, or `*` for all apps.
@@ -53,10 +59,12 @@ struct TextForm: Sendable {
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: "_") || $0 >= 0x80 }
     }
 
-    static let host = TextForm(description: "a host name or address") { isHost($0) }
+    static let host = TextForm(description: "a host name or address without a port") { isHost($0) }
 
     /// A host name or address, or the empty string.
-    static let optionalHost = TextForm(description: "a host name or address, or empty") { $0.isEmpty || isHost($0) }
+    static let optionalHost = TextForm(description: "a host name or address without a port, or empty") {
+        $0.isEmpty || isHost($0)
+    }
 
     /// An address to listen on, as `tcp://HOST:PORT`.
     static let endpoint = TextForm(description: "an endpoint like tcp://127.0.0.1:7701") { Endpoint($0) != nil }
@@ -95,12 +103,15 @@ struct TextForm: Sendable {
             }
     }
 
+    /// Whether `text` is a host name or an IP address, without a port.
     static func isHost(_ text: String) -> Bool {
-        (1...253).contains(text.utf8.count)
-            && text.utf8.allSatisfy {
-                isAlphanumeric($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ":")
-                    || $0 == UInt8(ascii: "[") || $0 == UInt8(ascii: "]")
-            }
+        guard hasHostCharacters(text), let parts = HostAndPort(text[...]), parts.port == nil else { return false }
+        return !text.contains(where: ":[]".contains) || IPAddress(parts.host) != nil
+    }
+
+    /// Looser than `isHost`, because a listener may name an interface such as `eth0:1`.
+    static func hasHostCharacters(_ text: String) -> Bool {
+        (1...253).contains(text.utf8.count) && text.utf8.allSatisfy { isAlphanumeric($0) || ".-_:[]".utf8.contains($0) }
     }
 
     private static func isAlphanumeric(_ byte: UInt8) -> Bool {

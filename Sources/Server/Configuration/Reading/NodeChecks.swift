@@ -111,13 +111,10 @@ struct NodeChecks {
     }
 
     private static func sockets(of node: NodeSettings) -> [BoundSocket] {
-        [
-            ("producers", node.producers, node.advertisedProducers), ("control", node.control, node.advertisedControl),
-            ("data", node.data, node.advertisedData), ("http", node.http, node.advertised(node.http)),
-            ("probes", node.probes, node.advertised(node.probes)),
-            ("phones", node.phones, node.advertised(node.phones)),
-        ].compactMap { key, bound, advertised in
-            Endpoint(bound).map { BoundSocket(key: key, bound: $0, place: advertised ?? $0) }
+        NodeSettings.Listener.allCases.compactMap { listener in
+            Endpoint(node.bound(listener)).map {
+                BoundSocket(key: listener.rawValue, bound: $0, place: node.advertised(listener) ?? $0)
+            }
         }
     }
 

@@ -28,6 +28,11 @@ public struct SettingsProblems: Error, Sendable, CustomStringConvertible {
     public var description: String { faults.map(\.description).joined(separator: "\n") }
 }
 
+extension SettingsProblems {
+    /// An error that was found before the file was read.
+    package init(_ fault: Fault) { self.init(faults: [fault]) }
+}
+
 extension Settings {
     /// Reads and checks `path`, then the `CARILLON_…` variables, which win.
     ///

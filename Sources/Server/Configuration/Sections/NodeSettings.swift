@@ -1,5 +1,10 @@
 /// `[node.NAME]`: one process of the cluster.
 public struct NodeSettings: Sendable, Hashable {
+    /// The sockets on which a node listens, by the names of their settings.
+    package enum Listener: String, CaseIterable, Sendable {
+        case producers, control, data, http, probes, phones
+    }
+
     /// The node's name.
     public var name = ""
     /// Endpoint that the producers' socket binds.
@@ -25,6 +30,8 @@ public struct NodeSettings: Sendable, Hashable {
     public var probes = ""
     /// Host under which others reach this node; empty: the host of the bound endpoints.
     public var advertiseHost = ""
+    /// The listeners that others reach at another port or host, as `AdvertisedAddress` reads them.
+    package var advertiseAs: [String] = []
     /// Directory of the node's database.
     public var dataDirectory = "data/n1"
     /// The node's failure domain, such as a rack or availability zone; empty if none is configured.
@@ -40,21 +47,45 @@ public struct NodeSettings: Sendable, Hashable {
     public init() {}
 
     /// Where other nodes reach the control plane; nil if unset, or a wildcard without `advertiseHost`.
-    public var advertisedControl: Endpoint? { advertised(control) }
+    public var advertisedControl: Endpoint? { advertised(.control) }
     /// Where other nodes reach the data plane; nil if unset, or a wildcard without `advertiseHost`.
-    public var advertisedData: Endpoint? { advertised(data) }
+    public var advertisedData: Endpoint? { advertised(.data) }
     /// Where remote producers and admins reach the node; nil for a wildcard without `advertiseHost`.
-    public var advertisedProducers: Endpoint? { advertised(producers) }
+    public var advertisedProducers: Endpoint? { advertised(.producers) }
     /// Where remote callers reach the node over HTTP; nil if unset, or a wildcard without `advertiseHost`.
-    public var advertisedHTTP: Endpoint? { advertised(http) }
+    public var advertisedHTTP: Endpoint? { advertised(.http) }
 
-    /// The endpoint at which others reach a socket bound to `bound`. Nil if `bound` is not an endpoint, or is a
-    /// wildcard and `advertiseHost` is empty.
-    func advertised(_ bound: String) -> Endpoint? {
-        guard let endpoint = Endpoint(bound) else { return nil }
-        if !advertiseHost.isEmpty { return endpoint.at(advertiseHost) }
+    /// The endpoint that `listener` binds; empty if it is off.
+    package func bound(_ listener: Listener) -> String {
+        switch listener {
+        case .producers: producers
+        case .control: control
+        case .data: data
+        case .http: http
+        case .probes: probes
+        case .phones: phones
+        }
+    }
+
+    /// The endpoint at which others reach `listener`. Nil if it is off, or binds a wildcard and advertises no host.
+    package func advertised(_ listener: Listener) -> Endpoint? {
+        guard var endpoint = Endpoint(bound(listener)) else { return nil }
+        let mapped: AdvertisedAddress? = advertiseAs.compactMap(AdvertisedAddress.init).last { $0.listener == listener }
+        endpoint.port = mapped?.port ?? endpoint.port
+        let host: String = mapped?.host ?? advertiseHost
+        if !host.isEmpty { return endpoint.at(host) }
         return endpoint.isWildcard ? nil : endpoint
     }
+
+    /// The value of `advertise_as` for a node whose ZeroMQ ports are all mapped to ones that are `offset` higher.
+    package func portsShifted(by offset: Int) -> [String] {
+        [Listener.producers, .control, .data].compactMap { listener in
+            Endpoint(bound(listener)).map { "\(listener.rawValue)=\($0.port + offset)" }
+        }
+    }
+
+    /// Whether `text` may stand in `[node.NAME]`.
+    package static func isName(_ text: String) -> Bool { TextForm.isName(text) }
 }
 
 extension NodeSettings: NamedSection {
@@ -111,6 +142,12 @@ extension NodeSettings: NamedSection {
             Host that other nodes and clients use to reach this node, resolved at each connection. Empty uses the host \
             of each endpoint. Required if those listen on * or 0.0.0.0.
             """),
+        .list(
+            "advertise_as", \.advertiseAs, of: .advertisedAddress,
+            """
+            Where others reach a listener whose port is mapped, such as "control=17711" or \
+            "producers=push.example.com:7702". Without a host, `advertise_host` applies.
+            """, optional: true),
         .path(
             "data_dir", \.dataDirectory, "Directory of the node's database. Nodes on one host need different ones.",
             required: true),

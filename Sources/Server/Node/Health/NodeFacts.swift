@@ -102,6 +102,8 @@ struct NodeFacts {
     var refusal: String?
     /// Nodes whose host names this node cannot resolve.
     var unknownNames: [String] = []
+    /// The running seeds that do not accept this node's shared key.
+    var refusingSeeds: [String] = []
     /// Milliseconds since this node bootstrapped a new cluster with a CURVE key file more than a day old, which
     /// suggests that an earlier cluster's disks are missing. Nil if that has not happened.
     var refoundedMilliseconds: Int64?

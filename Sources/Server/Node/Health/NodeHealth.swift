@@ -60,12 +60,6 @@ struct NodeHealth {
         facts.duplicateOf.map { [(facts.name, $0)] } ?? []
     }
 
-    private static let unknownNames = Rule(.namesUnknown) { facts in
-        guard !facts.hasCoordinator, !facts.unknownNames.isEmpty else { return [] }
-        let names = facts.unknownNames.joined(separator: ", ")
-        return [(facts.name, "\(facts.name) cannot resolve the address of \(names)")]
-    }
-
     /// Rules for a node that belongs to no cluster.
     static let outside: [Rule] = [
         Rule(.nodeRemoved, if: \.isRemoved) { "\($0) was started after its removal from the cluster" },
@@ -78,6 +72,7 @@ struct NodeHealth {
             return [(facts.name, "\(facts.name) has not joined a cluster yet: waiting for all of \(names) to connect")]
         },
         unknownNames,
+        otherSecret,
         fewDescriptors,
     ]
 
@@ -90,6 +85,7 @@ struct NodeHealth {
             }
         },
         unknownNames,
+        otherSecret,
         Rule(.nodeSilent) { facts in
             // Compare by name: a node that restarted with an empty disk has a new ID, and must not be reported as
             // silent while its dead former identity is still a member.

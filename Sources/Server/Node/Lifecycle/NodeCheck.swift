@@ -30,7 +30,7 @@ package enum NodeCheck {
             findings.faults = [Fault(.unknownNode, at: settings.file)]
             return findings
         }
-        let notes = Lock<[Fault]>([])
+        let notes = Lock<[Fault]>(ListenerHosts(node).warnings)
         var faults: [Fault] = []
         func attempt(_ body: () throws(Fault) -> Void) {
             do throws(Fault) { try body() } catch { if !faults.contains(error) { faults.append(error) } }

@@ -34,6 +34,7 @@ final class MeshTransport {
     private var outbox = MeshOutbox()
     private(set) var peers = MeshPeers()
     private var pingTimes = PingTimes()
+    private var secrets: SecretWatch?
     private var meshSweepAt: Int64 = 0
     /// The number of messages from other nodes that could not be decoded.
     private(set) var undecodable: UInt64 = 0
@@ -46,6 +47,7 @@ final class MeshTransport {
         self.core = core
         self.log = log
         hasSharedKey = !settings.keys.sharedNodeKey.isEmpty
+        secrets = mesh.flatMap { SecretWatch($0, settings, log: log) }
         (isInsecure, meshMinor) = (settings.cluster.insecure, settings.cluster.meshProtocol.minor)
     }
 
@@ -265,6 +267,7 @@ final class MeshTransport {
             mesh.disconnect(name)
         }
         if hasSharedKey { redialAbsent(mesh, now: now) }
+        secrets?.look { mesh.isReachable($0, .control) }
         for name in peers.takeSilentDuplicates(now: now.bootMilliseconds) { mesh.disconnect(name) }
         outbox.keep { core.member($0) != nil }
     }
@@ -286,6 +289,7 @@ final class MeshTransport {
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         facts.unknownNames = mesh?.unknownNames(now: now.bootMilliseconds) ?? []
+        facts.refusingSeeds = secrets?.refusingSeeds ?? []
     }
 
     func writeMetrics(_ json: inout JSONWriter) {

@@ -65,8 +65,12 @@ struct ServiceAccount: ~Copyable {
             return key
         }
         guard let pem else { throw Fault(.simulatorCredentials, "cannot generate an RSA key") }
-        let account: FCMAccount = identity(
-            keyID: (0..<40).map { _ in String(Int.random(in: 0..<16), radix: 16) }.joined())
+        return file(keyPEM: pem, idSeed: (0..<40).map { _ in UInt8.random(in: 0...255) })
+    }
+
+    /// Each byte of `idSeed` gives one digit of the key's ID.
+    static func file(keyPEM pem: [UInt8], idSeed: [UInt8]) -> [UInt8] {
+        let account: FCMAccount = identity(keyID: idSeed.map { String($0 % 16, radix: 16) }.joined())
         let file: JSONValue = [
             "type": "service_account", "project_id": .string(account.project), "private_key_id": .string(account.keyID),
             "private_key": .string(String(decoding: pem, as: UTF8.self)), "client_email": .string(account.email),

@@ -26,7 +26,8 @@ struct NodeLink: Sendable {
 
     private static let alternative: String = "pass --url, with a producer token in CARILLON_TOKEN"
 
-    private let url: String
+    /// Tried in turn, in place of a load balancer.
+    private let urls: [String]
     private let app: String
     private let credential: Credential
 
@@ -39,13 +40,13 @@ struct NodeLink: Sendable {
             guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
                 throw Fault(.simulatorCommand, "must be http://HOST:PORT or https://HOST", at: "url")
             }
-            (self.url, credential) = (url.hasSuffix("/") ? String(url.dropLast()) : url, given ?? .anonymous)
-        case (nil, .direct(let url, let file)?):
-            self.url = url
+            (urls, credential) = ([url.hasSuffix("/") ? String(url.dropLast()) : url], given ?? .anonymous)
+        case (nil, .direct(let urls, let file)?):
+            self.urls = urls
             // The path is not shown, because a secret may have been written in its place.
             if let given { credential = given } else { credential = .secret(try Self.read(file, as: "phone_keys")) }
-        case (nil, .relay(let url, let file)?):
-            self.url = url
+        case (nil, .relay(let urls, let file)?):
+            self.urls = urls
             if given == nil, let file {
                 credential = try Self.bearer(Self.read(file, as: file), at: file)
             } else {
@@ -75,6 +76,14 @@ struct NodeLink: Sendable {
     }
 
     func send(_ request: AppRequest, user: String, device: String) async -> Response {
+        var response: Response = await send(request, to: urls[0], user: user, device: device)
+        for url in urls.dropFirst() where response.status == 0 {
+            response = await send(request, to: url, user: user, device: device)
+        }
+        return response
+    }
+
+    private func send(_ request: AppRequest, to url: String, user: String, device: String) async -> Response {
         var headers: [String] = ["Content-Type: application/json"]
         switch credential {
         case .anonymous: break
@@ -85,7 +94,7 @@ struct NodeLink: Sendable {
             url: "\(url)/v1/apps/\(app)/\(request.path)", headers: headers, caFile: nil, usesProxy: false)
         do throws(Fault) {
             let body: [UInt8] = Array(request.body(user: user, device: device).line.utf8)
-            let response = try await endpoint.post(body, timeoutMilliseconds: 30_000)
+            let response = try await endpoint.post(body, timeoutMilliseconds: url == urls.last ? 30_000 : 6_000)
             return Response(status: response.status, body: ControlReport.state(response.body))
         } catch {
             return Response(status: 0, body: ["detail": .string("The node did not respond: \(error.detail)")])

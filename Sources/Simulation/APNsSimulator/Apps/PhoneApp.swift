@@ -1,10 +1,10 @@
 /// An app that simulated phones can run, and how it reaches a node.
 package struct PhoneApp: Sendable {
     package enum Route: Sendable {
-        /// A phone listener, with the HS256 secret that a backend would sign JWTs with.
-        case direct(url: String, secretFile: String)
-        /// The HTTP API, with a producer's token unless the node is insecure.
-        case relay(url: String, tokenFile: String?)
+        /// The nodes' phone listeners, with the HS256 secret that a backend would sign JWTs with.
+        case direct(urls: [String], secretFile: String)
+        /// The nodes' HTTP APIs, with a producer's token unless the node is insecure.
+        case relay(urls: [String], tokenFile: String?)
     }
 
     /// The name in `[app.NAME]`.

@@ -45,16 +45,36 @@ public struct SimulatorCredentials: Sendable, Hashable {
         }
         let server = [authorityPath, authorityKeyPath, certificatePath, certificateKeyPath]
         if !server.allSatisfy(fileExists) {
-            let authority = try CertificateAuthority(commonName: "Carillon APNs simulator")
-            let issued = try authority.issue(names: serverNames)
-            try writeFile(authorityPath, authority.certificatePEM, mode: 0o644)
-            try writeFile(authorityKeyPath, try authority.keyPEM(), mode: 0o600)
-            try writeFile(certificatePath, issued.certificatePEM, mode: 0o644)
-            try writeFile(certificateKeyPath, issued.keyPEM, mode: 0o600)
+            try writeCertificates(serverNames: serverNames, authorityKey: nil)
         }
         if !fileExists(providerKeyPath) {
             try writeFile(providerKeyPath, try Self.makeProviderKey(), mode: 0o600)
         }
+    }
+
+    /// Replaces the files with ones that follow from `seed`, unless they already do. Hosts with the same seed can use
+    /// one simulator without copying a file. `seed` returns that many bytes for a label.
+    package func derive(serverNames: [String], seed: (String, Int) throws(Fault) -> [UInt8]) throws(Fault) {
+        let providerKey: [UInt8] = try SeededKeys.p256(seed: seed("simulator provider key", 32))
+        guard (try? readFile(providerKeyPath)) != providerKey else { return }
+        try makePrivateDirectory(directory)
+        // The provider key goes first and returns last, so that the next start completes an interrupted change.
+        unlink(providerKeyPath)
+        let account: [UInt8] = ServiceAccount.file(
+            keyPEM: try SeededKeys.rsa(seed: seed("simulator account key", 256)),
+            idSeed: try seed("simulator account ID", 40))
+        try writeFile(serviceAccountPath, account, mode: 0o600)
+        try writeCertificates(serverNames: serverNames, authorityKey: SeededKeys.p256(seed: seed("simulator CA", 32)))
+        try writeFile(providerKeyPath, providerKey, mode: 0o600)
+    }
+
+    private func writeCertificates(serverNames: [String], authorityKey: [UInt8]?) throws(Fault) {
+        let authority = try CertificateAuthority(commonName: "Carillon APNs simulator", keyPEM: authorityKey)
+        let issued = try authority.issue(names: serverNames)
+        try writeFile(authorityPath, authority.certificatePEM, mode: 0o644)
+        try writeFile(authorityKeyPath, try authority.keyPEM(), mode: 0o600)
+        try writeFile(certificatePath, issued.certificatePEM, mode: 0o644)
+        try writeFile(certificateKeyPath, issued.keyPEM, mode: 0o600)
     }
 
     /// Issues a client certificate with Apple's extensions for the permitted topics and environments (Docs/APNs.md

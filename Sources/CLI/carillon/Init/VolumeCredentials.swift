@@ -1,0 +1,129 @@
+internal import CarillonConfiguration
+internal import CarillonWeb
+internal import Codes
+internal import Loops
+internal import Messaging
+
+/// The credentials on a container's volume. A variable comes first, then what the volume has of its own, and then the
+/// cluster secret.
+struct VolumeCredentials {
+    /// Lists the credentials that follow the cluster secret. Only the volume of a cluster's node has it.
+    static let recordFile: String = "data/derived-credentials"
+    /// A token lasts as long as its variable, because a platform may offer no other way to renew it. This is 2100.
+    private static let lastingTokenEnd: Int64 = 4_102_444_800_000
+
+    private let place: InitPlace
+    private let keys: KeySettings
+
+    init(_ place: InitPlace, _ keys: KeySettings) { (self.place, self.keys) = (place, keys) }
+
+    /// The value that the node accepts, as far as the volume has it.
+    func value(of credential: Credential) throws(Fault) -> String? {
+        switch credential.kind {
+        case .phoneSecret: return try storedText(of: credential)
+        case .producerKey:
+            guard hasProducerKey, producerSecret.exists else { return nil }
+            return try Certificate.read(producerSecret.path, secret: true).secretText()
+        case .httpToken(let role, let owner, _):
+            guard let token = try storedText(of: credential) else { return nil }
+            guard AccessToken.isAccepted(token, of: owner, directory: keys.directory(of: role)) else {
+                let detail: String = "is revoked or expired; run the container with a new \(credential.variable)"
+                throw Fault(.inputUnreadable, detail, at: credential.file)
+            }
+            return token
+        }
+    }
+
+    /// Stores what has changed, and returns notes for the log. `hasNewKeys` says that the key directory was empty.
+    func update(given: [Credential: String], secret: ClusterSecret?, hasNewKeys: Bool) throws(Fault) -> [String] {
+        var own: [Credential] = Credential.all.filter { given[$0] == nil }
+        var notes: [String] = []
+        if let secret {
+            let derived: [Credential] = try recordDerived(among: own)
+            own.removeAll(where: derived.contains)
+            notes = try derive(derived, from: secret, hasNewKeys: hasNewKeys) + Self.notes(onKept: own)
+        }
+        for (credential, text) in given { try store(text, as: credential, until: Self.lastingTokenEnd) }
+        for credential in own where hasNewKeys {
+            guard let text = try storedText(of: credential) ?? credential.generated() else { continue }
+            try store(text, as: credential, until: Clock.wallMilliseconds() + InitPlace.tokenMilliseconds)
+        }
+        return notes
+    }
+
+    private var producerSecret: VolumeFile { VolumeFile(keys.secretFile(.producer, NewCluster.producer)) }
+    private var hasProducerKey: Bool { VolumeFile(keys.publicFile(.producer, NewCluster.producer)).exists }
+
+    private func storedText(of credential: Credential) throws(Fault) -> String? {
+        try VolumeFile(place.path(credential.file)).read()?.filter { !$0.isWhitespace }
+    }
+
+    private func has(_ credential: Credential) -> Bool {
+        if VolumeFile(place.path(credential.file)).exists { return true }
+        switch credential.kind {
+        case .httpToken(let role, let owner, _): return tokenFile(role, owner).exists
+        case .phoneSecret: return false
+        case .producerKey: return hasProducerKey
+        }
+    }
+
+    private func tokenFile(_ role: KeySettings.Role, _ owner: String) -> VolumeFile {
+        VolumeFile("\(keys.directory(of: role))/\(owner).token")
+    }
+
+    /// Those of `candidates` that the volume lacks, or that came from the secret.
+    private func recordDerived(among candidates: [Credential]) throws(Fault) -> [Credential] {
+        let record: VolumeFile = VolumeFile(place.path(Self.recordFile))
+        let listed: [Substring] = try record.read()?.split(separator: "\n") ?? []
+        let derived: [Credential] = candidates.filter { listed.contains($0.variable[...]) || !has($0) }
+        try record.store(derived.map { $0.variable + "\n" }.joined(), mode: 0o644)
+        return derived
+    }
+
+    private func derive(_ credentials: [Credential], from secret: ClusterSecret, hasNewKeys: Bool) throws(Fault)
+        -> [String]
+    {
+        let nodeKey: String = try secret.curveKey(for: "node key")
+        try store(
+            Certificate(name: keys.sharedNodeKey, role: .node, secretText: nodeKey, from: ClusterSecret.variable), .node
+        )
+        var notes: [String] = []
+        for credential in credentials {
+            let (former, text): (String?, String) = (
+                try storedText(of: credential), try credential.derived(from: secret)
+            )
+            // An unchanged one is left alone, so that a restart does not undo its revocation or rotation.
+            guard former != text || hasNewKeys else { continue }
+            try store(text, as: credential, until: Self.lastingTokenEnd)
+            guard let former, former != text else { continue }
+            notes.append(
+                "\(credential.file) has changed with the secret. To keep the old one, set \(credential.variable).")
+        }
+        return notes
+    }
+
+    private static func notes(onKept credentials: [Credential]) -> [String] {
+        guard !credentials.isEmpty else { return [] }
+        return [
+            "This volume keeps its own \(credentials.map(\.variable).joined(separator: ", ")). Every node needs the "
+                + "same: carillon keys export --env writes them for docker run --env-file."
+        ]
+    }
+
+    private func store(_ text: String, as credential: Credential, until end: Int64) throws(Fault) {
+        switch credential.kind {
+        case .httpToken(let role, let owner, _):
+            try tokenFile(role, owner).store(
+                AccessToken.file(for: text, of: owner, expiresAtMilliseconds: end), mode: 0o644)
+        case .producerKey: try store(credential.certificate(text), .producer)
+        case .phoneSecret: break
+        }
+        try VolumeFile(place.path(credential.file)).store(text + "\n", mode: 0o600)
+    }
+
+    private func store(_ certificate: Certificate, _ role: KeySettings.Role) throws(Fault) {
+        let texts: (public: String, secret: String) = try certificate.fileTexts()
+        try VolumeFile(keys.secretFile(role, certificate.name)).store(texts.secret, mode: 0o600)
+        try VolumeFile(keys.publicFile(role, certificate.name)).store(texts.public, mode: 0o644)
+    }
+}

@@ -1,0 +1,14 @@
+internal import Codes
+
+/// The rules that say why a node cannot connect to its peers, whether or not it has joined them.
+extension NodeHealth {
+    static let unknownNames = Rule(.namesUnknown) { facts in
+        guard !facts.hasCoordinator, !facts.unknownNames.isEmpty else { return [] }
+        let names = facts.unknownNames.joined(separator: ", ")
+        return [(facts.name, "\(facts.name) cannot resolve the address of \(names)")]
+    }
+
+    static let otherSecret: Rule = Rule(.secretsDiffer) { facts in
+        facts.refusingSeeds.map { ($0, "\($0) has a different cluster secret than \(facts.name)") }
+    }
+}
