@@ -28,7 +28,9 @@ with_progress() { # CPU-MINUTES RESULT COMMAND...
 }
 
 build_debug() { # ARGUMENT...: with the flags of the tests, so that quick and full runs share their modules
-    CARILLON_FAST_TESTS=1 swift_build -debug-info-format none --disable-index-store "$@"
+    # SwiftPM asks for a build file by file, and the compiler says for each module that Package.swift overrides that.
+    CARILLON_FAST_TESTS=1 swift_build -debug-info-format none --disable-index-store "$@" 2>&1 |
+        sed -uE "/^(remark: Incremental compilation has been disabled|warning: ignoring '-enable-batch-mode')/d"
 }
 
 build_tests() { # builds everything with its tests, and nothing for debuggers

@@ -1,9 +1,11 @@
+# For clusters that were set up with this file, up to 0.6. New ones use compose.yaml at the root of the repository.
+#
 # Three nodes and the APNs simulator:
 #
 #     docker compose -f Deploy/compose.yaml up -d
 #     docker compose -f Deploy/compose.yaml exec ops carillon status --exit-when-healthy
 #
-# The configuration is the cluster.toml of the repository, which is in the image; cluster.env says what is different
+# The configuration is image-cluster.toml, which is the cluster.toml of the image; cluster.env says what is different
 # here. A node is who its volume says: it may come back with another address.
 #
 # `keys` makes all keys once, and gives each container a volume with its own secrets and the public files of all others.

@@ -7,6 +7,8 @@
 # built, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container.
 # `--monitoring` also starts Prometheus and checks what it sees. `--image-only` stops after printing the size of the
 # image. A single container, Deploy/start.sh and the tutorials come before the cluster; `--one-container` stops there.
+# The tutorials run on the cluster of Docs/Guides/Cluster.md, and three hosts and compose.yaml follow. `--all` plays
+# them on a single container too. `--run COMMAND...` only runs that beside the image, with the engine in ENGINE.
 # Other arguments go to `carillon demo`.
 #
 # Everything runs in a network namespace without a way out, and podman's state lies in a mount namespace, so that
@@ -18,11 +20,13 @@ compiles=0
 image_only=0
 one_container=0
 profiles=()
+all=0
 while true; do
     case ${1:-} in
     --compile) compiles=1 ;;
     --image-only) image_only=1 ;;
     --one-container) one_container=1 ;;
+    --all) all=1 ;;
     --monitoring) profiles=(--profile monitoring) ;;
     *) break ;;
     esac
@@ -49,6 +53,7 @@ unshare --mount --net true 2>/dev/null || skip "cannot create namespaces on this
 stage "packages"
 need_packages "${container_packages[@]}" binutils
 need_compose
+need_python
 
 in_space() { nsenter --mount="$spaces/mounts" --wdns="$PWD" "$@"; }
 inside() { in_space nsenter --net="$spaces/net" "$@"; }
@@ -222,7 +227,7 @@ fi
 
 stage "a changed test leaves the image as it is"
 mkdir -p "$work/context/Tests/WireTests"
-cp -a .dockerignore Package.swift Sources Deploy LICENSE cluster.toml "$work/context"
+cp -a .dockerignore Package.swift Sources Deploy LICENSE "$work/context"
 echo changed >"$work/context/Tests/WireTests/Changed.swift"
 build_image localhost/carillon:again Deploy/Dockerfile "$work/context"
 if [ "$(podman_here image inspect --format '{{.Id}}' localhost/carillon:{latest,again} | sort -u | wc -l)" -ne 1 ]; then
@@ -278,10 +283,15 @@ fail() {
 
 cat >"$work/podman" <<EOF
 #!/bin/sh
-exec nsenter --mount="$spaces/mounts" --wdns="$PWD" nsenter --net="$spaces/net" \
+exec nsenter --mount="$spaces/mounts" --wdns="$PWD" nsenter --net="\${HOST_NETWORK:-$spaces/net}" \
     podman --root "$work/root" --runroot "$run" "\$@"
 EOF
 chmod 755 "$work/podman"
+beside() { ENGINE="$work/podman" COMPOSE="$compose" nsenter --net="$spaces/net" "$@"; }
+if [ "${1:-}" = --run ]; then
+    beside "${@:2}"
+    exit
+fi
 stage "one container from Deploy/start.sh"
 # The script's own build finds every layer of the image above, if it is in the same format.
 BUILDAH_FORMAT=docker nsenter --net="$spaces/net" timeout 600 python3 Tests/System/Deploy/container.py "$work/podman"
@@ -297,9 +307,14 @@ COPY packages /packages
 ENV PYTHONPATH=/packages
 EOF
 build_image localhost/reader:latest "$work/reader/Dockerfile" "$work/reader"
-timeout 600 python3 Tests/System/Guides/play.py tutorials --engine "$work/podman" \
-    --image localhost/carillon:latest --reader localhost/reader:latest
+tutorials=(timeout 900 python3 Tests/System/Guides/play.py tutorials --engine "$work/podman"
+    --image localhost/carillon:latest --reader localhost/reader:latest)
+if [ "$one_container" -eq 1 ] || [ "$all" -eq 1 ]; then beside "${tutorials[@]}"; fi
 if [ "$one_container" -eq 1 ]; then exit; fi
+beside "${tutorials[@]}" --cluster
+
+stage "one container on each host, and compose.yaml"
+beside timeout 900 python3 Tests/System/Deploy/clusters.py
 
 # MARK: The cluster
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts one Carillon node in a container, with its console and phone listener (Docs/Hosting.md).
+# Starts Carillon in containers, as one node or a cluster, with the console and phone listener (Docs/Hosting.md).
 # It needs only Docker or podman, and keeps to POSIX sh because macOS has an old bash.
 set -eu
 
@@ -7,7 +7,7 @@ usage() {
     cat <<END
 usage: Deploy/start.sh [OPTIONS] [-- OPTIONS OF docker run]
 
-Starts one node with the APNs simulator, or with Apple's APNs if you give the first three options.
+Starts Carillon with the APNs simulator, or with Apple's APNs if you give the first three options.
 
   --key-file FILE     your APNs key, AuthKey_ID.p8
   --team-id ID        your Apple Developer team ID
@@ -17,6 +17,7 @@ Starts one node with the APNs simulator, or with Apple's APNs if you give the fi
                       leave it out for the simulator
   --fcm-key-file FILE your Firebase service account's key, to reach Android with or without Apple's key
   --app NAME          the app's name in Carillon (default: cricket)
+  --nodes COUNT       1, or a cluster of 3 to 9; another count grows or drains it (default: as before, or 1)
   --lan               let phones on your network reach the phone listener, without TLS
   --image NAME        run this image instead of building the clone
   --engine COMMAND    docker or podman (default: the first that responds)
@@ -28,11 +29,12 @@ fail() { # STATUS MESSAGE
     exit "$1"
 }
 
+clone=$(dirname "$0")/..
 name=carillon
 label=carillon.started-by
 home=/var/lib/carillon/single
 key_file='' team_id='' bundle_id='' key_id='' environment='' fcm_key_file='' app=cricket
-image='' engine='' phones_host=127.0.0.1 variables='' trial='' next=''
+image='' engine='' phones_host=127.0.0.1 variables='' trial='' next='' nodes=''
 
 set_option() { # OPTION VALUE
     case $1 in
@@ -43,6 +45,7 @@ set_option() { # OPTION VALUE
     --environment) environment=$2 ;;
     --fcm-key-file) fcm_key_file=$2 ;;
     --app) app=$2 ;;
+    --nodes) nodes=$2 ;;
     --image) image=$2 ;;
     --engine) engine=$2 ;;
     # A word that does not look like an option is not repeated, because it may be a secret.
@@ -85,16 +88,17 @@ find_engine() {
 
 build_image() {
     image=localhost/carillon:latest
-    clone=$(dirname "$0")/..
     echo "Building $image. The first build compiles the server, which takes about 12 minutes on two CPUs."
     "$engine" build --file "$clone/Deploy/Dockerfile" --tag "$image" "$clone" >&2 ||
         fail 70 "The image did not build. If the compiler was killed, give the engine's virtual machine more memory."
 }
 
-container() { # run|create OPTION... IMAGE COMMAND...
-    verb=$1
-    shift
-    "$engine" "$verb" --volume "$volume:$home" --workdir "$home" --read-only --tmpfs /tmp --cap-drop ALL \
+container() { container_on "$volume" "$@"; }
+
+container_on() { # VOLUME run|create OPTION... IMAGE COMMAND...
+    mounted=$1 verb=$2
+    shift 2
+    "$engine" "$verb" --volume "$mounted:$home" --workdir "$home" --read-only --tmpfs /tmp --cap-drop ALL \
         --security-opt no-new-privileges "$@"
 }
 
@@ -104,12 +108,15 @@ set_variable() { # SETTING VALUE: of the app
     variables="$variables --env=$variable"
 }
 
+in_volume() { # SCRIPT [ARGUMENT...]: runs it there, with this script's standard input
+    container run --rm --interactive --network none --entrypoint /bin/sh "$image" -ec "$@"
+}
+
 # A key goes to the volume unread and on standard input, so that it is in no command line and no container's variables.
 copy_key() { # SETTING FILE
     copy=$keys/$1/${2##*/}
     # shellcheck disable=SC2016
-    container run --rm --interactive --network none --entrypoint /bin/sh "$image" \
-        -c 'umask 077 && mkdir -p "${0%/*}" && cat >"$0"' "$copy" <"$2" ||
+    in_volume 'umask 077 && mkdir -p "${0%/*}" && cat >"$0"' "$copy" <"$2" ||
         fail 73 "Cannot copy the key to the volume $volume."
     set_variable "$1" "$copy"
 }
@@ -135,25 +142,39 @@ try_options() { # OPTION...
     }
 }
 
+await_ready() { # CONTAINER
+    "$engine" exec "$1" curl --silent --fail --noproxy '*' --output /dev/null --retry 120 --retry-delay 1 \
+        --retry-all-errors http://127.0.0.1:7791/ready 2>/dev/null && return
+    "$engine" logs --tail 20 "$1" >&2 || true
+    fail 69 "The node did not become ready. The end of its log is above."
+}
+
+remove_former_keys() { # CONTAINER
+    "$engine" exec "$1" find . -maxdepth 1 -name 'given-keys.*' ! -name "$keys" -exec rm -r '{}' +
+}
+
+# A volume from before 0.7 keeps ZeroMQ inside its container, and the user may publish the port elsewhere.
+publishes_zeromq() { # OPTION...
+    case "$*" in *:7701*) return 1 ;; esac
+    in_volume '! grep -qs "^producers = .tcp://127" cluster.toml' </dev/null
+}
+
 # The former container is removed only when the new one is ready, and is started again otherwise.
 replace_container() { # OPTION...
+    if publishes_zeromq "$@"; then set -- --publish 127.0.0.1:7701:7701 "$@"; fi
     # shellcheck disable=SC2086
     next=$(container create --label "$label=start.sh" --log-driver json-file --log-opt max-size=50m \
         --publish 127.0.0.1:7781:7781 --publish "$phones_host:7771:7771" \
         --env CARILLON_NODE_N1_ADVERTISE_HOST=127.0.0.1 $variables "$@" "$image" node --container)
     if [ -n "$was_running" ]; then "$engine" stop -t 30 "$name" >/dev/null; fi
     "$engine" start "$next" >/dev/null ||
-        fail 69 "The container did not start. If port 7771 or 7781 is in use, stop that program and run this again."
-    if ! "$engine" exec "$next" curl --silent --fail --noproxy '*' --output /dev/null --retry 120 --retry-delay 1 \
-        --retry-all-errors http://127.0.0.1:7791/ready 2>/dev/null; then
-        "$engine" logs --tail 20 "$next" >&2 || true
-        fail 69 "The node did not become ready. The end of its log is above."
-    fi
+        fail 69 "The container did not start. If port 7701, 7771 or 7781 is in use, free it and run this again."
+    await_ready "$next"
     ready=$next next=''
     former=$(inspect '{{range .Mounts}}{{if eq .Destination "'$home'"}}{{.Name}}{{end}}{{end}}') || former=$volume
     if [ -n "$was_running" ]; then "$engine" rm "$name" >/dev/null; fi
     "$engine" rename "$ready" "$name"
-    "$engine" exec "$name" find . -maxdepth 1 -name 'given-keys.*' ! -name "$keys" -exec rm -r '{}' +
+    remove_former_keys "$name"
     if [ "$former" != "$volume" ]; then
         echo "Switching from the volume $former, which is kept, to $volume. Each has its own secrets and devices."
     fi
@@ -174,6 +195,8 @@ print_next_steps() {
         target="the APNs simulator"
         step="add a simulated phone at http://127.0.0.1:7781/console/phones and start a card as in README.md."
     fi
+    all=$name
+    if [ "$nodes" -gt 1 ]; then all="\$($engine ps -qf label=$label)"; fi
     cat <<END
 
 Carillon is running with $target.
@@ -187,12 +210,16 @@ The app is named $app, and its data is in the volume $volume.
   Secret for JWTs       $engine exec $name cat data/phone-secret
 
   Read the log          $engine logs --follow $name
-  Stop the node         $engine stop $name
+  Stop Carillon         $engine stop $all
 
 Next, $step
 Docs/FirstPhone.md leads to a card on your phone.
 END
+    if [ "$nodes" -gt 1 ]; then print_nodes; fi
 }
+
+# shellcheck source=Deploy/start-cluster.sh
+. "$(dirname "$0")/start-cluster.sh"
 
 while [ $# -gt 0 ]; do
     case $1 in
@@ -223,12 +250,15 @@ if [ -n "$key_file$team_id$bundle_id$key_id$environment" ]; then
 fi
 if [ "$app" != cricket ]; then volume=$volume-$app variables="$variables --env=CARILLON_APP=$app"; fi
 
+case $nodes in '' | 1 | [3-9]) ;; *) fail 64 "--nodes must be 1, or 3 to 9. Two nodes cannot survive a failure." ;; esac
+
 find_engine
 # It is true or false, or empty without a former container.
 was_running=$(inspect '{{.State.Running}}') || was_running=''
 if [ -n "$was_running" ] && ! inspect '{{json .Config.Labels}}' | grep -qF "\"$label\""; then
     fail 73 "Another container is named $name. Rename it with: $engine rename $name NEW-NAME"
 fi
+choose_size
 if [ -z "$image" ]; then build_image; fi
 
 trap clean_up EXIT
@@ -236,6 +266,11 @@ trap 'exit 130' INT TERM
 keys=given-keys.$(date +%s).$$
 if [ -n "$key_file" ]; then copy_key KEY_FILE "$key_file"; fi
 if [ -n "$fcm_key_file" ]; then copy_key FCM_KEY_FILE "$fcm_key_file"; fi
-try_options "$@"
-replace_container "$@"
+if [ "$nodes" -eq 1 ]; then
+    try_options "$@"
+    replace_container "$@"
+    remove_other_cluster
+else
+    start_cluster "$@"
+fi
 print_next_steps

@@ -85,7 +85,7 @@ else
     start_tests kit "${bundle[@]}" --no-parallel --filter "$kit"
     start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$kit|$pure"
     start_tests releases python3 Tests/System/Compatibility/test_releases.py
-    start_tests proxies python3 Tests/System/Network/test_proxies.py
+    start_tests network python3 -m unittest discover --start-directory Tests/System/Network
     start_tests quick python3 -m unittest discover --start-directory Tests/Scripts
     start_tests apps python3 -m unittest discover --start-directory Tests/System/Apps
     start_tests pure nice env LD_PRELOAD=libjemalloc.so.2 "${bundle[@]}" --filter "$pure"

@@ -13,7 +13,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 if [ "$*" = --scenarios ]; then
-    CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
+    CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh --release \
         --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests|SimulationTests'
     CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --build-system native --skip-build --filter theLastRunOfAName
     Deploy/faults.sh
@@ -23,8 +23,9 @@ if [ "$*" = --scenarios ]; then
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
     Tests/Scripts/libraries.sh -p 'bench_*.py'
     Tests/Scripts/sample.sh check_in_real_time
-    # These two say why they were skipped.
+    # These say why they were skipped.
     Deploy/kubernetes.sh all || [ $? -eq 77 ]
+    Deploy/containers.sh --all || [ $? -eq 77 ]
     Tests/Scripts/package.sh || [ $? -eq 77 ]
     exit
 fi

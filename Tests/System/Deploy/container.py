@@ -2,7 +2,7 @@
 
     container.py ENGINE [OPTION OF start.sh...]
 
-It takes ports 7771 and 7781, and refuses an engine that already has Carillon's container or volumes.
+It takes ports 7701, 7771 and 7781, and refuses an engine that already has Carillon's container or volumes.
 Deploy/containers.sh runs it with podman in a network namespace.
 """
 
@@ -22,6 +22,7 @@ from harness import ROOT, wait_for
 
 ENGINE, *OPTIONS = sys.argv[1:]
 HTTP, PHONES = 7781, 7771
+ZEROMQ = {"7701/tcp": ["127.0.0.1"]}
 APP = "/v1/apps/cricket"
 VOLUMES = ["carillon-simulator", "carillon-sandbox-com.example.ride", "carillon-plain"]
 HOME = "/var/lib/carillon/single"
@@ -103,7 +104,7 @@ class OneContainer(unittest.TestCase):
         first = self.token, self.secret, self.password = secrets()
         for secret in first:
             self.assertNotIn(secret, output + log() + engine("container", "inspect", "carillon"))
-        self.assertEqual(published(), {"7771/tcp": ["127.0.0.1"], "7781/tcp": ["127.0.0.1"]})
+        self.assertEqual(published(), ZEROMQ | {"7771/tcp": ["127.0.0.1"], "7781/tcp": ["127.0.0.1"]})
         self.check_credentials()
         self.check_delivery("match%2F1")
         self.check_card()
@@ -118,7 +119,7 @@ class OneContainer(unittest.TestCase):
         self.check_apple(first)
 
         self.assertIn(".local:7771", self.start_again("--lan"))
-        self.assertEqual(published(), {"7771/tcp": ["0.0.0.0"], "7781/tcp": ["127.0.0.1"]})
+        self.assertEqual(published(), ZEROMQ | {"7771/tcp": ["0.0.0.0"], "7781/tcp": ["127.0.0.1"]})
         self.assertEqual(secrets(), first)
         self.assertTrue(self.has_device())
         self.assertEqual(len(set(engine("ps", "--all", "--quiet").split()) - self.others), 1, "a container is left")
@@ -174,6 +175,7 @@ class OneContainer(unittest.TestCase):
         """Up to 0.5, start.sh put what `init` writes on the volume, with listeners on loopback."""
         token = self.in_volume("rm -r ./*; carillon init --phones >/dev/null 2>&1; cat data/token", user="900")
         self.assertEqual(self.serve_plain(), token)
+        self.assertIn("127.0.0.1:7701", self.in_volume("grep ^producers cluster.toml"))
 
     def check_awkward_volumes(self):
         self.in_volume("chown -R 0:0 .")

@@ -26,6 +26,7 @@ ROOT = Path(__file__).resolve().parents[3]
 PAGES = Path(os.environ.get("CARILLON_PAGES", ROOT)).resolve()
 SETUP, README, LIBRARIES = (PAGES / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
 DELIVERY, *OTHERS = (PAGES / f"Docs/Guides/{name}.md" for name in ["Delivery", "Sports", "Parking", "Home", "Flight"])
+CLUSTER = PAGES / "Docs/Guides/Cluster.md"
 SECRETS = {"PRODUCER_TOKEN": "token", "PHONE_SECRET": "phone-secret", "CONSOLE_PASSWORD": "console-password"}
 CARDS_ARE_CURRENT = """
 def cards_are_current():
@@ -104,7 +105,7 @@ class DebianNode:
         self.carillon(*re.search(r"^carillon (init .*)", README.read_text(), re.MULTILINE)[1].split())
 
     def carillon(self, *arguments):
-        subprocess.run(["carillon", *arguments], cwd=self.home, check=True, capture_output=True)
+        return subprocess.run(["carillon", *arguments], cwd=self.home, check=True, capture_output=True).stdout
 
     def start(self, variables=""):
         self.close()
@@ -142,8 +143,27 @@ class ContainerNode:
         return self.ask("exec", "carillon", "cat", f"data/{name}")
 
     def close(self):
-        for command in [["rm", "--force", "carillon"], ["volume", "rm", "--force", "carillon-simulator"]]:
-            subprocess.run([self.engine, *command], capture_output=True, check=False)
+        if containers := self.ask("ps", "-aqf", "label=carillon.started-by").split():
+            self.ask("stop", "-t", "0", *containers)
+            self.ask("rm", "--force", *containers)
+        if volumes := [name for name in self.ask("volume", "ls", "-q").split() if "carillon-simulator" in name]:
+            self.ask("volume", "rm", *volumes)
+
+
+def play_cluster(node, home):
+    """The page runs on the host. It grows the single node, whose token must then work on the others."""
+    token, clone = node.read("token"), home / "clone"
+    (clone / "Deploy").mkdir(parents=True)
+    (clone / "Docs").symlink_to(ROOT / "Docs")
+    start = clone / "Deploy/start.sh"
+    start.write_text(f'#!/bin/sh\nexec "{ROOT}/Deploy/start.sh" --engine "{node.engine}" --image {node.image} "$@"\n')
+    start.chmod(0o755)
+    with contextlib.closing(Shell(clone)) as shell:
+        shell.run(f'docker() {{ "{node.engine}" "$@"; }}')
+        play(CLUSTER, shell)
+        for port in (7781, 7782, 7783):
+            url = f"http://127.0.0.1:{port}/v1/apps/cricket/activities/match%2F9"
+            shell.run(f"curl --fail --noproxy '*' -H 'Authorization: Bearer {token}' {url}")
 
 
 def play_libraries(shell, node):
@@ -152,7 +172,9 @@ def play_libraries(shell, node):
     names = sorted(set(re.findall(r'"(order/anna/\w+)"', LIBRARIES.read_text())))
     check = f"NAMES = {names}\n{CARDS_ARE_CURRENT}"
     *examples, cleanup = [code for _, code, _ in blocks(LIBRARIES, "python")]
-    if is_debian:
+    if is_debian and "keys export" in LIBRARIES.read_text():
+        (shell.home / "producer.json").write_bytes(node.carillon("keys", "export"))
+    elif is_debian:
         node.carillon("keys", "new", "--role", "producer", "server")
         shell.run("ln -s hello/data")
     else:
@@ -200,6 +222,8 @@ def play_tutorials(pages, home, options, stack):
     node = ContainerNode(home, options.engine, options.image) if options.engine else DebianNode(home)
     stack.callback(node.close)
     node.start()
+    if options.cluster:
+        play_cluster(node, home)
     shutil.copy(PAGES / "Docs/Examples/phones.py", home)
     reader = [options.engine, "run", "--rm", "-i", "--network", "host", "-v", f"{home}:/t", "-w", "/t", options.reader]
     shell = Shell(home, reader if options.engine else ())
@@ -220,12 +244,13 @@ def main():
     parser.add_argument("--engine", help="run the node with Deploy/start.sh, and the tutorials in another container")
     parser.add_argument("--image", help="the node's image")
     parser.add_argument("--reader", help="an image with Python, the client and curl")
+    parser.add_argument("--cluster", action="store_true", help="with --engine: first grow the node as in Cluster.md")
     options = parser.parse_args()
     page = Path(options.page).resolve()
     with contextlib.ExitStack() as stack:
         home = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         if options.page == "tutorials":
-            guides = set(SETUP.parent.glob("*.md")) - {SETUP, DELIVERY, *OTHERS}
+            guides = set(SETUP.parent.glob("*.md")) - {SETUP, DELIVERY, CLUSTER, *OTHERS}
             if unplayed := [guide.name for guide in guides if blocks(guide, "sh")]:
                 sys.exit(f"Add {unplayed} to the tutorials in {__file__}.")
             play_tutorials([SETUP, README, DELIVERY, LIBRARIES, *OTHERS], home, options, stack)
