@@ -128,6 +128,10 @@ def main() -> int:
     parser.add_argument("--timeout", type=float, default=30, help="seconds to keep trying each event")
     options = parser.parse_args()
     key = {"app": options.app} | ({"activity": options.activity} if options.activity else {"channel": options.channel})
+    try:
+        read_nodes(options.nodes, options.keys)
+    except (OSError, ValueError, LookupError) as error:
+        sys.exit(f"Cannot read the keys: {error}. `carillon keys export` writes them.")
     producer, status = Producer(options), 0
     for line in filter(None, map(str.strip, sys.stdin)):
         event, _, payload = line.partition(" ")

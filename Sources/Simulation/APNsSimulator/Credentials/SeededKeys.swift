@@ -8,7 +8,7 @@ enum SeededKeys {
 
     /// A P-256 key from 32 bytes.
     static func p256(seed: [UInt8]) throws(Fault) -> [UInt8] {
-        // An ECPrivateKey (RFC 5915) without the public key. Without its top bit, the scalar is below the group's order.
+        // An ECPrivateKey (RFC 5915) without the public key. Less its top bit, the scalar is below the group's order.
         let head: [UInt8] = [0x30, 0x31, 0x02, 0x01, 0x01, 0x04, 0x20, seed[0] & 0x7F]
         let curve: [UInt8] = [0xA0, 0x0A, 0x06, 0x08, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x03, 0x01, 0x07]
         let encoded: [UInt8] = head + Array(seed[1..<32]) + curve
