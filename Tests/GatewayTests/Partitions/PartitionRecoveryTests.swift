@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonCoreTypes
 import LiveActivity
 import Testing
 import Wire
@@ -33,6 +34,21 @@ import Wire
         let started: [String] = cluster.takePushes(.start)
         #expect(started.count == 40 && Set(started).count == 40)
         #expect(try !lost().contains("match"))
+    }
+
+    @Test func aStartThatFellDueBeforeThePartitionsHadItIsLost() throws {
+        func isOfSplit(_ row: RowContent) -> Bool { row.kind == StoredKind.split.rawValue }
+        let start = #""publish","activity":"match","id":"e2","users":["u1"],"not_before_ms":1789000019000"#
+        cluster.node.stores = false
+        _ = cluster.node.take(try cluster.request(start, lines: [Self.payload]))
+        let unconfirmed = cluster.node.rows(of: cluster.key).filter(isOfSplit)
+        cluster.node.stores = true
+        try cluster.addFollowers(40..<41)
+        waitForStart()
+        #expect(try !lost().contains("match"))
+        let settled = cluster.node.rows(of: cluster.key).filter { !isOfSplit($0) }
+        cluster.node.move(cluster.key, survivors: settled + unconfirmed)
+        #expect(try lost().contains(#""status":"lost""#))
     }
 
     @Test func onePartitionsLossIsTheActivitys() throws {

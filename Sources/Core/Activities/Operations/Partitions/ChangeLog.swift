@@ -22,6 +22,8 @@ struct ChangeLog {
 
     private(set) var progress: SplitProgress
     private var changes: [ActivityChange]
+    /// The marks of the events that a recovery dropped before every partition had them.
+    private(set) var undelivered: [UInt64] = []
 
     private let keyState: KeyState
     private let context: OwnerContext
@@ -66,6 +68,16 @@ struct ChangeLog {
             context.buffer.write(.change, at: change.position, of: keyState, fields: nil)
         }
         changes.removeAll(where: isObsolete)
+    }
+
+    /// Drops the changes that `loss` affects. The activity itself has sent those that were due before its split.
+    mutating func recover(from loss: DataLoss, splitAt: Int64) {
+        func isAffected(_ record: EventRecord) -> Bool {
+            loss.affects(record.state(isSettled: false), dueAt: record.dueAtMilliseconds)
+        }
+        undelivered = changes.compactMap(\.record).filter { isAffected($0) && $0.dueAtMilliseconds > splitAt }
+            .map(\.eventMark)
+        remove { $0.record.map(isAffected) ?? false }
     }
 
     /// Notes that the activity is being forgotten, so that no change matters any more.

@@ -72,6 +72,11 @@ final class PartitionFeed {
         events.eventsAwaitingReceipt.filter { event in !held.contains { $0.origin == event.origin } }
     }
 
+    func resume() {
+        for mark in log.undelivered { cards.markLost(mark, in: keyState) }
+        events.watchEarlierEvents(at: position)
+    }
+
     func append(_ change: ActivityChange) {
         if let replaced = log.append(change) { events.skip(replaced) }
         for index in links.indices { links[index].hurry() }

@@ -91,9 +91,7 @@ package final class PartitionLayer {
             // After data loss or a restore, drop the changes whose events are retired, since phones may show newer
             // states.
             let loss: DataLoss = context.loss(isPartial: partialShards.contains(rows.shard))
-            log.remove { change in
-                change.record.map { loss.affects($0.state(isSettled: false), dueAt: $0.dueAtMilliseconds) } ?? false
-            }
+            log.recover(from: loss, splitAt: split.id)
             activities.open(keyState, log: log)
         }
     }

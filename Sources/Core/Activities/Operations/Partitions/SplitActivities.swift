@@ -171,7 +171,7 @@ package final class SplitActivities {
     /// Makes a split activity ask its partitions about the events that it remembers. Call it once a loaded or imported
     /// key's events are resumed.
     package func resume(_ keyState: KeyState) {
-        if let feed = feeds[keyState] { feed.events.watchEarlierEvents(at: feed.position) }
+        feeds[keyState]?.resume()
     }
 
     /// Drops the `PartitionFeed` of a split activity whose shard has moved, and tells its waiting callers to retry.
