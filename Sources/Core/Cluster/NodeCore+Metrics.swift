@@ -214,6 +214,8 @@ extension NodeCore {
     /// The count and hash of this node's rows of a shard; nil until `finishRestore`.
     package func digest(of shard: UInt16) -> ShardDigest? { shards?.digest(shard) }
 
+    package func registryRowsCopied(now: Moment) -> Int? { shards?.registryRowsCopied(now: now.bootMilliseconds) }
+
     package var shardCounters: ShardCounters { shards?.counters ?? ShardCounters() }
 
     /// The number of rows in all shards held here, including tombstones.

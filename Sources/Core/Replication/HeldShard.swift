@@ -57,9 +57,13 @@ final class HeldShard {
     private let sizes: ReplicaSizes?
     /// The epoch (`ShardEntry.epoch`) below which this node has promised to refuse changes, to fence off earlier
     /// owners.
-    var promised: UInt64 = 0
+    var promised: UInt64 = 0 {
+        didSet { assert(promised >= oldValue, "a promise was taken back") }
+    }
     /// The peer that sent rows of a kind unknown to this release, and the epoch in which it did.
     var unknownRows: (peer: ShardPeer, epoch: UInt64)?
+    /// The acknowledgement of the latest incoming transfer, if that was completed.
+    var completion: ReplicationMessage?
 
     // While this node is the owner.
 
@@ -106,6 +110,10 @@ final class HeldShard {
     /// Whether this node is the owner, and is serving the shard or taking it over.
     var isLeading: Bool { stage != nil && stage != .closed }
     var isOpen: Bool { stage == .opening || stage == .active }
+    var isConsistentOwner: Bool {
+        table.isValid && promised == epoch && table.watermark.epoch == epoch
+            && max(committed, ownDurable) <= table.watermark.count
+    }
     /// Whether `OwnerCore` was told to serve the shard and has not been told to stop.
     var isServed: Bool { stage == .active || renewal != nil }
     /// Whether this owner may report the shard as active, upon which the coordinator clears `entry.former`. After an

@@ -22,7 +22,11 @@ final class ShardMember {
     var isReplica = false
     var isLearner = false
     var isFormer = false
-    var state = State.unknown
+    var state = State.unknown {
+        didSet { backlog = nil }
+    }
+    /// The changes since the running transfer began.
+    var backlog: ChangeBacklog?
     /// Whether the member has promised this owner to refuse the shard's changes from earlier epochs.
     var hasPromised = false
     /// The version up to which the member's replica was complete when it last reported or finished a transfer.

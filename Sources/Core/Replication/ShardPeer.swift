@@ -39,6 +39,8 @@ final class ShardPeer {
     var messages = FIFO<Message>()
     var bytesUnderWay = 0
     var probedAt: Int64 = 0
+    /// When the peer last acknowledged a `copies` message.
+    var respondedAt: Int64 = .min
     private var usualWait: Int64 = 0
     /// Whether the peer refused a shard's change in the current stream of messages. It repeats the refusal until it
     /// catches up or a new stream begins.
@@ -122,7 +124,7 @@ final class ShardPeer {
     /// Abandons the transfer of a shard, if there is one.
     func removeTransfer(of shard: UInt16) {
         guard let found = transfers.firstIndex(where: { $0.job.shard == shard }) else { return }
-        rowBytesUnderWay -= transfers.remove(at: found).bytesUnderWay
+        rowBytesUnderWay -= transfers.remove(at: found).creditInUse
     }
 
     /// Records that a change of a shard was refused, to be reported in the next acknowledgement.
@@ -161,45 +163,6 @@ struct RowsJob: Sendable {
     var serial: UInt64 = 0
 }
 
-/// An outgoing transfer of a shard's rows, which is sent in pieces.
-struct RowsTransfer: Sendable {
-    var job: RowsJob
-    var to: ShardVersion
-    var base: ShardVersion
-    var purge: ShardVersion
-    var rows: [ShardRow]
-    var next = 0
-    var piece: UInt32 = 0
-    var isSent = false
-    /// The pieces that have not been acknowledged.
-    var underWay = FIFO<(piece: UInt32, byteCount: Int)>()
-    var progressAt: Int64
-    /// Whether an earlier transfer of several pieces ended at the same version. A late acknowledgement of one of its
-    /// pieces, which the peer held only in memory, would look like the acknowledgement of this transfer's last piece.
-    var hasLookalike = false
-
-    var bytesUnderWay: Int { underWay.all.reduce(0) { $0 + $1.byteCount } }
-
-    /// Returns the next piece, and the bytes that it counts against the peer's flow-control credit.
-    mutating func cut(atMost bytes: Int) -> (piece: RowsPiece, byteCount: Int) {
-        let (first, number) = (next, piece)
-        var byteCount = 0
-        while next < rows.count {
-            let size = rows[next].content.storage.count + 32
-            if byteCount > 0, byteCount + size > bytes { break }
-            byteCount += size
-            next += 1
-        }
-        piece += 1
-        isSent = next == rows.count
-        underWay.append((number, byteCount + 64))
-        let cut = RowsPiece(
-            shard: job.shard, epoch: job.epoch, from: job.from, to: to, base: base, isWhole: job.isWhole, piece: number,
-            isLast: isSent, purge: purge, rows: Array(rows[first..<next]))
-        return (cut, byteCount + 64)
-    }
-}
-
 /// An incoming transfer of a shard's rows.
 struct RowsArrival {
     var peer: ShardPeer
@@ -214,4 +177,8 @@ struct RowsArrival {
     /// Rows that are held back until the last piece arrives, so that a valid table stays valid meanwhile.
     var staged: [ShardRow] = []
     var byteCount = 0
+
+    func includes(_ piece: RowsPiece, from sender: ShardPeer) -> Bool {
+        peer === sender && epoch == piece.epoch && from == piece.from && to == piece.to && isWhole == piece.isWhole
+    }
 }

@@ -21,14 +21,13 @@ extension ShardSet {
             counters.piecesDropped += 1
             return dropArrival(piece.shard)
         }
+        guard !passesOver(piece, shard, peer) else { return counters.piecesDropped += 1 }
         if piece.piece == 0 { beginArrival(piece, shard, peer) }
         guard var arrival = arrivals.removeValue(forKey: piece.shard) else {
             counters.piecesDropped += 1
             return
         }
-        guard arrival.peer === peer, arrival.epoch == piece.epoch, arrival.from == piece.from, arrival.to == piece.to,
-            arrival.isWhole == piece.isWhole, arrival.nextPiece == piece.piece
-        else {
+        guard arrival.includes(piece, from: peer), arrival.nextPiece == piece.piece else {
             stagedBytes -= arrival.byteCount
             counters.piecesDropped += 1
             return
@@ -41,12 +40,29 @@ extension ShardSet {
         let rows = arrival.comparison?.differing(piece.rows, from: shard.table) ?? piece.rows
         arrival.nextPiece += 1
         if isFetching { shard.sourceSince = now }
+        if piece.shard == Shard.registry { noteRegistryCopy(piece, now: now) }
         if piece.isLast {
             stagedBytes -= arrival.byteCount
             complete(piece, rows: arrival.staged + rows, arrival.comparison, shard, peer)
         } else {
             keep(piece, rows: rows, &arrival, shard, peer)
         }
+    }
+
+    /// Whether this is a piece of a long transfer that is repeated or follows a lost one. The sender resends until it
+    /// has an acknowledgement, so what has arrived is kept.
+    private func passesOver(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) -> Bool {
+        guard piece.piece >= settings.longTransferPieces else { return false }
+        let taken: ReplicationMessage = .rowsTaken(
+            shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
+        guard let arrival = arrivals[piece.shard] else {
+            let wasCompleted: Bool = shard.completion == taken && shard.table.isValid
+            if wasCompleted { effects.append(.sendAfterStored(taken, to: peer.node)) }
+            return true
+        }
+        guard arrival.includes(piece, from: peer) else { return true }
+        if piece.piece < arrival.nextPiece { effects.append(.send(taken, to: peer.node)) }
+        return piece.piece != arrival.nextPiece
     }
 
     private func refuse(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
@@ -63,6 +79,7 @@ extension ShardSet {
 
     private func beginArrival(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
         dropArrival(piece.shard)
+        shard.completion = nil
         let table = shard.table
         guard piece.isWhole || (table.isValid && table.watermark == piece.from) else {
             // The transfer does not start at this table's watermark. The refusal makes the owner ask for the watermark
@@ -73,7 +90,10 @@ extension ShardSet {
         arrivals[piece.shard] = RowsArrival(
             peer: peer, epoch: piece.epoch, from: piece.from, to: piece.to, isWhole: piece.isWhole)
         guard piece.isWhole else { return }
-        if table.isValid || piece.isLast {
+        // Clearing what a long transfer has left would take a long turn.
+        let isLargeRemainder: Bool =
+            table.validity == .invalid && table.byteCount > settings.pieceBytes * settings.longTransferPieces
+        if table.isValid || piece.isLast || isLargeRemainder {
             arrivals[piece.shard]?.comparison = TableComparison(table)
             return
         }
@@ -122,7 +142,7 @@ extension ShardSet {
         delete(surplus, of: shard, writes: &writes)
         tell(deletions(of: surplus), shard)
         for row in rows { put(shard, row, version: row.version, rows: &writes) }
-        shard.table.rebuildTombstones()
+        shard.table.dropStaleTombstones()
         drop(shard, upTo: piece.purge, rows: &writes)
         shard.table.watermark = piece.to
         shard.table.base = piece.base
@@ -135,6 +155,7 @@ extension ShardSet {
         let taken = ReplicationMessage.rowsTaken(
             shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
         effects.append(.sendAfterStored(taken, to: peer.node))
+        shard.completion = taken
         evaluate(shard)
     }
 

@@ -28,6 +28,7 @@ extension ShardSet {
         if settings.mutant == .copiesOnOwnerOnly { needed = 1 }
         if settings.mutant == .twoCopiesAreEnough { needed = min(needed, 2) }
         shard.advanceCommitted(replicasNeeded: needed)
+        assert(shard.isConsistentOwner || settings.mutant != nil, "an open shard breaks an invariant of HeldShard")
         guard shard.committed > 0 else { return }
         let batch = shard.uncommitted.remove(upTo: shard.committed)
         if shard.stage == .opening {

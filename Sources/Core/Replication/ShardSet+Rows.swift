@@ -44,9 +44,7 @@ extension ShardSet {
 
     /// Sends `peer` pieces of its running and queued row transfers, up to the limit on unacknowledged bytes.
     func pump(_ peer: ShardPeer, now: Int64) {
-        for transfer in peer.transfers.indices where !peer.transfers[transfer].isSent {
-            sendPieces(peer, transfer, now: now)
-        }
+        for transfer in peer.transfers { sendPieces(of: transfer, to: peer) }
         while let job = peer.jobs.first, hasCredit(peer) {
             let isLarge = shards[Int(job.shard)].table.byteCount > settings.pieceBytes
             if isLarge {
@@ -73,36 +71,29 @@ extension ShardSet {
         guard isWanted(job, peer) else { return }
         peer.removeTransfer(of: job.shard)
         let shard = shards[Int(job.shard)]
-        let table = shard.table
         var job = job
         // Tombstones that the peer needs may have been dropped since the job was queued.
-        if !job.isWhole, !extends(table, job.from) { (job.isWhole, job.from) = (true, .zero) }
-        var rows: [ShardRow] = []
-        var byteCount = 0
-        // Filter by index, reading only versions: copying each row would touch the bytes of millions of rows.
-        for position in table.rows.indices where job.isWhole || table.rows[position].version > job.from {
-            let row = table.rows[position]
-            rows.append(row.travelling)
-            byteCount += row.byteCount
-        }
+        if !job.isWhole, !extends(shard.table, job.from) { (job.isWhole, job.from) = (true, .zero) }
         if job.isWhole { counters.wholeTransfers += 1 }
-        peer.transfers.append(
-            RowsTransfer(
-                job: job, to: table.watermark, base: table.base, purge: table.purge, rows: rows, progressAt: now))
+        let transfer: RowsTransfer = RowsTransfer(job, of: shard, settings, now: now)
+        peer.transfers.append(transfer)
         retryAt = min(retryAt, now + fetchMilliseconds)
-        sendPieces(peer, peer.transfers.count - 1, now: now)
+        sendPieces(of: transfer, to: peer)
         guard !job.isForOwner, let member = shard.member(peer) else { return }
-        peer.transfers[peer.transfers.count - 1].hasLookalike = member.piecedTo == table.watermark
-        guard byteCount <= settings.pieceBytes else { return member.piecedTo = table.watermark }
+        transfer.hasLookalike = member.piecedTo == transfer.to
+        guard transfer.isSent, transfer.pieceCount == 1 else {
+            (member.piecedTo, member.backlog) = (transfer.to, ChangeBacklog())
+            return
+        }
         // The transfer fits in one piece, which precedes any later changes, so streaming can begin now.
         member.needsWhole = false
         member.beginStreaming()
     }
 
-    private func sendPieces(_ peer: ShardPeer, _ transfer: Int, now: Int64) {
-        while !peer.transfers[transfer].isSent, hasCredit(peer) {
-            let (piece, byteCount) = peer.transfers[transfer].cut(atMost: settings.pieceBytes)
-            peer.rowBytesUnderWay += byteCount
+    private func sendPieces(of transfer: RowsTransfer, to peer: ShardPeer) {
+        while !transfer.isSent, transfer.isLong ? transfer.hasRoom : hasCredit(peer) {
+            let (piece, credit): (RowsPiece, Int) = transfer.cut()
+            peer.rowBytesUnderWay += credit
             counters.piecesSent += 1
             effects.append(.send(.rows(piece), to: peer.node))
         }
@@ -113,14 +104,10 @@ extension ShardSet {
         let found = peer.transfers.firstIndex {
             $0.job.shard == number && $0.job.epoch == epoch && $0.to == to
         }
-        guard let found, piece < peer.transfers[found].piece else { return }
-        peer.transfers[found].progressAt = now
-        while let next = peer.transfers[found].underWay.first, next.piece <= piece {
-            peer.transfers[found].underWay.removeFirst()
-            peer.rowBytesUnderWay -= next.byteCount
-        }
+        guard let found, piece < peer.transfers[found].pieceCount else { return }
         let transfer = peer.transfers[found]
-        guard transfer.isSent, transfer.underWay.isEmpty else { return }
+        peer.rowBytesUnderWay -= transfer.acknowledge(upTo: piece, now: now)
+        guard transfer.isAcknowledged else { return }
         peer.transfers.remove(at: found)
         guard !transfer.job.isForOwner else { return }
         finish(shards[Int(number)], transfer, peer)
@@ -143,22 +130,25 @@ extension ShardSet {
         member.needsWhole = false
         member.isValid = true
         member.watermark = transfer.to
-        bringInStep(shard, member)
+        guard let changes = member.backlog?.changes(after: transfer.to, upTo: shard.table.watermark) else {
+            return bringInStep(shard, member)
+        }
+        member.beginStreaming()
+        for change in changes { peer.add(change, due: .min) }
     }
 
-    /// Abandons the transfers to `peer` that have made no progress for `fetchMilliseconds`.
+    /// Resumes or abandons the transfers to `peer` that have made no progress for `fetchMilliseconds`.
     func expireTransfers(_ peer: ShardPeer, now: Int64) {
-        let limit = now - fetchMilliseconds
-        let late = peer.transfers.filter { $0.progressAt <= limit }
-        guard !late.isEmpty else { return }
-        peer.transfers.removeAll { $0.progressAt <= limit }
-        for transfer in late {
-            peer.rowBytesUnderWay -= transfer.bytesUnderWay
+        for transfer in peer.transfers where now - transfer.waitsSince >= fetchMilliseconds {
+            if isWanted(transfer.job, peer), let pieces = transfer.retry(peerRespondedAt: peer.respondedAt, now: now) {
+                effects += pieces.map { .send(.rows($0), to: peer.node) }
+                sendSections([], 0, peer, now: now)
+                continue
+            }
+            peer.removeTransfer(of: transfer.job.shard)
             let shard = shards[Int(transfer.job.shard)]
-            guard !transfer.job.isForOwner, shard.isOpen(in: transfer.job.epoch),
-                let member = shard.member(peer)
-            else { continue }
-            member.forgetWatermark()
+            guard !transfer.job.isForOwner, shard.isOpen(in: transfer.job.epoch) else { continue }
+            shard.member(peer)?.forgetWatermark()
         }
     }
 }

@@ -23,6 +23,7 @@ extension ShardSet {
             repeatAt = now + Self.repeatMilliseconds
             repeatReports()
             reportWaiting()
+            reportRegistryCopy(now: now)
             dropRemovedPeers()
         }
         if now >= sweepAt {
@@ -86,8 +87,11 @@ extension ShardSet {
 
     private func expireFetches(now: Int64) {
         for shard in led where shard.stage == .fetching {
-            guard now - shard.sourceSince >= fetchMilliseconds else {
-                retryAt = min(retryAt, shard.sourceSince + fetchMilliseconds)
+            // The source of a long transfer gets time to resend.
+            let isLong: Bool = arrivals[shard.number]?.nextPiece ?? 0 >= settings.longTransferPieces
+            let deadline: Int64 = shard.sourceSince + fetchMilliseconds * (isLong ? 3 : 1)
+            guard now >= deadline else {
+                retryAt = min(retryAt, deadline)
                 continue
             }
             // Other members may suffice for the read quorum. The stalled source counts again once it has responded

@@ -42,6 +42,7 @@ extension ShardSet {
     /// Assigns the shard's next version, and appends an empty `ReplicationSection` for that change to `sections`.
     func begin(_ shard: HeldShard, batch: UInt64, sections: inout [ReplicationSection], now: Int64) {
         let previous = shard.table.watermark
+        assert(shard.entry.owner == me && shard.isOpen(in: previous.epoch), "only an epoch's owner assigns versions")
         let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
         shard.sectionTurn = serial
         shard.section = sections.count
@@ -66,7 +67,11 @@ extension ShardSet {
         let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
         let first = shard.replicasNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
-        for member in shard.members where member.state == .streaming {
+        for member in shard.members {
+            guard member.state == .streaming else {
+                member.backlog?.append(section)
+                continue
+            }
             let mayWait = first != nil && member !== first && shard.number != Shard.registry
             member.peer.add(section, due: mayWait ? now + settings.spareReplicaMilliseconds : now)
         }
@@ -112,7 +117,7 @@ extension ShardSet {
         let sections = peer.takeSections()
         var (first, byteCount) = (0, 0)
         for index in sections.indices {
-            let size = sections[index].rows.reduce(40) { $0 + $1.content.storage.count + 16 }
+            let size = sections[index].messageBytes
             if byteCount + size > settings.messageBytes, index > first {
                 sendSections(Array(sections[first..<index]), byteCount, peer, now: now)
                 (first, byteCount) = (index, 0)
@@ -172,6 +177,7 @@ extension ShardSet {
         // A message count of 0 means that the peer found a gap in the stream.
         guard stream & 0xffff_ffff != 0 else { return loseStream(peer, now: now) }
         serial += 1
+        peer.respondedAt = now
         for refusal in refused where refusal.shard <= Shard.registry {
             shards[Int(refusal.shard)].refusalTurn = serial
         }

@@ -58,6 +58,7 @@ package final class ShardSet {
     /// The incoming row transfers that are in progress, by shard number.
     var arrivals: [UInt16: RowsArrival] = [:]
     var stagedBytes = 0
+    var registryCopy: (rows: Int, until: Int64) = (0, .min)
     var promises = FIFO<PromiseUnderWay>()
     var ownChanges = FIFO<OwnChange>()
     var toCheck: [HeldShard] = []

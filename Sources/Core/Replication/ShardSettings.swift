@@ -16,6 +16,10 @@ package struct ShardSettings: Sendable {
     package var pieceBytes = 65_536
     /// The limit on unacknowledged row transfers to one peer, as a multiple of `pieceBytes`.
     package var piecesInFlightPerPeer = 4
+    /// After this many pieces, a transfer is worth resuming (`RowsTransfer.isLong`).
+    package var longTransferPieces: Int = 16
+    /// The most rows that are searched for the changes of one piece.
+    package var rowsScannedPerPiece: Int = 65_536
     /// Most transfers of more than one piece that are sent to one peer at a time.
     package var shardsSyncingPerPeer = 4
     /// How long tombstones are kept for a member that is away, in milliseconds.

@@ -10,7 +10,7 @@ import Wire
 ///   so it cannot catch up from this table's newer rows alone.
 /// - `hash`, `byteCount` and `tombstoneCount` always describe `rows`. `hash` covers names and versions, but not values
 ///   or order, so it is equal on replicas that have the same rows.
-struct ShardTable: Sendable {
+struct ShardTable {
     /// Whether the table counts towards a new owner's read quorum. Only a `valid` one does.
     enum Validity: UInt8, Sendable {
         /// The table holds only part of a transfer from another node, or its rows were found on disk without a state
@@ -37,9 +37,14 @@ struct ShardTable: Sendable {
         var travelling: ShardRow { ShardRow(content, version: version) }
     }
 
+    private struct Reader {
+        weak var snapshot: TableSnapshot?
+    }
+
     /// The approximate limit on the tombstones that one change drops. That many take each replica a few milliseconds.
     static let purgedAtOnce = 2_000
 
+    private var readers: [Reader] = []
     private var index = HashIndex()
     /// All rows, including tombstones, in an arbitrary but deterministic order.
     private(set) var rows: [Row] = []
@@ -81,12 +86,26 @@ struct ShardTable: Sendable {
         return version.epoch == base.epoch && version.count <= base.count
     }
 
+    /// The present rows, or those after `version`.
+    mutating func snapshot(after version: ShardVersion?) -> TableSnapshot {
+        let snapshot: TableSnapshot = TableSnapshot(count: rows.count, after: version)
+        readers = readers.filter { $0.snapshot != nil } + [Reader(snapshot: snapshot)]
+        return snapshot
+    }
+
+    private mutating func willOverwrite(_ position: Int) {
+        guard !readers.isEmpty else { return }
+        readers.removeAll { $0.snapshot == nil }
+        for reader in readers { reader.snapshot?.preserve(rows[position], at: position) }
+    }
+
     mutating func put(_ content: RowContent, version: ShardVersion) {
         let row = Row(version: version, content: content, indexHash: content.indexHash)
         if let position = position(named: content, hash: row.indexHash) {
             let nameHash = content.nameHash
             count(rows[position], nameHash: nameHash, -1)
             count(row, nameHash: nameHash, 1)
+            willOverwrite(position)
             rows[position] = row
         } else {
             index.insert(hash: row.indexHash, position: rows.count)
@@ -129,12 +148,15 @@ struct ShardTable: Sendable {
         hash ^= mix(nameHash ^ mix(mix(row.version.epoch) &+ row.version.count))
         byteCount += sign * row.byteCount
         if !row.content.hasValue { tombstoneCount += sign }
+        assert(byteCount >= 0 && (0...rows.count).contains(tombstoneCount), "the totals do not describe the rows")
     }
 
     mutating func remove(named name: RowContent) {
         guard let position = position(named: name) else { return }
         index.remove(hash: rows[position].indexHash, position: position)
         count(rows[position], nameHash: name.nameHash, -1)
+        willOverwrite(position)
+        willOverwrite(rows.count - 1)
         let last = rows.removeLast()
         guard position < rows.count else { return }
         rows[position] = last
@@ -145,6 +167,7 @@ struct ShardTable: Sendable {
     /// that read `rows` first would force a copy.
     mutating func removeAll() -> [Row] {
         let removed = rows
+        for reader in readers { reader.snapshot?.preserveAll(removed) }
         let kept = (watermark, base, purge, validity)
         self = ShardTable()
         (watermark, base, purge, validity) = kept
@@ -157,7 +180,7 @@ struct ShardTable: Sendable {
     }
 
     /// Like `rebuildTombstones`, but without a walk over all rows, of which a shard can have millions.
-    private mutating func dropStaleTombstones() {
+    mutating func dropStaleTombstones() {
         listTombstones(among: Set(tombstones.all.compactMap { position(named: $0.content) }))
     }
 

@@ -13,12 +13,16 @@ struct TableComparison {
     }
 
     /// Whether the table is still the one that the comparison began with. The other functions require that.
-    func holds(for table: ShardTable) -> Bool { table.watermark == watermark && table.rows.count == isNamed.count }
+    /// One that is not valid takes the transfer's rows at once, and so grows.
+    func holds(for table: ShardTable) -> Bool {
+        table.watermark == watermark
+            && (table.isValid ? table.rows.count == isNamed.count : table.rows.count >= isNamed.count)
+    }
 
     /// Returns the rows of a piece that have to be put into the table. If the table is not valid, that is all of them.
     mutating func differing(_ rows: [ShardRow], from table: ShardTable) -> [ShardRow] {
         rows.filter { row in
-            guard let position = table.position(named: row.content) else { return true }
+            guard let position = table.position(named: row.content), position < isNamed.count else { return true }
             // If the transfer has two rows with one kind and key, the later wins, even if it equals the table's.
             let isRepeated = isNamed[position]
             isNamed[position] = true

@@ -68,7 +68,8 @@ extension Code {
         179, "registry-behind",
         "A node's copy of the device registry is behind. Its starts, renewals and fallback notifications wait, and its "
             + "updates and ends are still sent.",
-        "Restore the data connection between this node and the owner of shard 4096, or drain this node.",
+        "Wait while the node is copying it. Otherwise restore its data connection to the owner of shard 4096, or "
+            + "drain the node.",
         isWarning: true)
     /// A node seems to be running (its peers reach it, or it refused the request), but reported no status.
     public static let nodeUnasked = condition(
@@ -164,7 +165,7 @@ extension Code {
     /// A node has no lease from the coordinator, and so may not send pushes.
     public static let leaseMissing = condition(
         116, "lease-missing", "A node has no lease and cannot send to APNs.",
-        "Check its clock and its connection to the coordinator.")
+        "Check that it gets enough CPU, then its connection to the coordinator and its clock.")
 
     // MARK: Shards
 

@@ -122,6 +122,7 @@ struct ClusterView {
         if core.isVoteDamaged, let id = core.id { facts.isVoteDamaged = core.voters.contains(id) }
         facts.spoiltRows = core.counters.spoiltRows
         facts.diskIsFailing = core.diskProblem != nil
+        facts.registryRowsCopied = core.registryRowsCopied(now: now)
         facts.isRegistryBehind = core.isRegistryBehind(now: now)
         return facts
     }

@@ -146,6 +146,8 @@ struct NodeFacts {
     /// Whether the last attempt to write to the disk failed.
     var diskIsFailing = false
     var isRegistryBehind: Bool = false
+    /// How many rows have arrived, while this node is copying the device registry.
+    var registryRowsCopied: Int?
     /// How long the fastest of the recent database commits took, in milliseconds.
     var commitMilliseconds: Int64 = 0
     /// How many stored rows were corrupt and left out when the node started.

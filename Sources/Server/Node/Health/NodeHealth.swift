@@ -134,7 +134,13 @@ struct NodeHealth {
         Rule(.historiesDiffer, if: \.isContradicted) { "\($0) cannot join: its data is newer than the coordinator's" },
         Rule(.nodeLeftBehind, if: \.isLeftBehind) { "\($0) cannot join: the Raft log is from a newer version" },
         Rule(.voteDamaged, if: \.isVoteDamaged) { "\($0) cannot vote: its stored vote or Raft log is corrupt" },
-        Rule(.registryBehind, if: \.isRegistryBehind) { "\($0) starts no cards: its device registry is behind" },
+        Rule(.registryBehind) { facts in
+            if let rows = facts.registryRowsCopied {
+                return [(facts.name, "\(facts.name) is copying the device registry: \(rows) rows so far")]
+            }
+            let text: String = "\(facts.name) starts no cards: its device registry is behind"
+            return facts.isRegistryBehind ? [(facts.name, text)] : []
+        },
         Rule(.nodeStranded) { facts in
             facts.members.filter { $0.isHeard && $0.isStranded }.map { member in
                 let links = (member.name == facts.name ? facts.members : [member]).compactMap(\.link)

@@ -80,7 +80,10 @@ struct Seat: Sendable {
         settings.coordinator.rebalanceAfterMilliseconds = Self.rebalanceMilliseconds(plan)
         settings.shards.mutant = mutant
         settings.shards.digestMilliseconds = 10_000
-        if hasSmallPieces { (settings.shards.pieceBytes, settings.shards.messageBytes) = (300, 200) }
+        if hasSmallPieces {
+            (settings.shards.pieceBytes, settings.shards.messageBytes) = (300, 200)
+            (settings.shards.longTransferPieces, settings.shards.rowsScannedPerPiece) = (2, 32)
+        }
         settings.logEntriesKept = 64
         settings.adoptedRowsPerTurn = 8
         settings.adoptedTokensPerTurn = 2
