@@ -54,7 +54,13 @@ package struct ClusterState: Hashable, Sendable {
     package mutating func apply(_ payload: [UInt8]) -> [ClusterChange] {
         var changes: [ClusterChange] = []
         for command in ClusterCommand.decode(payload) ?? [] { apply(command, into: &changes) }
+        assert(hasDistinctMembers, "two members share a number or a name")
         return changes
+    }
+
+    private var hasDistinctMembers: Bool {
+        Set(members.values.map(\.number)).count == members.count
+            && Set(present.map(\.member.name)).count == present.count
     }
 
     private mutating func apply(_ command: ClusterCommand, into changes: inout [ClusterChange]) {

@@ -111,6 +111,7 @@ extension Coordinator {
             if !situation.canLearn(member.id) { return "\(member.name) cannot store replicas" }
             if candidates.contains(where: { $0.id == member.id && $0.mayOwn }) { return nil }
             if situation.has(member.id, .draining) { return "\(member.name) is stopping or degraded" }
+            if situation.has(member.id, .copiesRegistry) { return "\(member.name) is copying the device registry" }
             return "\(member.name) has just joined or lost its lease, and cannot own shards yet"
         }
         return members + (blockage(situation).map { [$0] } ?? [])

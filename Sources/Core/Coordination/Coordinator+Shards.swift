@@ -120,6 +120,7 @@ extension Coordinator {
                 }
                 round.underway += 1
             }
+            assert(mayPlace(next, after: entry, of: shard, situation), "a shard leaves an owner that may still send")
             if pending.startPlace(shard, epoch: next.epoch, now: now) {
                 round.placed.append(PlacedShard(shard: shard, entry: next))
             }
@@ -146,6 +147,12 @@ extension Coordinator {
             round.lost[owner, default: []].append(Progress.ShardEpoch(shard: shard, epoch: entry.epoch))
         }
         round.isQuiet = false
+    }
+
+    private func mayPlace(_ next: ShardEntry, after entry: ShardEntry, of shard: UInt16, _ situation: Situation) -> Bool
+    {
+        guard let owner = entry.owner, owner != next.owner, settings.mutant == nil else { return true }
+        return facts.rows[Int(shard)].isReleased || next.isAfterLoss || lastLeaseEnd(of: owner) <= situation.now
     }
 
     /// The number of shards being copied to a living learner. The device registry is not counted, because its learners
@@ -200,7 +207,7 @@ extension Coordinator {
             guard holds else { return nil }
             return PlacementPlan.Candidate(
                 id: node, weight: member.weight, zone: member.member.zone,
-                mayOwn: situation.has(node, .mayAct) && !situation.has(node, .draining) && isSettled)
+                mayOwn: situation.mayOwn(node) && isSettled)
         }
     }
 }

@@ -46,6 +46,7 @@ package final class Coordinator {
 
     var leases: [NodeID: Lease] = [:]
     var asks: [NodeID: Ask] = [:]
+    var heard: [NodeID: (generation: UInt64, at: Int64)] = [:]
     var shares: ShareLedger = ShareLedger()
     var watch: MemberWatch
     var facts = ShardFacts()
@@ -118,6 +119,7 @@ package final class Coordinator {
     private func forget() {
         leases = [:]
         asks = [:]
+        heard = [:]
         watch = MemberWatch(settings: settings)
         facts = ShardFacts()
         pending = PendingProposals(settings: settings)
@@ -233,7 +235,7 @@ package final class Coordinator {
         let sightings = situation.present.map(\.member.id).map { node in
             MemberWatch.Sighting(
                 node: node, isAlive: situation.isAlive(node), mayAct: situation.has(node, .mayAct),
-                hasLapsed: situation.has(node, .lapsed),
+                hasLapsed: countsAsLapsed(node, situation),
                 isDrained: situation.state.members[node]?.override.isDrained == true)
         }
         watch.observe(sightings, me: me, now: now)

@@ -19,6 +19,8 @@ struct ShardFacts: Sendable {
     private(set) var rows = Array(repeating: Row(), count: Placement.entryCount)
     /// Increases when the placement changes or a progress report adds something, which makes a new scan due.
     private(set) var version: UInt64 = 0
+    /// When each member last said that it is copying the device registry.
+    private var copyingAt: [NodeID: Int64] = [:]
     private var placementVersion = UInt64.max
 
     /// Resets the row of each shard whose epoch has changed in `placement`.
@@ -38,14 +40,18 @@ struct ShardFacts: Sendable {
         return now - since
     }
 
-    /// Records an owner's report that these shards are waiting for a read quorum.
+    /// Records an owner's report that these shards are waiting for a read quorum, or another member's that it is
+    /// waiting for the rows of the device registry.
     mutating func takeWaiting(_ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: Int64) {
         follow(placement, now: now)
         for item in shards where Int(item.shard) < rows.count {
             let entry = placement[item.shard]
             if entry.epoch == item.epoch, entry.owner == node { rows[Int(item.shard)].waitingAt = now }
+            if item.shard == Shard.registry, entry.owner != node, entry.names(node) { copyingAt[node] = now }
         }
     }
+
+    func copiesRegistry(_ node: NodeID, since time: Int64) -> Bool { copyingAt[node] ?? .min > time }
 
     /// Records a progress report, ignoring shards that the sender does not own in the reported epoch.
     mutating func take(_ progress: Progress, from node: NodeID, placement: Placement, now: Int64) {

@@ -120,7 +120,7 @@ struct ShardJudge {
         }
         func rank(_ node: NodeID) -> (Int, Int, Int, Int, NodeID) {
             (
-                givesUp(node) ? 1 : 0, node == entry.owner ? 1 : 0,
+                givesUp(node) ? 2 : situation.has(node, .copiesRegistry) ? 1 : 0, node == entry.owner ? 1 : 0,
                 facts.synced.contains(node) ? 0 : 1, owned[node] ?? 0, node
             )
         }

@@ -26,6 +26,10 @@ struct Situation {
         static let barred = Ability(rawValue: 256)
         /// The member's disk or data port is failing, so it cannot hold replicas either.
         static let takesNoReplicas = Ability(rawValue: 512)
+        /// The member's lease has expired, but it keeps its shards for now (`Coordinator.isLate`).
+        static let late: Ability = Ability(rawValue: 1024)
+        /// The member is copying the device registry, and cannot start cards yet.
+        static let copiesRegistry: Ability = Ability(rawValue: 2048)
         /// The member is alive and was not removed, so its replicas count towards a quorum.
         static let living: Ability = [.alive, .present]
     }
@@ -41,6 +45,11 @@ struct Situation {
     func has(_ node: NodeID, _ ability: Ability) -> Bool { abilities[node]?.contains(ability) ?? false }
 
     func isAlive(_ node: NodeID) -> Bool { has(node, .alive) }
+
+    /// Whether the plan may give a member shards. A late one keeps its place in it.
+    func mayOwn(_ node: NodeID) -> Bool {
+        (has(node, .mayAct) || has(node, .late)) && !has(node, .draining) && !has(node, .copiesRegistry)
+    }
 
     /// Whether a member is alive and can store replicas, and so can catch up as a learner. One whose disk is full would
     /// occupy one of the `movesMax` slots forever.
@@ -94,7 +103,10 @@ extension Coordinator {
             if member.leaves { ability.insert(.leaves) }
         }
         let isOver = isPastWait && !holdsLease
-        if isOver && !(asks && !member.isRemoved) { ability.insert(.lapsed) }
+        if isOver && !(asks && !member.isRemoved) {
+            ability.insert(isLate(member, ability, now: now) ? .late : .lapsed)
+        }
+        if facts.copiesRegistry(node, since: now - settings.waitingMilliseconds) { ability.insert(.copiesRegistry) }
         if settings.mutant == .reassignWithoutLeaseEnd, !responses || seen == .suspect {
             ability.insert(.lapsed)
             ability.remove(.mayAct)

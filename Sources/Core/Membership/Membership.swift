@@ -192,7 +192,9 @@ extension Membership {
         presentCount = 0
         hasNews = ownTold != nil
         earliestSuspicion = .max
+        assert(Set(table.peers.map(\.id)).count == table.peers.count, "a peer has two rows")
         for peer in table.peers {
+            assert(peer.id != me.id && !removed.contains(peer.id), "this node or a removed one has a row")
             if peer.isPresent { presentCount += 1 }
             if peer.told != nil, mayTell(of: peer) { hasNews = true }
             if let suspicion = peer.suspicion { earliestSuspicion = min(earliestSuspicion, suspicion.deadline) }

@@ -19,6 +19,9 @@ struct CoordinatorDriver {
     var deaf: Set<NodeID> = []
     /// Shards whose owners say that they wait for copies to read.
     var waiting: Set<UInt16> = []
+    /// Members that are heard, but ask for no lease.
+    var busy: Set<NodeID> = []
+    var copyingRegistry: Set<NodeID> = []
     var losesProposals = false
 
     private(set) var coordinator: Coordinator
@@ -121,9 +124,13 @@ struct CoordinatorDriver {
         let reports = reports
         for member in living {
             let wall = now.wallMilliseconds + (clocksOff[member.id] ?? 0)
-            hear(.leaseRequest(request: 1, member, wallMilliseconds: wall, isProven: true), from: member)
+            if !busy.contains(member.id) {
+                hear(.leaseRequest(request: 1, member, wallMilliseconds: wall, isProven: true), from: member)
+            }
             if let progress = reports[member.id] { hear(.progress(progress), from: member) }
-            let waits = waiting.sorted().filter { state.placement[$0].owner == member.id }
+            let waits =
+                waiting.sorted().filter { state.placement[$0].owner == member.id }
+                + (copyingRegistry.contains(member.id) ? [Shard.registry] : [])
             hear(.waiting(waits.map { .init(shard: $0, epoch: state.placement[$0].epoch) }), from: member)
         }
         coordinator.tick(
@@ -134,6 +141,7 @@ struct CoordinatorDriver {
     private func hear(_ message: CoordinationMessage, from member: Member) {
         let header = MeshHeader(
             cluster: bootstrapConfig.cluster, sender: member.id, generation: member.incarnation.generation)
+        coordinator.noteHeard(header, now: now.bootMilliseconds)
         coordinator.handle(
             message, header, state: state, lastIndex: 0, voters: voters.voters, hasQuorum: true, now: now)
     }

@@ -35,6 +35,17 @@ import Wire
         #expect(net.until(1_000) { $0.drained.contains("n1") })
     }
 
+    @Test(arguments: [false, true]) func theNextOwnerResendsOnlyIfAResponseWasLost(wasLost: Bool) throws {
+        var (net, key, goal) = try sendGoal(alerts: false)
+        net.give("n1", .report([LaneReport(goal, to: phone, .accepted, mayHaveArrived: wasLost)]))
+        net.offers = []
+        net.give("n1", .drain(isFinal: false))
+        try #require(net.until(5_000) { $0.drained.contains("n1") })
+        net.advance(3_000)
+        #expect(![nil, "n1"].contains(net.owner(of: key)))
+        #expect(net.offers.count { !$0.isRecall } == (wasLost ? 1 : 0))
+    }
+
     @Test(arguments: [(true, 10_500), (false, 2_000)])
     func aResponseThatNeverComesDelaysTheDrainOnlySoLong(alerts: Bool, milliseconds: Int64) throws {
         var (net, key, _) = try sendGoal(alerts: alerts)

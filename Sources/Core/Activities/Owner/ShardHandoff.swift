@@ -118,6 +118,12 @@ package final class ShardHandoff {
         }
     }
 
+    /// Whether this node serves the shard, and none of its subscribers waits for a push or has one in a lane.
+    package func hasSentAll(of shard: UInt16) -> Bool {
+        context.shards.owns(shard)
+            && events.keys.states(in: shard).allSatisfy { $0.pendingSubscribers.isEmpty && !$0.hasOffersUnderWay }
+    }
+
     /// Whether a handoff now could cut short an alert, an important event or the repeat of a lost start.
     package func isSendingFragile(in shard: UInt16) -> Bool {
         cards.awaitsRepeat(in: shard) || events.handoff.isSendingFragile(in: shard)

@@ -51,11 +51,13 @@ final class NodeRun {
         health = HealthMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
         channels = ChannelService(settings, owner, log, outbox, bridge)
         leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels)
-        handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge)
+        handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge, peers)
         loader = ShardLoader(settings, owner, shards, log)
         router = RequestRouter(me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader)
         let intake = RequestIntake(owner, removal, bridge, channels, loader, router)
-        failover = Failover(settings, owner, membership, shards, log, outbox, peers, lease, bridge, loader, intake)
+        failover = Failover(
+            settings, owner, membership, shards, log, outbox, peers, lease, bridge, loader, intake,
+            handoff.cleanReleases)
         let applier = LogApplier(
             me, owner, membership, shards, log, outbox, peers, lease, links, channels, leadership, handoff, failover)
         let gossip = MembershipEffects(me, membership, shards, outbox, removal, directory, duplicates, links)
@@ -74,7 +76,8 @@ final class NodeRun {
             bootstrap)
         let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links, post)
         inputs = InputDispatcher(
-            owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication)
+            owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication,
+            handoff.cleanReleases)
         let timers = NodeTimers(
             membership, shards, log, outbox, trust, lease, directory, links, health, channels, leadership, handoff,
             loop, bootstrap)

@@ -20,6 +20,7 @@ final class Failover {
     private let bridge: OwnerBridge
     private let loader: ShardLoader
     private let intake: RequestIntake
+    private let cleanReleases: CleanReleases
 
     /// A summary of what `OwnerCore` found in all the shards that it has loaded since the node started.
     private(set) var adopted: RecoverySummary = RecoverySummary()
@@ -33,7 +34,7 @@ final class Failover {
     init(
         _ settings: NodeCoreSettings, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
         _ log: ClusterLog, _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper, _ bridge: OwnerBridge,
-        _ loader: ShardLoader, _ intake: RequestIntake
+        _ loader: ShardLoader, _ intake: RequestIntake, _ cleanReleases: CleanReleases
     ) {
         self.settings = settings
         self.owner = owner
@@ -46,6 +47,7 @@ final class Failover {
         self.bridge = bridge
         self.loader = loader
         self.intake = intake
+        self.cleanReleases = cleanReleases
     }
 
     /// Whether the next turn has rows to load.
@@ -90,7 +92,8 @@ final class Failover {
                 adoptions.append(
                     Adoption(
                         shard: shard, epoch: epoch, replicaCount: log.state.placement[shard].replicasNeeded, rows: rows,
-                        isReassertion: former != nil, isPartial: log.state.placement[shard].isAfterLoss,
+                        isReassertion: former != nil && !cleanReleases.precedes(shard, epoch: epoch),
+                        isPartial: log.state.placement[shard].isAfterLoss,
                         isIncremental: shard == Shard.registry))
                 shards.noteAdopted(shard)
                 if let since = placedAt.removeValue(forKey: shard) {

@@ -1,3 +1,4 @@
+import CarillonActivityTypes
 import CarillonCoordination
 import CarillonCoreTypes
 import CarillonMembership
@@ -18,12 +19,14 @@ final class Handoff {
     private let health: HealthMonitor
     private let bridge: OwnerBridge
 
+    let cleanReleases: CleanReleases
     private var tracker: HandoffTracker = HandoffTracker()
     private var moves: PlannedMoves = PlannedMoves()
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
-        _ log: ClusterLog, _ lease: LeaseKeeper, _ health: HealthMonitor, _ bridge: OwnerBridge
+        _ log: ClusterLog, _ lease: LeaseKeeper, _ health: HealthMonitor, _ bridge: OwnerBridge,
+        _ peers: PeerSender
     ) {
         self.settings = settings
         self.me = me
@@ -34,6 +37,7 @@ final class Handoff {
         self.lease = lease
         self.health = health
         self.bridge = bridge
+        cleanReleases = CleanReleases(owner, log, peers, doubtMilliseconds: settings.core.reassertMilliseconds)
     }
 
     var nextDeadline: Int64? { tracker.nextDeadline }
@@ -93,6 +97,9 @@ final class Handoff {
             guard mayGo(shard, item, now: now) else { continue }
             // Release a shard that is still being taken over too, or it would become active later.
             released.append(Progress.ShardEpoch(shard: shard, epoch: log.state.placement[shard].epoch))
+        }
+        if !health.isHindered {
+            cleanReleases.announce(released.filter { isQuiet($0.shard) }, now: now.bootMilliseconds)
         }
         if !released.isEmpty { shards.release(released.map(\.shard)) }
         return released

@@ -52,6 +52,7 @@ final class ControlReceiver {
             return
         }
         bootstrap.noteCluster(of: header)
+        coordination.noteHeard(header, now: now)
         if case .membership(let message) = message {
             guard isBelieved(message, header, now: now) else { return outbox.counters.unheard += 1 }
             membership.handle(message, header, now: lease.clock.uncorrected(now))

@@ -43,6 +43,10 @@ final class CoordinationReceiver {
         self.handoff = handoff
     }
 
+    func noteHeard(_ header: MeshHeader, now: Moment) {
+        if log.isPresent(header.sender) { leadership.coordinator?.noteHeard(header, now: now.bootMilliseconds) }
+    }
+
     func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         switch message {
         // `ControlReceiver` handles these, which only peers send.
@@ -64,6 +68,7 @@ final class CoordinationReceiver {
             // The report on this node's shards that was sent at the election may have arrived before the new leader
             // began to coordinate.
             if isNewTerm { shards.reportAll() }
+        case .handoff(CleanReleases.term, let shards): handoff.cleanReleases.hear(shards, from: header.sender)
         case .handoff(let term, let shards):
             guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
             handoff.hand(shards, now: now)

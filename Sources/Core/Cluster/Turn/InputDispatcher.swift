@@ -15,11 +15,12 @@ final class InputDispatcher {
     private let drain: Drain
     private let control: ControlReceiver
     private let replication: ReplicationReceiver
+    private let cleanReleases: CleanReleases
 
     init(
         _ owner: OwnerCore, _ lease: LeaseKeeper, _ bridge: OwnerBridge, _ health: HealthMonitor,
         _ channels: ChannelService, _ leadership: Leadership, _ intake: RequestIntake, _ loop: EffectLoop,
-        _ drain: Drain, _ control: ControlReceiver, _ replication: ReplicationReceiver
+        _ drain: Drain, _ control: ControlReceiver, _ replication: ReplicationReceiver, _ cleanReleases: CleanReleases
     ) {
         self.owner = owner
         self.lease = lease
@@ -32,6 +33,7 @@ final class InputDispatcher {
         self.drain = drain
         self.control = control
         self.replication = replication
+        self.cleanReleases = cleanReleases
     }
 
     func handle(_ input: NodeInput, now: Moment) {
@@ -44,7 +46,9 @@ final class InputDispatcher {
         case .cardLists(let lists): owner.hear(lists, now: now)
         case .stored(let batch): health.stored(upTo: batch, now: now)
         case .storeFailed(let batch, let cause): health.storeFailed(batch, cause, now: now)
-        case .report(let reports): bridge.tellOwner(.report(reports), now: now)
+        case .report(let reports):
+            cleanReleases.note(reports, now: now.bootMilliseconds)
+            bridge.tellOwner(.report(reports), now: now)
         case .acceptLoss(let origin, let shards): leadership.acceptLoss(of: shards, for: origin, now: now)
         case .remove(let origin, let name, let acceptsLoss):
             leadership.remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now)

@@ -20,13 +20,15 @@ public enum CoordinationMessage: Hashable, Sendable {
     case progress(Progress)
     /// The coordinator tells an owner to release these shards for another replica to own. It is repeated until the
     /// owner reports `released`. Entries whose epoch belongs to an earlier owner are ignored.
+    ///
+    /// With term 0, an owner tells a replica that it releases these shards with every push answered.
     case handoff(term: UInt64, [Progress.ShardEpoch])
     /// The coordinator tells an owner that waits for missing replicas that an operator has accepted their loss. The
     /// owner then serves these shards with the data that it could read. The message is repeated until it does. Entries
     /// whose epoch belongs to an earlier owner are ignored.
     case acceptLoss(term: UInt64, [Progress.ShardEpoch])
     /// To the coordinator: the sender was assigned these shards, but cannot serve them until it has read their
-    /// replicas. The message is repeated.
+    /// replicas. A member that is copying the device registry names that shard. The message is repeated.
     case waiting([Progress.ShardEpoch])
     /// Tells the previous owner, if alive, that the sender now serves these shards, so that the previous owner can hand
     /// off more. The message is sent once; if it is lost, the previous owner continues after a short wait.
