@@ -37,8 +37,8 @@ build_tests() { # builds everything with its tests, and nothing for debuggers
     with_progress 26 .build/debug/carillonPackageTests.xctest build_debug --build-tests
 }
 
-build_stories() { # builds the card stories optimized, with the assertions, for runs of thousands
-    CARILLON_TESTS=CardStory swift_build -c release --scratch-path .build/stories --product carillonPackageTests \
+build_asserting() { # PRODUCT: the card stories or the program, optimized but with assertions, for runs of thousands
+    CARILLON_TESTS=CardStory swift_build -c release --scratch-path .build/stories --product "$1" \
         -debug-info-format none -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug \
         -Xswiftc -enforce-exclusivity=unchecked
 }

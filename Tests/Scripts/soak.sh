@@ -9,7 +9,7 @@
 #   --stories N   instead, so many generated stories of phones and their cards
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
 #                 retention, Kubernetes, packaging
-# CARILLON_BINARY names the program, otherwise a release build is made.
+# CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 if [ "$*" = --scenarios ]; then
@@ -32,7 +32,7 @@ fi
 
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
 if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
-    build_stories
+    build_asserting carillonPackageTests
     CARILLON_STORIES="$first..$((first + $2 - 1))" LD_PRELOAD=libjemalloc.so.2 \
         exec .build/stories/release/carillonPackageTests.xctest --testing-library swift-testing
 fi
@@ -53,8 +53,8 @@ done
 if [ -z "${CARILLON_BINARY:-}" ]; then
     need_swift
     need_packages "${build_packages[@]}"
-    build_release
-    CARILLON_BINARY=$carillon
+    build_asserting carillon
+    CARILLON_BINARY=.build/stories/release/carillon
 fi
 
 broken=0
@@ -74,7 +74,7 @@ run() { # FIRST LAST OPTION...: prints what is broken among these seeds
 
 stage "soak: from seed $first"
 begun=$SECONDS next=$first round=0
-card_plans=(renewal lifecycle erasure transfer audiences)
+card_plans=(renewal lifecycle erasure transfer audiences futures)
 while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
     count=10
     if [ -n "$seeds" ]; then
