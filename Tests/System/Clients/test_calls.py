@@ -174,6 +174,20 @@ class Requests(Case):
         self.assertEqual(variant.connect().state(name).content_state, {"step": 1})
 
     @each(HTTP)
+    def test_a_silent_node_leaves_time_for_another(self, variant):
+        with socket.create_server(("127.0.0.1", 0)) as silent, Server(lambda _: ack("1")) as other:
+            urls = ["http://{}:{}".format(*silent.getsockname()), other.url]
+            self.assertEqual(variant.connect(nodes=urls, timeout_s=6).update("a", {}, id="1").id, "1")
+
+    @each(HTTP)
+    def test_stays_with_a_node_that_waits_for_a_failover(self, variant):
+        moving = 503, {}, json.dumps({"code": "CRL-P122", "slug": "shard-moves", "retry_ms": 1}).encode()
+        responses = iter([moving, moving, ack("1")])
+        with Server(lambda _: next(responses)) as node, Server(lambda _: ack("1")) as other:
+            variant.connect(nodes=[node.url, other.url]).update("a", {}, id="1")
+        self.assertEqual((len(node.requests), other.requests), (3, []))
+
+    @each(HTTP)
     def test_sends_a_user_agent_with_the_version_of_the_package(self, variant):
         python = tomllib.loads((ROOT / "Sources/Clients/Python/pyproject.toml").read_text())["project"]
         typescript = json.loads((ROOT / "Sources/Clients/TypeScript/package.json").read_text())

@@ -74,7 +74,7 @@ class Endpoints:
             variant = "channel" if "channel" in fields else "activity"
         method, route = _ROUTES[first.command, variant]
         path = re.sub(r"{(\w+)}", lambda match: _segment(match[1], fields.pop(match[1], "")), "{app}/" + route)
-        timeout = httpx.Timeout(attempt.timeout_s, connect=min(_CONNECT_S, attempt.timeout_s))
+        timeout = httpx.Timeout(attempt.silence_s, connect=min(_CONNECT_S, attempt.silence_s))
         headers = self._headers.copy()
         body = b"".join(map(_event_line, attempt.requests)) if first.command == "publish" else first.body
         if body is not None:

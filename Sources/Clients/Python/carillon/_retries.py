@@ -28,6 +28,11 @@ Steps: TypeAlias = Generator[Attempt | TakeTurn | EndTurn | float, Any, _T]
 """Yields an attempt to get its responses, a step in the queue, or a number of seconds to sleep."""
 
 _ATTEMPT_S: float = 7  # A healthy node responds within 5 s, if only with no-answer.
+_SILENCE_S: float = 3  # A node refuses a request without a revision that it has held for 2.5 s.
+_QUICK_DEPARTURES: int = 2  # If more nodes are silent, the request itself is probably slow.
+_QUICK_BYTES_MAX: int = 65_536
+_FAILOVER_S: float = 3.5
+_FAILOVER_BACKOFF_S: float = 0.25
 _SHORTEST_ATTEMPT_S: float = 0.25
 _AVOID_S: float = 15
 _log: logging.Logger = logging.getLogger("carillon")
@@ -61,15 +66,26 @@ class Retries:
         deadline = call_deadline or time.monotonic() + self._timeout_s
         responses: dict[int, Response] = {}
         waiting = list(range(len(requests)))
-        backoff = 0.05
+        backoff, silences = 0.05, 0
+        stay_until: float | None = None
         while waiting and (extended := (yield from self._queue(deadline, is_fixed=call_deadline is not None))):
             deadline, node = extended, self._node
             left = max(deadline - time.monotonic(), _SHORTEST_ATTEMPT_S)
             total_s = None if call_deadline is None else left
-            received = yield Attempt(node, [requests[index] for index in waiting], min(_ATTEMPT_S, left), total_s)
+            # A node that is cut off refuses alike, so some time is kept for another.
+            stay_until = stay_until or time.monotonic() + min(_FAILOVER_S, 0.7 * left)
+            sent = [requests[index] for index in waiting]
+            silence_s = _SILENCE_S if silences < _QUICK_DEPARTURES and self._may_hurry(node, sent) else _ATTEMPT_S
+            received = yield Attempt(node, sent, min(_ATTEMPT_S, left), total_s, min(silence_s, left))
             responses.update(zip(waiting, received, strict=True))
             failed = {index: error for index in waiting if isinstance(error := responses[index], UnavailableError)}
-            self._record(node, len(waiting), list(failed.values()))
+            self._record(len(waiting), list(failed.values()))
+            if time.monotonic() < stay_until and all(map(_awaits_failover, failed.values())):
+                backoff = min(backoff, _FAILOVER_BACKOFF_S)
+            elif failed:
+                responded = any(error.slug for error in failed.values())
+                silences += not responded
+                self._leave(node, responded)
             pause = backoff * random.uniform(0.5, 1)
             left = deadline - time.monotonic()
             waiting = [index for index, error in failed.items() if max(pause, error.retry_after_s) < left]
@@ -99,12 +115,16 @@ class Retries:
         yield EndTurn()
         return None
 
-    def _record(self, node: int, count: int, failures: Sequence[UnavailableError]) -> None:
+    def _record(self, count: int, failures: Sequence[UnavailableError]) -> None:
         if len(failures) < count:
             self._progress_at, self._last_failure = time.monotonic(), ""
         if failures:
             self._last_failure = f" The client's last failure: {failures[0]}"
-            self._leave(node, responded=any(error.slug for error in failures))
+
+    def _may_hurry(self, node: int, requests: Sequence[Request]) -> bool:
+        """Whether the requests are small, and another node could take them."""
+        has_other = any(until <= time.monotonic() for index, until in enumerate(self._avoid_until) if index != node)
+        return has_other and sum(len(request.body or b"") for request in requests) <= _QUICK_BYTES_MAX
 
     def _leave(self, node: int, responded: bool) -> None:
         """Moves to the next node. It skips those that were silent recently, because each costs a whole attempt."""
@@ -113,6 +133,11 @@ class Retries:
         if self._node == node:
             following = [(node + step) % count for step in range(1, count + 1)]
             self._node = min(following, key=lambda index: max(self._avoid_until[index], now))
+
+
+def _awaits_failover(error: UnavailableError) -> bool:
+    """Whether the refusal is about another node, which could be the next one in the list."""
+    return error.slug in ("shard-moves", "no-answer", "no-coordinator")
 
 
 def _affects_every_call(error: UnavailableError) -> bool:

@@ -77,16 +77,20 @@ class Session:
         self._monitor: zmq.asyncio.Socket = self._socket.get_monitor_socket(_FAILURES)
         self._reader: asyncio.Task[None] = self._loop.create_task(self._run(context, keys))
 
-    async def send(self, requests: Sequence[Request], timeout_s: float) -> list[Response]:
+    async def send(self, requests: Sequence[Request], timeout_s: float, silence_s: float) -> list[Response]:
         began = self._loop.time()
         futures = [self._submit(request) for request in requests]
         self._flush()
         try:
-            await asyncio.wait(futures, timeout=timeout_s)
+            while not all(future.done() for future in futures):
+                left = min(began + timeout_s, max(began, self._heard_at) + silence_s) - self._loop.time()
+                if left < 0:
+                    break
+                await asyncio.wait(futures, timeout=left)
         finally:
             for future in futures:
                 future.cancel()
-        silence = UnavailableError(f"{self._endpoint} did not respond within {timeout_s:.1f} s")
+        silence = UnavailableError(f"{self._endpoint} did not respond within {self._loop.time() - began:.1f} s")
         if self._loop.time() - max(began, self._heard_at) >= _SILENCE_S:
             self.close(silence)
         return [silence if future.cancelled() else future.result() for future in futures]

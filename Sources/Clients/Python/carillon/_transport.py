@@ -25,9 +25,11 @@ class Attempt:
     node: int
     requests: Sequence[Request]
     timeout_s: float
-    """How long the node may be silent."""
+    """How long a node that is heard may take to respond."""
     total_s: float | None
     """How long the whole attempt may take, if the call has its own timeout."""
+    silence_s: float
+    """How long the node may be silent."""
 
 
 Response: TypeAlias = dict[str, Any] | RefusedError | UnavailableError

@@ -90,7 +90,7 @@ class _Transport:
         if session is None or session.is_closed:
             session = Session(_context.get(), *self._nodes[attempt.node], self._on_receipt)
             self._sessions[attempt.node] = session
-        return await session.send(attempt.requests, attempt.timeout_s)
+        return await session.send(attempt.requests, attempt.timeout_s, attempt.silence_s)
 
     async def close(self) -> None:
         self._is_closed = True

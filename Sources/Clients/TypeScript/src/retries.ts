@@ -5,6 +5,13 @@ import { type Ticket, Turns } from "./turns.js";
 
 /** A healthy node responds within 5 s, if only with no-answer. */
 const ATTEMPT_MS = 7000;
+/** A node refuses a request without a revision that it has held for 2.5 s. */
+const SILENCE_MS = 3000;
+/** If more nodes are silent, the request itself is probably slow. */
+const QUICK_DEPARTURES = 2;
+const QUICK_LENGTH_MAX = 65_536;
+const FAILOVER_MS = 3500;
+const FAILOVER_BACKOFF_MS = 250;
 const SHORTEST_ATTEMPT_MS = 250;
 const AVOID_MS = 15_000;
 /** A node takes 256 concurrent requests of one token by default. */
@@ -13,6 +20,14 @@ const TURNS = 64;
 interface Node {
   endpoint: Endpoint;
   avoidUntil: number;
+}
+
+/** What the attempts of one call have met so far. */
+interface History {
+  silences: number;
+  /** Until then, the refusals of a failover do not move the client on. */
+  stayUntil?: number;
+  isStaying: boolean;
 }
 
 /** Queues requests, and retries them across nodes. It stays with one node until that fails. */
@@ -42,11 +57,13 @@ export class Retries {
     const ticket: Ticket = { endsBy: () => 0 };
     let deadline = call.deadline ?? performance.now() + this.#timeoutMs;
     let waiting = items;
+    const history: History = { silences: 0, isStaying: false };
     try {
       for (let backoff = 50; waiting.length > 0; backoff = Math.min(2 * backoff, 1000)) {
         deadline = await this.#queue(ticket, deadline, call);
         if (deadline <= performance.now()) break;
-        const received = await this.#attempt(request(waiting), deadline, call);
+        const received = await this.#attempt(request(waiting), deadline, call, history);
+        if (history.isStaying) backoff = Math.min(backoff, FAILOVER_BACKOFF_MS);
         const pause = backoff * (0.5 + Math.random() / 2);
         const retries = waiting.flatMap((item, index) => {
           const result = received[index] as Result;
@@ -87,16 +104,29 @@ export class Retries {
     }
   }
 
-  async #attempt(request: Request, deadline: number, call: Call): Promise<Result[]> {
+  async #attempt(request: Request, deadline: number, call: Call, history: History): Promise<Result[]> {
     const node = this.#current();
-    const timeoutMs = Math.min(ATTEMPT_MS, Math.max(deadline - performance.now(), SHORTEST_ATTEMPT_MS));
+    const left = Math.max(deadline - performance.now(), SHORTEST_ATTEMPT_MS);
+    // A node that is cut off refuses alike, so some time is kept for another.
+    history.stayUntil ??= performance.now() + Math.min(FAILOVER_MS, 0.7 * left);
+    const hurries = history.silences < QUICK_DEPARTURES && this.#mayHurry(request);
+    const timeoutMs = Math.min(hurries ? SILENCE_MS : ATTEMPT_MS, left);
     const results = await node.endpoint.send(request, timeoutMs, call);
     const failures = results.filter((result): result is UnavailableError => result instanceof UnavailableError);
     if (failures.length < results.length) this.#progressAt = performance.now();
     this.#lastFailure = failures[0] ? ` The client's last failure: ${failures[0].message}` : "";
+    history.isStaying = performance.now() < history.stayUntil && failures.every(awaitsFailover);
+    if (failures.length === 0 || history.isStaying) return results;
     const responded = failures.some(({ slug }) => slug !== "");
-    if (failures.length > 0) this.#leave(node, responded);
+    if (!responded) history.silences += 1;
+    this.#leave(node, responded);
     return results;
+  }
+
+  /** Whether the request is small, and another node could take it. */
+  #mayHurry({ json = "", lines = [] }: Request): boolean {
+    const hasOther = this.#nodes.slice(1).some(({ avoidUntil }) => avoidUntil <= performance.now());
+    return hasOther && lines.reduce((sum, line) => sum + line.length, json.length) <= QUICK_LENGTH_MAX;
   }
 
   /** The first node is chosen here, because some edge runtimes allow no random values outside a request. */
@@ -119,6 +149,11 @@ export class Retries {
   #rotate(steps: number): void {
     this.#nodes.push(...this.#nodes.splice(0, steps));
   }
+}
+
+/** Whether the refusal is about another node, which could be the next one in the list. */
+function awaitsFailover({ slug }: UnavailableError): boolean {
+  return ["shard-moves", "no-answer", "no-coordinator"].includes(slug);
 }
 
 /** Whether the next call would fail alike. The failed one then keeps its turn while it waits to retry. */
