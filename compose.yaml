@@ -57,7 +57,8 @@ services:
   secret:
     <<: *container
     build: {context: ., dockerfile: Deploy/Dockerfile}
-    entrypoint: ["/bin/sh", "-ec", "umask 077; test -s ../shared/secret || openssl rand -hex 32 >../shared/secret"]
+    working_dir: /var/lib/carillon/shared
+    entrypoint: ["/bin/sh", "-ec", "umask 077; test -s secret || openssl rand -hex 32 >secret"]
     volumes: ["shared:/var/lib/carillon/shared"]
 
   simulator:

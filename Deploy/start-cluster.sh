@@ -178,4 +178,7 @@ print_nodes() {
         printf '  n%s    %-11s  778%s  777%s    770%s\n' "$index" "$(container_of "$index")" "$index" "$index" "$index"
     done
     printf '\nAny node serves every request. Docs/Guides/Cluster.md shows a failover.\n'
+    if [ "$former_nodes" -eq 1 ] && [ -n "$was_running" ]; then
+        echo "The key of n1 has changed, so ZeroMQ producers need a new carillon keys export."
+    fi
 }

@@ -135,7 +135,7 @@ try_options() { # OPTION...
     # shellcheck disable=SC2086
     trial=$(container create $variables "$@" "$image" node --container --check) ||
         fail 64 "$engine refused the image or an option after --. Nothing was changed."
-    said=$("$engine" start --attach "$trial" 2>&1) || {
+    said=$("$engine" start --attach "$trial" 2>&1 </dev/null) || {
         status=$?
         # Other failures, such as a port that the former container still holds, can be over by the real start.
         case $status in 64 | 65 | 66 | 73 | 78) fail "$status" "$said" ;; esac

@@ -123,7 +123,7 @@ def main() -> int:
     parser.add_argument("nodes", help="the file from `carillon keys export`, or endpoints separated by commas")
     parser.add_argument("keys", nargs="*", help="with endpoints: OWN.key_secret, and then each NODE.key")
     parser.add_argument("--app", default="cricket")
-    parser.add_argument("--channel", default="match/ipl-2024-final")
+    parser.add_argument("--channel", default="match/ipl-2024-final", help="default: %(default)s")
     parser.add_argument("--activity", help="publish to this activity instead of a channel")
     parser.add_argument("--timeout", type=float, default=30, help="seconds to keep trying each event")
     options = parser.parse_args()
