@@ -9,7 +9,7 @@ import Testing
 
 /// The cluster in `status --watch` and on the console.
 @Suite struct ClusterPictureTests {
-    private let withoutN3 = SampleResponses.status { $0 == "n3" ? nil : $1 }
+    private let withoutN3 = SampleResponses.status { $0 == "n3" ? JSONValue?.none : $1 }
 
     private func page(_ nodes: [NodeResponse], placement: JSONValue) -> String {
         let responses: [Question: Knowledge.Response] = [Question(.placement): .success(placement)]
@@ -27,9 +27,10 @@ import Testing
 
     @Test func aDeadNodesShardsAreUnservedAndTheOthersMayNotStop() {
         let (well, ill) = (page(SampleResponses.status(), placement: [:]), page(withoutN3, placement: [:]))
-        #expect([well, ill].map { $0.ranges(of: "class=\"unserved\"").count } == [0, 1])
+        let unserved = [well, ill].map { $0.ranges(of: "class=\"unserved\"").count }
+        #expect(unserved[1] == unserved[0] + 1 && ill.contains("2,731 of 4,097 are served"))
         #expect(well.contains("Any one node is safe to stop.") && well.contains("label coordinator"))
-        #expect(ill.contains("No node is safe to stop: no coordinator could be elected."))
+        #expect(ill.contains("No node is safe to stop: the remaining nodes might not serve all shards."))
     }
 
     @Test func movesShowTheirTargetsAndObstacles() {

@@ -35,8 +35,8 @@ import Wire
         let codes = rows.compactMap { row in row.last.flatMap { $0.split(separator: "`").first } }
             .compactMap { Code.named(String($0)) }
         let wanted: [Code] = [
-            .keyUnknown, .certificateMisplaced, .keyElsewhere, .producerLimit, .serverKeyWrong, .encryptionDiffers,
-            .notZeroMQ, .notHTTP,
+            .keyUnknown, .certificateMisplaced, .keyElsewhere, .producerLimit, .serverKeyWrong, .secretsDiffer,
+            .encryptionDiffers, .notZeroMQ, .notHTTP,
         ]
         #expect(codes == wanted)
     }

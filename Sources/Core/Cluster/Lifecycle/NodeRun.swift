@@ -84,6 +84,13 @@ final class NodeRun {
         turns = TurnScheduler(
             owner, shards, outbox, peers, lease, links, bridge, health, channels, handoff, failover, applier, loop,
             drain, timers)
+        start(from: store, bridge, bootstrap, loop, randomBytes: randomBytes, now: now)
+    }
+
+    private func start(
+        from store: StoreLoader, _ bridge: OwnerBridge, _ bootstrap: Bootstrap, _ loop: EffectLoop,
+        randomBytes: [UInt8], now: Moment
+    ) {
         // The registry's owner sends only changes, so the stored replica is loaded first.
         loader.observeRegistry()
         bridge.alignBatches()
