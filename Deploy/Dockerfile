@@ -24,7 +24,7 @@ RUN mkdir -p Tests/CoreFixtures && touch Tests/CoreFixtures/Empty.swift
 COPY Package.swift Deploy/release-flags.txt ./
 COPY Sources Sources
 # The compiler runs faster with jemalloc.
-RUN echo "Compiling takes about 12 minutes on two CPUs." \
+RUN echo "Compiling takes about 15 minutes on two CPUs." \
     && set -- --build-system native -c release --static-swift-stdlib \
     && LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=thp:always swift build "$@" --product carillon -debug-info-format none \
         --explicit-target-dependency-import-check error $(cat release-flags.txt) \

@@ -34,7 +34,7 @@ build_debug() { # ARGUMENT...: with the flags of the tests, so that quick and fu
 }
 
 build_tests() { # builds everything with its tests, and nothing for debuggers
-    with_progress 26 .build/debug/carillonPackageTests.xctest build_debug --build-tests
+    with_progress 30 .build/debug/carillonPackageTests.xctest build_debug --build-tests
 }
 
 build_asserting() { # PRODUCT: the card stories or the program, optimized but with assertions, for runs of thousands
@@ -71,13 +71,13 @@ build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2
 }
 
 build_release() { # builds the carillon command as it is shipped
-    with_progress 22 .build/release/carillon build_optimised carillon
+    with_progress 27 .build/release/carillon build_optimised carillon
     carillon="$PWD/.build/release/carillon"
     export carillon
 }
 
 build_unoptimized() { # builds the carillon command as fast as it can be built
-    with_progress 6 .build/unoptimized/release/carillon \
+    with_progress 8 .build/unoptimized/release/carillon \
         swift_build -c release --scratch-path .build/unoptimized --static-swift-stdlib --product carillon \
         -debug-info-format none -Xswiftc -Onone -Xswiftc -assert-config -Xswiftc Release \
         -Xswiftc -enforce-exclusivity=unchecked -Xswiftc -no-emit-module-separately-wmo

@@ -88,7 +88,7 @@ find_engine() {
 
 build_image() {
     image=localhost/carillon:latest
-    echo "Building $image. The first build compiles the server, which takes about 12 minutes on two CPUs."
+    echo "Building $image. The first build compiles the server, which takes about 15 minutes on two CPUs."
     "$engine" build --file "$clone/Deploy/Dockerfile" --tag "$image" "$clone" >&2 ||
         fail 70 "The image did not build. If the compiler was killed, give the engine's virtual machine more memory."
 }

@@ -1,12 +1,9 @@
 #!/usr/bin/env bash
-# Installs what is missing, builds Carillon and runs the server's tests. Real nodes run the debug build, or with
-# --release the program that ships. Further arguments go to `swift test` (for example --filter Wire).
-# With --quick [COMMIT], it checks only what is near the changed files.
+# Installs what is missing, builds Carillon and runs the server's tests. Arguments go to `swift test`
+# (for example --filter Wire). With --quick [COMMIT], it checks only what is near the changed files.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 if [ "${1:-}" = --quick ]; then exec Tests/Scripts/quick.sh "${@:2}"; fi
-wants_release=false
-if [ "${1:-}" = --release ]; then wants_release=true && shift; fi
 
 stage "packages"
 need_swift
@@ -17,13 +14,11 @@ need_promtool
 # The release build is mostly a chain of modules, which leaves a CPU to the stages before the tests.
 release_log=.build/release.log
 mkdir -p .build
-if $wants_release; then
-    set -m # a group of its own, which can be ended as a whole
-    build_release >"$release_log" 2>&1 </dev/null &
-    release=$!
-    set +m
-    trap 'kill -INT -- "-$release" 2>/dev/null || true' EXIT
-fi
+set -m # a group of its own, which can be ended as a whole
+build_release >"$release_log" 2>&1 </dev/null &
+release=$!
+set +m
+trap 'kill -INT -- "-$release" 2>/dev/null || true' EXIT
 
 stage "format"
 swift format lint --strict --parallel --recursive Package.swift Sources Tests
@@ -47,18 +42,15 @@ python3 Tests/Mobile/Kit/check.py
 stage "an app that depends on the package"
 python3 Tests/Mobile/Kit/dependent.py
 
-export CARILLON_BINARY="$PWD/.build/debug/carillon"
-if $wants_release; then
-    stage "release build"
-    status=0
-    wait "$release" || status=$?
-    trap - EXIT
-    cat "$release_log"
-    if [ "$status" -ne 0 ]; then exit "$status"; fi
-    CARILLON_BINARY="$PWD/.build/release/carillon"
-fi
+stage "release build"
+status=0
+wait "$release" || status=$?
+trap - EXIT
+cat "$release_log"
+if [ "$status" -ne 0 ]; then exit "$status"; fi
 
 stage "tests"
+export CARILLON_BINARY="$PWD/.build/release/carillon"
 log=.build/tests.log
 logs=()
 runs=()

@@ -13,7 +13,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 if [ "$*" = --scenarios ]; then
-    CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh --release \
+    CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
         --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests|SimulationTests'
     CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --build-system native --skip-build --filter theLastRunOfAName
     Deploy/faults.sh
