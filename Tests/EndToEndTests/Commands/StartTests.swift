@@ -52,7 +52,7 @@ extension EndToEnd {
             ]
             let check = try trial.run(["node", "--check"], environment: environment)
             #expect(check.status != .success)
-            for code in ["CRL-A101", "CRL-C100", "CRL-S101", "CRL-P120"] {
+            for code in ["CRL-A101", "CRL-C100", "CRL-S101", "CRL-H117"] {
                 #expect(check.errors.contains(code), "\(check.errors)")
             }
         }
