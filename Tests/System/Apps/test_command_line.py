@@ -26,7 +26,7 @@ LATER = int(time.time()) + 3600
 # In order. A number is the exit status, if that is not 0.
 LINES = f"""
     init --config new/cluster.toml; doctor --skip broadcast; node --dry-run; node list
-    apns-simulator state; keys new --role reader wall; keys list; keys rotate wall --take-back
+    apns-simulator state; keys new --role reader wall; keys list; keys export scores; keys rotate wall --take-back
     channel create c; channel list; channel show c; channel reconcile; channel restore c --id YQ== --dry-run
     channel reconcile --delete YQ== --dry-run; publish --channel c --id e update.json; get --channel c
     event show e --channel c; trace e --channel c; trace e --activity c = 1; shards --channel c; names; why c
