@@ -60,7 +60,7 @@ package struct MutantHunt: Sendable {
 
     private static let consensus = [
         MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
-        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 3),
+        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 16),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
@@ -72,7 +72,7 @@ package struct MutantHunt: Sendable {
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 23)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 36)
     ]
 
     private static let coordinator = [
@@ -87,7 +87,7 @@ package struct MutantHunt: Sendable {
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
             [.versionsAreUnique], hint: 4),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
-        MutantHunt(.clockStepIgnored, .clocks, [.timestampsGrow, .leaseBeforeWrite], hint: 22),
+        MutantHunt(.clockStepIgnored, .clocks, [.timestampsGrow, .leaseBeforeWrite], hint: 2),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
@@ -100,7 +100,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsReplicated], hint: 2),
         MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 8),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsReplicated], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 36),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 56),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsReplicated], hint: 1),
@@ -128,8 +128,8 @@ package struct MutantHunt: Sendable {
             hint: 1),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(
-            .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 2),
-        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 14),
+            .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
+        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
         MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 27),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
         MutantHunt(.startSentAgain, .none, [.alertsOnce], hint: 12),
@@ -137,11 +137,11 @@ package struct MutantHunt: Sendable {
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 4),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 2),
         MutantHunt(.importantNotHeld, .followers, [.subscribersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .subscribersAreServed], hint: 1),
         MutantHunt(.newChannelLacksNothing, .none, faults: [.lostChannels], [.lastStateArrives], hint: 1),
-        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.alertsOnce], hint: 1),
+        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.alertsOnce], hint: 2),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
@@ -162,6 +162,6 @@ package struct MutantHunt: Sendable {
         MutantHunt(.receiptToldTwice, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(
             .outdatedRequestTaken, .echoes, [.acknowledgedIsReplicated, .deviceNeverGoesBack, .responsesAreTrue],
-            hint: 26),
+            hint: 22),
     ]
 }
