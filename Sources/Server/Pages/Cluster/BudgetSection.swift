@@ -8,7 +8,7 @@ struct BudgetSection {
     var body: HTML {
         let rows: [HTML] = (BudgetReport.document(known.nodes)["apps"]?.array ?? []).flatMap(Self.rows)
         guard !rows.isEmpty else { return "" }
-        let columns: [Column] = [.text("App"), .number("Pushes a second"), .number("Limit"), .number("Waiting")]
+        let columns: [Column] = [.text("App"), .number("Pushes a second"), .number("Limit"), .wideNumber("Waiting")]
         return .section("Budgets", .table(columns, rows))
     }
 
@@ -38,7 +38,7 @@ struct BudgetSection {
             \(isThrottled ? ", <mark>slowed by 429 responses</mark>" : "" as HTML)</small></th>
             <td class="number">\(Format.count(used))\(Bar.share(used, of: limit))</td>
             <td class="number">\(Format.count(limit))<small class="wide">\(setBy)</small></td>
-            <td class="number">\(Format.count(sum("waiting_requests", nodes)))</td></tr>
+            <td class="number wide">\(Format.count(sum("waiting_requests", nodes)))</td></tr>
             """
     }
 }
