@@ -30,7 +30,7 @@ import Testing
         let unserved = [well, ill].map { $0.ranges(of: "class=\"unserved\"").count }
         #expect(unserved[1] == unserved[0] + 1 && ill.contains("2,731 of 4,097 are served"))
         #expect(well.contains("Any one node is safe to stop.") && well.contains("label coordinator"))
-        #expect(ill.contains("No node is safe to stop: the remaining nodes might not serve all shards."))
+        #expect(ill.contains("No node is safe to stop: no coordinator could be elected."))
     }
 
     @Test func movesShowTheirTargetsAndObstacles() {
