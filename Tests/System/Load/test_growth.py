@@ -30,6 +30,14 @@ class Nodes(Cluster):
 
     def __init__(self):
         super().__init__(BINARY, RELEASES / "0.6", 3)
+        rights = "".join(f'{right} = [""]\n' for right in ("prefixes", "devices", "starts", "topics"))
+        with (self.directory / "cluster.toml").open("a") as file:
+            file.write(f'[producer.backend]\napps = ["cricket"]\n{rights}')
+
+    def create_keys(self):
+        """Requests come from a producer, because an admin's are limited to 100 a second."""
+        super().create_keys()
+        self._token = json.loads(self.run("keys new --role producer --http backend -o json"))["token"]
 
     def post(self, path, body, key=""):
         """Retries as a backend would, while a shard moves."""
@@ -68,8 +76,7 @@ class Nodes(Cluster):
 
     def await_balance(self, count):
         def is_balanced():
-            with self.open("GET /v1/rebalance") as response:
-                report = json.load(response)
+            report = json.loads(self.run("rebalance --no-wait -o json", statuses=range(99)) or "{}")
             return report.get("state") == "balanced" and sum(node["owned"] > 0 for node in report["nodes"]) == count
 
         wait_for("the balance", is_balanced, 600, pause=1)
@@ -78,7 +85,7 @@ class Nodes(Cluster):
         return sum(self.log(name).count('"lease lost"') for name in self.names)
 
     def pushes(self):
-        return self.control("stats")["accepted"]
+        return self.control("state")["counters"]["accepted"]
 
 
 class GrowthTests(unittest.TestCase):
