@@ -1,82 +1,54 @@
 /// Finds the position of an element in the caller's array, by a hash of its key.
 ///
 /// A `Dictionary` would store every key a second time, take three times the memory, and rehash all keys whenever it
-/// grows. This is a hash table with linear probing, whose slots hold only a hash and a position.
+/// grows. A large index is divided into parts that grow separately, so no insertion moves millions of slots.
 public struct HashIndex: Sendable {
-    @usableFromInline struct Slot: Sendable {
-        @usableFromInline var hash: UInt32 = 0
-        @usableFromInline var position: Int32 = -1
+    private static let undividedMax: Int = 1 << 18
 
-        @inlinable var isEmpty: Bool { position < 0 }
-    }
-
-    /// The hash table. At least a quarter of its slots are empty, so every search ends.
-    @usableFromInline var slots: [Slot] = []
-    /// The number of positions in the index.
-    public private(set) var count = 0
+    @usableFromInline var whole: ProbingTable = ProbingTable()
+    /// Once the index is divided, one table for each value of a hash's high byte. They hold the other three bytes.
+    @usableFromInline var parts: [ProbingTable] = []
 
     /// Makes an empty index.
     public init() {}
 
+    /// The number of positions in the index.
+    public private(set) var count: Int = 0
+
     /// The first position with this hash for which `isMatch` is true.
     @inlinable public func position(hash: UInt32, where isMatch: (Int) -> Bool) -> Int? {
-        slot(hash: hash, where: isMatch).map { Int(slots[$0].position) }
+        guard !parts.isEmpty else { return whole.position(hash: hash, where: isMatch) }
+        return parts[Int(hash >> 24)].position(hash: hash << 8, where: isMatch)
     }
 
     /// Adds a position, which must be below 2^31 and not yet in the index.
     public mutating func insert(hash: UInt32, position: Int) {
+        if whole.count == Self.undividedMax { divide() }
+        changeTable(of: hash) { $0.insert(hash: $1, position: position) }
         count += 1
-        if 4 * count > 3 * slots.count { grow() }
-        place(Slot(hash: hash, position: Int32(truncatingIfNeeded: position)))
     }
 
     /// Records that the element with this hash has moved from position `old` to `new` in the caller's array.
     public mutating func move(hash: UInt32, from old: Int, to new: Int) {
-        guard let slot = slot(hash: hash, where: { $0 == old }) else { return }
-        slots[slot].position = Int32(truncatingIfNeeded: new)
+        changeTable(of: hash) { $0.move(hash: $1, from: old, to: new) }
     }
 
     /// Removes a position if it is in the index.
     public mutating func remove(hash: UInt32, position: Int) {
-        guard var hole = slot(hash: hash, where: { $0 == position }) else { return }
-        count -= 1
-        // A search ends at an empty slot, so each later slot whose search passes the hole moves into it.
-        var next = slot(after: hole)
-        while !slots[next].isEmpty {
-            if steps(from: home(of: slots[next].hash), to: next) >= steps(from: hole, to: next) {
-                slots[hole] = slots[next]
-                hole = next
-            }
-            next = slot(after: next)
+        if changeTable(of: hash, { $0.remove(hash: $1, position: position) }) { count -= 1 }
+    }
+
+    private mutating func changeTable<Result>(of hash: UInt32, _ body: (inout ProbingTable, UInt32) -> Result) -> Result
+    {
+        parts.isEmpty ? body(&whole, hash) : body(&parts[Int(hash >> 24)], hash << 8)
+    }
+
+    private mutating func divide() {
+        let slots: [ProbingTable.Slot] = exchange(&whole, with: ProbingTable()).slots
+        // The parts' sizes differ, so that they do not all grow in one turn.
+        parts = (0..<256).map { ProbingTable(slotCount: Self.undividedMax / 160 + 2 * $0) }
+        for slot in slots where !slot.isEmpty {
+            changeTable(of: slot.hash) { $0.insert(hash: $1, position: Int(slot.position)) }
         }
-        slots[hole] = Slot()
-    }
-
-    /// The slot at which the search for a hash starts. It depends on the high bits, so slots keep their order when the
-    /// table grows, which makes it cheap enough to grow by only a quarter each time.
-    @inlinable func home(of hash: UInt32) -> Int { Int((UInt64(hash) &* UInt64(slots.count)) >> 32) }
-    @inlinable func slot(after slot: Int) -> Int { slot + 1 == slots.count ? 0 : slot + 1 }
-    private func steps(from: Int, to: Int) -> Int { to >= from ? to - from : to + slots.count - from }
-
-    @inlinable func slot(hash: UInt32, where isMatch: (Int) -> Bool) -> Int? {
-        guard count > 0 else { return nil }
-        var slot = home(of: hash)
-        while !slots[slot].isEmpty {
-            if slots[slot].hash == hash, isMatch(Int(slots[slot].position)) { return slot }
-            slot = self.slot(after: slot)
-        }
-        return nil
-    }
-
-    private mutating func place(_ new: Slot) {
-        var slot = home(of: new.hash)
-        while !slots[slot].isEmpty { slot = self.slot(after: slot) }
-        slots[slot] = new
-    }
-
-    private mutating func grow() {
-        let old = slots
-        slots = [Slot](repeating: Slot(), count: old.count + old.count / 4 + 4)
-        for slot in old where !slot.isEmpty { place(slot) }
     }
 }

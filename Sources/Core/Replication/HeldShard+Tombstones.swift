@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// When an owner may drop a shard's tombstones.

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// This node's state for one shard: its rows, its *promise* to refuse changes from epochs below `promised` and, on the

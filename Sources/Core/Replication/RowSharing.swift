@@ -1,3 +1,4 @@
+import CarillonPrimitives
 package import Wire
 
 /// Saves memory by letting rows share storage with equal bytes that this node already holds (the *lenders*). That

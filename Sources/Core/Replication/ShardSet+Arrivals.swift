@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Receives transfers of rows, as a member that is catching up or as a new owner that fetches what it lacks.
@@ -167,7 +168,7 @@ extension ShardSet {
     }
 
     /// Appends the writes that delete `removed` from disk, after these rows have left the table.
-    private func delete(_ removed: [ShardTable.Row], of shard: HeldShard, writes: inout [StoreWrite]) {
+    private func delete(_ removed: some Sequence<ShardTable.Row>, of shard: HeldShard, writes: inout [StoreWrite]) {
         writes += removed.map { StoredShard.removal(of: $0.content, shard: shard.number) }
     }
 

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 package import Wire
 
 /// Read-only queries about the shards of a node.

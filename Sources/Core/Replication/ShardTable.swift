@@ -37,6 +37,8 @@ struct ShardTable {
         var travelling: ShardRow { ShardRow(content, version: version) }
     }
 
+    typealias Rows = PagedArray<Row>
+
     private struct Reader {
         weak var snapshot: TableSnapshot?
     }
@@ -47,7 +49,7 @@ struct ShardTable {
     private var readers: [Reader] = []
     private var index = HashIndex()
     /// All rows, including tombstones, in an arbitrary but deterministic order.
-    private(set) var rows: [Row] = []
+    private(set) var rows: Rows = Rows()
     /// The tombstones, ordered by version. An entry is stale if its row has been written again since.
     private var tombstones = FIFO<ShardRow>()
     /// The number of rows without a value.
@@ -129,9 +131,6 @@ struct ShardTable {
     }
 
     private mutating func append(_ row: Row) {
-        // Doubling thousands of small tables would waste a third of their capacity. The unused capacity of a large
-        // table is never touched, and so costs no physical memory.
-        if rows.count == rows.capacity, rows.count < 4_096 { rows.reserveCapacity(rows.count + rows.count / 8 + 4) }
         rows.append(row)
         count(row, nameHash: row.content.nameHash, 1)
     }
@@ -165,7 +164,7 @@ struct ShardTable {
 
     /// Removes and returns all rows, but keeps the versions and `validity`. It returns them itself, because a caller
     /// that read `rows` first would force a copy.
-    mutating func removeAll() -> [Row] {
+    mutating func removeAll() -> Rows {
         let removed = rows
         for reader in readers { reader.snapshot?.preserveAll(removed) }
         let kept = (watermark, base, purge, validity)

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// Compares an incoming transfer of a whole shard with the local table, piece by piece. The last piece then has to

@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonPrimitives
 import CarillonRandomness
 import Testing
 import Wire

@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonPrimitives
 import Testing
 import Wire
 

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// A table's rows as they were at one version, to be read in slices while the table changes.
@@ -11,7 +12,7 @@ final class TableSnapshot {
     private var next: Int = 0
     private var overwritten: [Int: ShardTable.Row] = [:]
     /// The table's rows once it has been emptied.
-    private var abandoned: [ShardTable.Row]?
+    private var abandoned: ShardTable.Rows?
 
     init(count: Int, after: ShardVersion?) { (self.count, self.after) = (count, after) }
 
@@ -21,11 +22,11 @@ final class TableSnapshot {
         if (next..<count).contains(position), overwritten[position] == nil { overwritten[position] = row }
     }
 
-    func preserveAll(_ rows: [ShardTable.Row]) { abandoned = rows }
+    func preserveAll(_ rows: ShardTable.Rows) { abandoned = rows }
 
     /// The next rows, which are none if `positionsMax` rows in a row are skipped. `current` are the table's rows.
-    func read(from current: [ShardTable.Row], bytesMax: Int, positionsMax: Int) -> (rows: [ShardRow], byteCount: Int) {
-        let (source, end): ([ShardTable.Row], Int) = (abandoned ?? current, min(count, next + positionsMax))
+    func read(from current: ShardTable.Rows, bytesMax: Int, positionsMax: Int) -> (rows: [ShardRow], byteCount: Int) {
+        let (source, end): (ShardTable.Rows, Int) = (abandoned ?? current, min(count, next + positionsMax))
         var (rows, byteCount): ([ShardRow], Int) = ([], 0)
         while next < end {
             let former: ShardTable.Row? = overwritten.isEmpty ? nil : overwritten[next]

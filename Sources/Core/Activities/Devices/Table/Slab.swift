@@ -1,7 +1,9 @@
+import CarillonPrimitives
+
 /// An array whose elements keep their positions. A free position holds `blank` until it is used again.
 struct Slab<Element> {
     private let blank: Element
-    private var elements: [Element] = []
+    private var elements: PagedArray<Element> = PagedArray()
     private var free: [Int32] = []
 
     init(blank: Element) { self.blank = blank }
@@ -28,6 +30,6 @@ struct Slab<Element> {
     /// Drops the last positions, so that a large slab can be freed over many turns.
     mutating func truncate(by most: Int) {
         free = []
-        elements.removeLast(min(most, count))
+        for _ in 0..<min(most, count) { elements.removeLast() }
     }
 }
