@@ -121,6 +121,12 @@ final class ShardPeer {
         now >= sectionsDue || !toAsk.isEmpty || !wanted.isEmpty || !jobs.isEmpty || !transfers.isEmpty
     }
 
+    /// The device registry goes first, because the peer needs it to start the cards of all other shards.
+    func queue(_ job: RowsJob) {
+        let overtaken: FIFO<RowsJob> = job.shard == Shard.registry ? exchange(&jobs, with: FIFO()) : FIFO()
+        for next in [job] + overtaken.all { jobs.append(next) }
+    }
+
     /// Abandons the transfer of a shard, if there is one.
     func removeTransfer(of shard: UInt16) {
         guard let found = transfers.firstIndex(where: { $0.job.shard == shard }) else { return }
@@ -175,7 +181,7 @@ struct RowsArrival {
     /// if the transfer is partial, or the table was emptied for it.
     var comparison: TableComparison?
     /// Rows that are held back until the last piece arrives, so that a valid table stays valid meanwhile.
-    var staged: [ShardRow] = []
+    var staged: FIFO<[ShardRow]> = FIFO()
     var byteCount = 0
 
     func includes(_ piece: RowsPiece, from sender: ShardPeer) -> Bool {

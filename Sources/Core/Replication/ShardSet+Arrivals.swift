@@ -14,6 +14,8 @@ extension ShardSet {
             counters.piecesDropped += 1
             return
         }
+        guard !acknowledgeIfMerging(piece, from: peer) else { return }
+        finishMerge(of: piece.shard)
         if isOutrun(piece, shard) {
             counters.piecesDropped += 1
             return
@@ -44,7 +46,10 @@ extension ShardSet {
         if piece.shard == Shard.registry { noteRegistryCopy(piece, now: now) }
         if piece.isLast {
             stagedBytes -= arrival.byteCount
-            complete(piece, rows: arrival.staged + rows, arrival.comparison, shard, peer)
+            guard piece.isWhole || shard.table.watermark == piece.from else { return refuse(piece, shard, peer) }
+            arrival.staged.append(rows)
+            let surplus: [ShardTable.Row] = arrival.comparison?.surplus(in: shard.table) ?? []
+            begin(RowsMerge(last: piece, from: peer, surplus: surplus, pieces: arrival.staged), now: now)
         } else {
             keep(piece, rows: rows, &arrival, shard, peer)
         }
@@ -118,7 +123,7 @@ extension ShardSet {
             }
             stagedBytes += byteCount
             arrival.byteCount += byteCount
-            arrival.staged.append(contentsOf: rows)
+            if !rows.isEmpty { arrival.staged.append(rows) }
         } else {
             var writes: [StoreWrite] = []
             for row in rows { put(shard, row, version: row.version, rows: &writes) }
@@ -132,34 +137,6 @@ extension ShardSet {
                 to: peer.node))
     }
 
-    /// Applies the last piece, after which the table equals the sender's at the start of the transfer.
-    private func complete(
-        _ piece: RowsPiece, rows: [ShardRow], _ comparison: TableComparison?, _ shard: HeldShard, _ peer: ShardPeer
-    ) {
-        guard piece.isWhole || shard.table.watermark == piece.from else { return refuse(piece, shard, peer) }
-        var writes: [StoreWrite] = []
-        let surplus = comparison?.surplus(in: shard.table) ?? []
-        for row in surplus { shard.table.remove(named: row.content) }
-        delete(surplus, of: shard, writes: &writes)
-        tell(deletions(of: surplus), shard)
-        for row in rows { put(shard, row, version: row.version, rows: &writes) }
-        shard.table.dropStaleTombstones()
-        drop(shard, upTo: piece.purge, rows: &writes)
-        shard.table.watermark = piece.to
-        shard.table.base = piece.base
-        shard.table.validity = .valid
-        shard.unknownRows = nil
-        peer.makeUp(piece.shard, upTo: piece.to)
-        writes.append(stateRow(shard))
-        effects.append(.store(writes))
-        tell(rows, shard)
-        let taken = ReplicationMessage.rowsTaken(
-            shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
-        effects.append(.sendAfterStored(taken, to: peer.node))
-        shard.completion = taken
-        evaluate(shard)
-    }
-
     /// Empties this node's table of a shard whose rows still exist on other nodes. The device registry is reported as
     /// replaced by an empty one, not as deleted row by row, which would stop the starts being sent to its tokens.
     func discardReplica(_ shard: HeldShard, writes: inout [StoreWrite]) {
@@ -168,16 +145,11 @@ extension ShardSet {
     }
 
     /// Appends the writes that delete `removed` from disk, after these rows have left the table.
-    private func delete(_ removed: some Sequence<ShardTable.Row>, of shard: HeldShard, writes: inout [StoreWrite]) {
+    func delete(_ removed: some Sequence<ShardTable.Row>, of shard: HeldShard, writes: inout [StoreWrite]) {
         writes += removed.map { StoredShard.removal(of: $0.content, shard: shard.number) }
     }
 
-    /// A tombstone for each of the removed rows that had a value.
-    private func deletions(of removed: [ShardTable.Row]) -> [ShardRow] {
-        removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }
-    }
-
-    private func tell(_ rows: [ShardRow], _ shard: HeldShard) {
+    func tell(_ rows: [ShardRow], _ shard: HeldShard) {
         guard shard.number == Shard.registry, !rows.isEmpty else { return }
         effects.append(.registryChanged(rows))
     }

@@ -60,6 +60,7 @@ extension ShardSet {
                 continue
             }
             let shard = shards[Int(request.shard)]
+            finishMerge(of: request.shard)
             // No other node can own an epoch that the placement gave to this node.
             guard !(shard.epoch == request.epoch && shard.entry.owner == me) else { continue }
             if request.epoch >= shard.promised {
@@ -123,7 +124,7 @@ extension ShardSet {
         var writes: [StoreWrite] = []
         for shard in queued {
             shard.isToEvaluate = false
-            advanceFailover(shard, batch: batch, now: now, writes: &writes)
+            if merge(of: shard.number) == nil { advanceFailover(shard, batch: batch, now: now, writes: &writes) }
         }
         if !writes.isEmpty { effects.append(.store(writes)) }
     }

@@ -17,6 +17,7 @@ extension ShardSet {
         guard number <= Shard.registry else { return counters.unknownShards += 1 }
         let shard = shards[Int(number)]
         guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
+        finishMerge(of: number)
         if entry.epoch == shard.epoch { return amend(shard, entry, now: now) }
         if keepsServing, mayRenew(shard, into: entry) {
             beginRenewal(shard, now: now)

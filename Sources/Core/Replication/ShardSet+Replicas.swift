@@ -64,6 +64,7 @@ extension ShardSet {
 
     private func take(_ section: ReplicationSection, from peer: ShardPeer, writes: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
+        finishMerge(of: section.shard)
         guard fits(section, from: peer), shard.checkKinds(of: section.rows, from: peer) else {
             counters.sectionsRefused += 1
             return peer.refuse(shard.number, section.version)

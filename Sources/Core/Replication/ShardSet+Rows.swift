@@ -12,7 +12,7 @@ extension ShardSet {
         member.state = .syncing
         member.job = serial
         if isWhole { member.matched = 0 }
-        member.peer.jobs.append(
+        member.peer.queue(
             RowsJob(
                 shard: shard.number, epoch: shard.epoch,
                 from: isWhole ? .zero : member.watermark, isWhole: isWhole, isForOwner: false, serial: serial))
@@ -30,12 +30,13 @@ extension ShardSet {
                 continue
             }
             let shard = shards[Int(request.shard)]
+            finishMerge(of: request.shard)
             guard !shard.isLeading, shard.promised == request.epoch, shard.table.isValid,
                 !peer.jobs.all.contains(where: { $0.shard == request.shard })
             else { continue }
             peer.removeTransfer(of: request.shard)
             let isWhole = !extends(shard.table, request.watermark)
-            peer.jobs.append(
+            peer.queue(
                 RowsJob(
                     shard: request.shard, epoch: request.epoch, from: isWhole ? .zero : request.watermark,
                     isWhole: isWhole, isForOwner: true))
@@ -71,6 +72,7 @@ extension ShardSet {
         guard isWanted(job, peer) else { return }
         peer.removeTransfer(of: job.shard)
         let shard = shards[Int(job.shard)]
+        finishMerge(of: job.shard)
         var job = job
         // Tombstones that the peer needs may have been dropped since the job was queued.
         if !job.isWhole, !extends(shard.table, job.from) { (job.isWhole, job.from) = (true, .zero) }

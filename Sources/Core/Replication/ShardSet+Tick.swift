@@ -9,6 +9,7 @@ extension ShardSet {
 
     /// When `tick` and `endTurn` are next due, in milliseconds on the same clock as `now`; nil if nothing is scheduled.
     package var nextDeadline: Int64? {
+        guard merges.isEmpty else { return .min }
         var next = min(retryAt, repeatAt, sweepAt, digestAt)
         for shard in renewing { next = min(next, shard.stage == .active ? .min : shard.renewal?.until ?? .max) }
         for peer in peers where !peer.sections.isEmpty { next = min(next, peer.sectionsDue, ownDiskIsLateAt) }
@@ -17,6 +18,7 @@ extension ShardSet {
 
     /// Runs the work that is due: retries, timeouts, repeated reports, digests and the sweep of tombstones.
     package func tick(batch: UInt64, now: Int64) {
+        advanceMerges(now: now)
         finishRenewals(batch: batch, now: now)
         if now >= retryAt { retry(now: now) }
         if now >= repeatAt {
@@ -227,6 +229,7 @@ extension ShardSet {
                 continue
             }
             let shard = shards[Int(theirs.shard)]
+            finishMerge(of: theirs.shard)
             if !shard.isLeading {
                 let ours = digest(theirs.shard)
                 guard theirs.watermark.epoch == shard.promised, ours.watermark == theirs.watermark,

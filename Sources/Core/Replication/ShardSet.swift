@@ -58,6 +58,7 @@ package final class ShardSet {
     /// The incoming row transfers that are in progress, by shard number.
     var arrivals: [UInt16: RowsArrival] = [:]
     var stagedBytes = 0
+    var merges: [RowsMerge] = []
     var registryCopy: (rows: Int, until: Int64) = (0, .min)
     var promises = FIFO<PromiseUnderWay>()
     var ownChanges = FIFO<OwnChange>()
@@ -155,6 +156,7 @@ package final class ShardSet {
             guard let member = shard.member(peer) else { continue }
             (member.state, member.matched, member.isReported) = (.unknown, 0, false)
         }
+        for merge in merges where merge.peer === peer { finishMerge(of: merge.last.shard) }
         for (number, arrival) in arrivals where arrival.peer === peer { dropArrival(number) }
     }
 

@@ -20,6 +20,8 @@ package struct ShardSettings: Sendable {
     package var longTransferPieces: Int = 16
     /// The most rows that are searched for the changes of one piece.
     package var rowsScannedPerPiece: Int = 65_536
+    /// About how many rows of a transfer that has arrived are put into the table in one turn.
+    package var rowsMergedPerTurn: Int = 2_000
     /// Most transfers of more than one piece that are sent to one peer at a time.
     package var shardsSyncingPerPeer = 4
     /// How long tombstones are kept for a member that is away, in milliseconds.

@@ -16,11 +16,13 @@ import Wire
     private var batch: UInt64 = 20
     private var now: Int64 = 0
     private var mostStored = 0
+    private var mostApplied = 0
     private var saidItCopies = false
 
     init() {
         var settings = ShardSetTests.timeless
         (settings.pieceBytes, settings.rowsScannedPerPiece) = (256, 64)
+        settings.rowsMergedPerTurn = 20
         sets = (0..<2).map { ShardSetTests().set($0, settings: settings) }
         _ = helper.placed(sets, helper.entry(1, [0]), of: Shard.registry)
         step(writes: (0..<2_000).map { write($0, [1]) })
@@ -54,6 +56,7 @@ import Wire
             inboxes[1 - node] = helper.messages(effects, to: 1 - node)
             guard node == 1 else { continue }
             mostStored = max(mostStored, helper.stored(effects).count)
+            for case .registryChanged(let rows, _) in effects { mostApplied = max(mostApplied, rows.count) }
             for case .waiting in effects { saidItCopies = true }
         }
     }
@@ -88,6 +91,17 @@ import Wire
         place(epoch: 3)
         expectEqualTables()
         #expect(mostStored < 100)
+    }
+
+    @Test(arguments: [false, true]) func aLongAbsenceIsAppliedInSlicesAndStoredWhole(isInterrupted: Bool) {
+        expectEqualTables()
+        step(writes: (0..<2_000).map { write($0, [3]) }) { true }
+        for _ in 0..<100 { step { true } }
+        for _ in 0..<300 where sets[1].merges.isEmpty { step() }
+        #expect(sets[1].merges.count == 1 && sets[1].registryRowsCopied(now: now) == 2_000 && mostStored < 100)
+        if isInterrupted { place(epoch: 3) }
+        expectEqualTables()
+        #expect(mostStored > 2_000 && (mostApplied < 50) != isInterrupted && sets[0].counters.wholeTransfers == 1)
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>) func aSnapshotKeepsItsVersion(seed: UInt64) {

@@ -41,6 +41,7 @@ final class FrozenShards: UnservedReplicas {
         let (shard, entry) = (cursor.shard, log.state.placement[cursor.shard])
         let holders: [NodeID] = holders(of: entry)
         guard exporter(at: cursor)?.id == me, let own = holders.firstIndex(of: me) else { return nil }
+        shards.finishMerge(of: shard)
         // The device registry is exported in a stable order, so its cursor positions stay valid when its rows change.
         let order: UInt64 = shard == Shard.registry ? 0 : isLoaded ? entry.epoch : shards.digest(shard).hash
         let epoch: UInt64 = ReplicaPoll.epoch(of: own, revision: salt ^ order)

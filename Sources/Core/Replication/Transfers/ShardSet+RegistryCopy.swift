@@ -11,7 +11,7 @@ extension ShardSet {
 
     func noteRegistryCopy(_ piece: RowsPiece, now: Int64) {
         registryCopy.rows = (piece.piece == 0 ? 0 : registryCopy.rows) + piece.rows.count
-        guard !piece.isLast else { return registryCopy.until = .min }
+        guard !piece.isLast else { return }
         let isKnown: Bool = now < registryCopy.until
         guard isKnown || piece.piece >= settings.longTransferPieces && !isOnlyCatchingUp
         else { return }

@@ -1,0 +1,93 @@
+import CarillonCoreTypes
+import CarillonPrimitives
+import Wire
+
+/// A transfer that has arrived whole, while its differences are being put into the table.
+final class RowsMerge {
+    let last: RowsPiece
+    let peer: ShardPeer
+    fileprivate var surplus: ArraySlice<ShardTable.Row>
+    fileprivate var pieces: FIFO<[ShardRow]>
+    /// They are stored together, so that a crash leaves the former table or the new one.
+    fileprivate var writes: [StoreWrite] = []
+
+    init(last: RowsPiece, from peer: ShardPeer, surplus: [ShardTable.Row], pieces: FIFO<[ShardRow]>) {
+        (self.last, self.peer, self.surplus, self.pieces) = (last, peer, surplus[...], pieces)
+        writes.reserveCapacity(pieces.all.reduce(surplus.count + 1) { $0 + $1.count })
+    }
+}
+
+/// Applies a transfer over several turns. The table equals no version meanwhile, so whatever would change or report it
+/// calls `finishMerge` first. To other nodes, the last piece has then merely arrived late.
+extension ShardSet {
+    func begin(_ merge: RowsMerge, now: Int64) {
+        merges.append(merge)
+        advance(merge, now: now)
+    }
+
+    /// A shard that this node is taking over goes first, since nobody serves it meanwhile.
+    func advanceMerges(now: Int64) {
+        for merge in merges { shards[Int(merge.last.shard)].sourceSince = now }
+        let urgent: RowsMerge? = merges.first { shards[Int($0.last.shard)].isLeading }
+        if let merge = urgent ?? merges.first { advance(merge, now: now) }
+    }
+
+    func merge(of shard: UInt16) -> RowsMerge? { merges.first { $0.last.shard == shard } }
+
+    package func finishMerge(of shard: UInt16) {
+        guard let merge = merge(of: shard) else { return }
+        applyRows(of: merge, atMost: .max)
+        complete(merge)
+    }
+
+    /// Responds to a repeated piece of the transfer that is being merged, so that its sender goes on waiting.
+    func acknowledgeIfMerging(_ piece: RowsPiece, from peer: ShardPeer) -> Bool {
+        guard let merge = merge(of: piece.shard), merge.peer === peer, piece.piece > 0, merge.last.piece > 0,
+            (piece.epoch, piece.to) == (merge.last.epoch, merge.last.to)
+        else { return false }
+        let taken: ReplicationMessage = .rowsTaken(
+            shard: piece.shard, epoch: piece.epoch, piece: merge.last.piece - 1, to: piece.to)
+        effects.append(.send(taken, to: peer.node))
+        return true
+    }
+
+    private func advance(_ merge: RowsMerge, now: Int64) {
+        shards[Int(merge.last.shard)].sourceSince = now
+        applyRows(of: merge, atMost: settings.rowsMergedPerTurn)
+        if merge.surplus.isEmpty, merge.pieces.isEmpty { complete(merge) }
+    }
+
+    private func applyRows(of merge: RowsMerge, atMost most: Int) {
+        let shard: HeldShard = shards[Int(merge.last.shard)]
+        let removed: ArraySlice<ShardTable.Row> = merge.surplus.prefix(most)
+        merge.surplus = merge.surplus.dropFirst(removed.count)
+        for row in removed { shard.table.remove(named: row.content) }
+        delete(removed, of: shard, writes: &merge.writes)
+        tell(removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }, shard)
+        var rows: [ShardRow] = []
+        while removed.count + rows.count < most, let piece = merge.pieces.removeFirst() { rows += piece }
+        for row in rows { put(shard, row, version: row.version, rows: &merge.writes) }
+        tell(rows, shard)
+    }
+
+    /// The table now equals the sender's at the start of the transfer.
+    private func complete(_ merge: RowsMerge) {
+        let (shard, piece): (HeldShard, RowsPiece) = (shards[Int(merge.last.shard)], merge.last)
+        merges.removeAll { $0 === merge }
+        shard.table.dropStaleTombstones()
+        drop(shard, upTo: piece.purge, rows: &merge.writes)
+        shard.table.watermark = piece.to
+        shard.table.base = piece.base
+        shard.table.validity = .valid
+        shard.unknownRows = nil
+        merge.peer.makeUp(piece.shard, upTo: piece.to)
+        merge.writes.append(stateRow(shard))
+        effects.append(.store(merge.writes))
+        let taken: ReplicationMessage = .rowsTaken(
+            shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
+        effects.append(.sendAfterStored(taken, to: merge.peer.node))
+        shard.completion = taken
+        if piece.shard == Shard.registry { registryCopy.until = .min }
+        evaluate(shard)
+    }
+}
