@@ -251,7 +251,7 @@ package final class OwnerCore {
         let next: Int64 = min(
             mayRelease
                 ? min(
-                    events.scheduler.admission.nextDeadline ?? .max, events.timers.deadline(now: now),
+                    events.scheduler.deadline, events.timers.deadline(now: now),
                     events.reminders.deadline, events.repeats.deadline) : .max,
             retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
             cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline, fullPhones.deadline,

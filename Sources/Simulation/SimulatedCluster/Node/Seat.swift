@@ -84,6 +84,7 @@ struct Seat: Sendable {
             (settings.shards.pieceBytes, settings.shards.messageBytes) = (300, 200)
             (settings.shards.longTransferPieces, settings.shards.rowsScannedPerPiece) = (2, 32)
             settings.shards.rowsMergedPerTurn = 16
+            settings.core.resendingKeysMax = 1
         }
         settings.logEntriesKept = 64
         settings.adoptedRowsPerTurn = 8

@@ -91,6 +91,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var channelRetryMilliseconds: ClosedRange<Int64> = 1_000...60_000
     /// When a shard comes from another node, states that were sent within this many milliseconds are sent again.
     package var reassertMilliseconds: Int64 = 60_000
+    /// How many keys resend such states at a time.
+    package var resendingKeysMax: Int = 256
     /// For each app, a checksum (`appChecksum`) of the settings that decide whether APNs accepts its tokens. When it
     /// changes, refused tokens are tried again.
     package var appChecksums: [UInt16: UInt32] = [:]

@@ -25,10 +25,13 @@ package final class SendScheduler {
     /// The keys that last asked to release a plain update to a large audience.
     private var plainBulk: KeySet = KeySet()
 
+    private var resends: ResendQueue
+
     private let context: OwnerContext
 
     init(context: OwnerContext, admission: AdmissionSettings) {
         self.context = context
+        resends = ResendQueue(sendingMax: context.settings.resendingKeysMax)
         var admission = admission
         // Leave room for every key, even loaded ones beyond `keysMax`, so that a release request never fails.
         admission.ticketsMax = Int(Int32.max)
@@ -51,7 +54,7 @@ package final class SendScheduler {
         } else {
             plainBulk.remove(keyState)
         }
-        guard var turn = next, !waitsForLanes(keyState) else {
+        guard var turn = next, !waitsForLanes(keyState), !resends.holdsBack(keyState) else {
             if keyState.takeAskedTurn() != nil { admission.withdraw(ticket: keyState.tickets.first) }
             return
         }
@@ -67,6 +70,14 @@ package final class SendScheduler {
             ticket: keyState.tickets.first, account: keyState.budgetAccount, payer: keyState.payer,
             cost: Int(turn.cost),
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
+    }
+
+    /// When `takeDue` next has work, in milliseconds since boot; `.max` if it has none.
+    package var deadline: Int64 { min(admission.nextDeadline ?? .max, resends.deadline) }
+
+    /// Makes a loaded key yield to other keys, because its former owner has probably sent `event`.
+    func queueResend(of event: StoredEvent, _ keyState: KeyState) {
+        resends.add(keyState, acceptedAt: event.record.acceptedAtMilliseconds, now: now.bootMilliseconds)
     }
 
     /// Whether the key's update stays unreleased because `lanesAreBehind`. It uses no budget meanwhile. A key that
@@ -85,6 +96,7 @@ package final class SendScheduler {
 
     /// Appends the tickets of the keys whose turn has come, and charges their budgets.
     package func takeDue(into due: inout [UInt64]) {
+        for keyState in resends.takeDue(now: now.bootMilliseconds) { requestTurn(keyState) }
         admission.release(
             now: now, atMost: context.settings.releasesPerTurn, destinations: context.settings.subscribersPerTurn,
             into: &due)

@@ -21,6 +21,9 @@ package final class KeyRecovery {
     private let timers: KeyTimers
     private let timelines: Timelines
     private let repeats: PriorityRepeats
+    /// The keys being loaded whose newest record needed a fresh timestamp before it got its outcome. A record that got
+    /// one afterwards, for a resend, has the outcome in its own row.
+    private var sentLate: Set<KeyState> = []
 
     init(
         context: OwnerContext, keys: KeyStore, monitor: DeliveryMonitor, scheduler: SendScheduler,
@@ -40,8 +43,14 @@ package final class KeyRecovery {
 
     /// Applies the loaded rows of outcomes, intents, protected events, timelines and openings to their keys.
     package func apply(_ rows: StagedRows) {
+        sentLate = []
         for (shard, rowKey, outcomes) in rows.settlements {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
+            if let newest = keyState.newest, newest.sequence != newest.originalSequence,
+                keyState.recent.isPending(newest.sequence)
+            {
+                sentLate.insert(keyState)
+            }
             for (sequence, outcome) in outcomes { keyState.restore(outcome, ofSequence: sequence) }
         }
         for (shard, rowKey, originalSequence) in rows.intents {
@@ -79,7 +88,11 @@ package final class KeyRecovery {
         if keyState.resumeEvents(mutant: context.mutant) { keys.writer.touchSettlement(keyState) }
         let reasserts = adoption.isReassertion && context.mutant != .noReassertion && mayBeOvertaken(keyState)
         let sendsAgain = reasserts || mayHaveMissedChannel(keyState)
-        summary.tokensBehind += keyState.resumeSubscribers(sendsAgain: sendsAgain, now: now)
+        let behindCount: Int = keyState.resumeSubscribers(sendsAgain: sendsAgain, now: now)
+        summary.tokensBehind += behindCount
+        if adoption.isReassertion, behindCount == 0, onlyResends(newest, of: keyState) {
+            scheduler.queueResend(of: newest, keyState)
+        }
         if context.mutant == .reassertionRings {
             for subscriber in keyState.subscribers.all { subscriber.allowAlerts() }
         }
@@ -96,12 +109,19 @@ package final class KeyRecovery {
         scheduler.requestTurn(keyState)
     }
 
+    /// Whether all that the key has to send is a settled state, or a plain update whose outcome may have been deferred.
+    private func onlyResends(_ newest: StoredEvent, of keyState: KeyState) -> Bool {
+        guard keyState.protected == nil, keyState.nextTurn(now: now) != nil else { return false }
+        return newest.isSettled || keyState.tokenCount > 0 && keyState.mayDeferOutcome(of: newest)
+    }
+
     /// Whether the former owner may have sent an older state after the settled one, unaware that it had lost the shard.
     /// Sending the state again corrects what devices show and APNs stores.
     private func mayBeOvertaken(_ keyState: KeyState) -> Bool {
         guard let current = keyState.current, current.isSettled, !current.isStart, !current.isExpired(now: now)
         else { return false }
-        let sentAt = max(current.record.acceptedAtMilliseconds, current.record.timestampSeconds * 1000)
+        let wasResent: Bool = current.sequence != current.originalSequence && !sentLate.contains(keyState)
+        let sentAt: Int64 = max(current.record.dueAtMilliseconds, wasResent ? 0 : current.record.timestampSeconds * 1000)
         return current.stands || sentAt + context.settings.reassertMilliseconds >= now.wallMilliseconds
     }
 

@@ -13,7 +13,7 @@ struct DeferredOutcomes {
     /// How long a due outcome waits for a batch of other rows.
     static let slackMilliseconds: Int64 = 1_000
     /// The most pushes that a lost outcome may cause to be repeated.
-    private static let destinationsMax: Int = 10
+    fileprivate static let destinationsMax: Int = 10
 
     private var queue: FIFO<(keyState: KeyState, dueAt: Int64)> = FIFO()
 
@@ -22,14 +22,9 @@ struct DeferredOutcomes {
     /// When `takeDue` must be called even if no other rows are being written.
     var deadline: Int64 { queue.first.map { $0.dueAt + Self.slackMilliseconds } ?? .max }
 
-    /// Whether losing the fact that APNs has accepted `event` would only repeat a few silent pushes of the key's
-    /// current state. With a timeline, a recovery or export would also report a delivered entry as lost.
+    /// A loaded event's outcome never waits, or each failover would resend the event.
     static func isHarmlessToLose(_ event: StoredEvent, of keyState: KeyState) -> Bool {
-        let isPlainUpdate: Bool = !event.isImportant && !event.needsIntent && event.record.notBeforeMilliseconds == nil
-        let isOnlyRecord: Bool = event === keyState.newest && keyState.protected == nil
-        let isSmall: Bool = !keyState.isChannel && keyState.share == nil && keyState.tokenCount <= destinationsMax
-        let isLoaded: Bool = event.acceptedHereAt == nil
-        return isPlainUpdate && isOnlyRecord && isSmall && !isLoaded && keyState.timelineBytes == 0
+        event.acceptedHereAt != nil && keyState.mayDeferOutcome(of: event)
     }
 
     mutating func add(_ keyState: KeyState, now: Int64) {
@@ -50,5 +45,16 @@ struct DeferredOutcomes {
             add(keyState, now: now)
         }
         return nil
+    }
+}
+
+extension KeyState {
+    /// Whether losing the fact that APNs has accepted `event` would only repeat a few silent pushes of the key's
+    /// current state. With a timeline, a recovery or export would also report a delivered entry as lost.
+    package func mayDeferOutcome(of event: StoredEvent) -> Bool {
+        let isPlainUpdate: Bool = !event.isImportant && !event.needsIntent && event.record.notBeforeMilliseconds == nil
+        let isOnlyRecord: Bool = event === newest && protected == nil
+        let isSmall: Bool = !isChannel && share == nil && tokenCount <= DeferredOutcomes.destinationsMax
+        return isPlainUpdate && isOnlyRecord && isSmall && timelineBytes == 0
     }
 }

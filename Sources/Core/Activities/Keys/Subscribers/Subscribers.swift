@@ -36,6 +36,8 @@ package struct Subscribers {
         return first.instance == nil ? channels : channels.filter { $0.instance == instance } + tokens(of: instance)
     }
 
+    package func last(of instance: UInt32) -> Subscriber? { tokens(of: instance).last ?? channels.last }
+
     package func count(of instance: UInt32) -> Int {
         channels.count { $0.instance ?? instance == instance } + tokenCount(of: instance)
     }
