@@ -211,10 +211,9 @@ package final class NodeCore {
         run?.router.unserved(detail, now: now) ?? Fault(.shardMoves, detail)
     }
 
-    /// Whether the request that a peer forwarded with `header` may be so old that its producer has since retried
-    /// through another node. Carrying it out could then undo a later request.
-    package func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
-        run?.links.mayBeOutdated(header, now: now) ?? true
+    /// The most milliseconds that a peer's data message can have been on its way.
+    package func age(ofMessage header: MeshHeader, now: Moment) -> Int64 {
+        run?.links.age(ofMessage: header, now: now) ?? Int64(Int32.max)
     }
 
     /// Whether `key` names a channel that this node knows and that accepts events.

@@ -281,7 +281,7 @@ extension Gateway {
             if review.isStart, let warning = warning(ofStart: publish, app, core) {
                 warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
             }
-            let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings)
+            let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
             func route(_ event: Publish) {
                 guard !waitsForNewChannel(event, inspection, call, session, app: app, core, now: now) else { return }
                 accept(event, inspection, call, app: app, core, now: now)

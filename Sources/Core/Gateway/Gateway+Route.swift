@@ -63,8 +63,8 @@ extension Gateway {
         var own = channel
         own.target = activity
         return (
-            (channel, Call(caller: .joint(joint, .channel), user: call.user, hops: call.hops)),
-            (own, Call(caller: .joint(joint, .activity), user: call.user, hops: call.hops))
+            (channel, Call(caller: .joint(joint, .channel), user: call.user, hops: call.hops, since: call.since)),
+            (own, Call(caller: .joint(joint, .activity), user: call.user, hops: call.hops, since: call.since))
         )
     }
 
@@ -121,7 +121,7 @@ extension Gateway {
             session.credit.noteRequestResponse()
             return respond(.nack(nack), to: session.connection)
         }
-        let call = Call(caller: .session(session.serial), user: session.userBytes, audited: audited)
+        let call = Call(caller: .session(session.serial), user: session.userBytes, audited: audited, since: arrivedAt)
         if case .devices(let devices) = request, takeRoutineList(devices, from: session, call, core, now: now) {
             return
         }

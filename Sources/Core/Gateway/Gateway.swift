@@ -26,8 +26,8 @@ package struct Gateway {
     /// For how long after a pause of the node its listeners without `hello`, such as the HTTP API, refuse changes,
     /// while their queues drain.
     static let staleRequestsMilliseconds: Int64 = 500
-    /// How long a request that `mayUndoLaterOne` may be queued on this node before it is refused. Producers try another
-    /// node after 3 s or more.
+    /// How long a request that `mayUndoLaterOne` may take to reach its owner before it is refused. Producers try
+    /// another node after 3 s or more.
     static let waitMillisecondsMax: Int64 = 2500
 
     /// The current settings; `use` replaces them.

@@ -70,6 +70,16 @@ import Wire
         #expect(messages == [forward(flags: min(sender, receiver) == 2)])
     }
 
+    @Test(arguments: [6, 7] as [UInt8], [6, 7] as [UInt8])
+    func theTimeHeldTravelsOnlyBetweenNodesThatKnowIt(sender: UInt8, receiver: UInt8) throws {
+        var forward = Forward(request: 1, hops: 0, user: [], session: 1, content: .frames([[1]]))
+        forward.heldMilliseconds = 2_000
+        var writer = DataFrameWriter(MeshSamples.header(minor: sender))
+        #expect(writer.append(.forward(forward)) == .taken)
+        if min(sender, receiver) < 7 { forward.heldMilliseconds = 0 }
+        #expect(try MeshFrame.decodeData(writer.bytes, as: receiver).get().1 == [.forward(forward)])
+    }
+
     @Test func aForwardedStartKeepsItsAudienceAndTranslations() throws {
         var (publish, inspection) = (MeshSamples.publish, MeshSamples.inspection)
         (publish.event, inspection.event) = (.start, .start)

@@ -51,10 +51,8 @@ final class LinkProber {
     /// The fault on the link to a member's data port; nil while messages get through.
     func linkProblem(with node: NodeID) -> LinkProblem? { linkWatch.problem(with: node) }
 
-    /// Whether the request that a peer forwarded with `header` may be so old that its producer has since retried
-    /// through another node. Carrying it out could then undo a later request.
-    func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
-        settings.mutant != .outdatedRequestTaken && messageAges.mayBeOutdated(header, now: now.bootMilliseconds)
+    func age(ofMessage header: MeshHeader, now: Moment) -> Int64 {
+        settings.mutant == .outdatedRequestTaken ? 0 : messageAges.age(header, now: now.bootMilliseconds)
     }
 
     /// The time before which all acknowledged changes of the device registry have arrived here, in milliseconds since

@@ -27,9 +27,12 @@ struct MessageAges: Sendable {
     init(startedAt: Int64) { self.startedAt = startedAt }
 
     /// Whether a message that arrives now may be older than `outdatedMilliseconds`, or comes from a superseded run.
-    func mayBeOutdated(_ header: MeshHeader, now: Int64) -> Bool {
-        let peer = peers[header.sender] ?? Peer(sentAfter: startedAt)
-        return header.generation < peer.generation || now - peer.sentAfter > Self.outdatedMilliseconds
+    func mayBeOutdated(_ header: MeshHeader, now: Int64) -> Bool { age(header, now: now) > Self.outdatedMilliseconds }
+
+    /// The most that a message which arrives now can have been on its way. One of a superseded run counts as outdated.
+    func age(_ header: MeshHeader, now: Int64) -> Int64 {
+        let peer: Peer = peers[header.sender] ?? Peer(sentAfter: startedAt)
+        return header.generation < peer.generation ? Self.outdatedMilliseconds + 1 : now - peer.sentAfter
     }
 
     /// A time such that all messages which `node` sent before it have arrived or are lost; nil until `node` has

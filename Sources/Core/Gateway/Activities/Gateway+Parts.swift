@@ -40,9 +40,10 @@ extension Gateway {
     /// Searches once for the update tokens that one caller's requests name in one split activity, and then passes each
     /// request on to its parts, in order.
     mutating func directAfterSearch(_ requests: [SplitRequest], _ core: NodeCore, now: Moment) {
-        let (tokens, since): ([[UInt8]], Int64) = (requests.flatMap(\.message.updateTokens), now.bootMilliseconds)
+        let tokens: [[UInt8]] = requests.flatMap(\.message.updateTokens)
         search(for: tokens, of: requests, needsAll: false, core, now: now) { gateway, held, core, now in
             for request in requests {
+                let since: Int64 = request.call.since ?? now.bootMilliseconds
                 if let refusal = gateway.refusal(ofWaiting: request.message, since: since, core, now: now) {
                     gateway.finish(request, .nack(refusal))
                 } else {
@@ -72,7 +73,8 @@ extension Gateway {
                 gateway.remove(removals, thenFinish: request, with: responses[0], core, now: now)
             }
         }
-        pass(division.shares, of: request, for: Call(caller: .step(step), user: request.call.user), core, now: now)
+        let call: Call = Call(caller: .step(step), user: request.call.user, since: request.call.since)
+        pass(division.shares, of: request, for: call, core, now: now)
     }
 
     private mutating func remove(
@@ -95,9 +97,9 @@ extension Gateway {
             pending(request.message.sequence, .activity, call), lineNumbers: shares.map(\.lineNumbers))
         for (index, share) in shares.enumerated() {
             // The new call starts at zero hops, so the share can be forwarded once more, to its part's owner.
-            var own: Call = Call(caller: .part(sum, index: index), user: call.user)
+            var own: Call = Call(caller: .part(sum, index: index), user: call.user, since: call.since)
             if shares.count == 1, share.lineNumbers == nil {
-                own = Call(caller: call.caller, user: call.user, audited: call.audited)
+                own = Call(caller: call.caller, user: call.user, audited: call.audited, since: call.since)
             }
             own.part = share.part ?? Shard.registry
             carry(share.request, own, core, now: now)

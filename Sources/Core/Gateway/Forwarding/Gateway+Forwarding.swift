@@ -44,6 +44,7 @@ extension Gateway {
             request: origin, hops: isDetour ? Call.detour : call.isOnDetour ? 1 : call.hops, user: call.user,
             session: UInt64(RequestTable.session(of: origin)), content: request.content)
         forward.part = call.part
+        forward.heldMilliseconds = call.since.map { UInt16(clamping: now.bootMilliseconds - $0) } ?? 0
         effects.append(.send(.forward(forward), to: neighbour))
     }
 
@@ -158,8 +159,9 @@ extension Gateway {
         let peer = PeerCall(
             node: header.sender, generation: header.generation, request: forward.request, session: forward.session)
         let hops = forward.hops == Call.detour ? Call.detour : forward.hops &+ 1
-        var call = Call(caller: .peer(peer), user: forward.user, hops: hops)
-        let mayBeOutdated = core.mayBeOutdated(header, now: now)
+        let age: Int64 = Int64(forward.heldMilliseconds) + core.age(ofMessage: header, now: now)
+        var call = Call(caller: .peer(peer), user: forward.user, hops: hops, since: now.bootMilliseconds - age)
+        let mayBeOutdated: Bool = age > Self.waitMillisecondsMax
         switch forward.content {
         case .frames where forward.request == ListRelay.request: if !mayBeOutdated { takeLists(forward, now: now) }
         case .event(let publish, _) where mayBeOutdated && ProducerMessage.publish(publish).mayUndoLaterOne:
@@ -199,7 +201,7 @@ extension Gateway {
 
     private mutating func refuseOutdated(_ sequence: Int64, _ peer: PeerCall) {
         counters.forwardsOutdated += 1
-        tell(peer, .message(.nack(Self.outdated(sequence, because: "The link to \(settings.node) stalled"))))
+        tell(peer, .message(.nack(Self.outdated(sequence, because: "The way to \(settings.node) took too long"))))
     }
 
     private mutating func refuseRight(_ sequence: Int64, _ peer: PeerCall, _ audited: AuditedCommand? = nil) {

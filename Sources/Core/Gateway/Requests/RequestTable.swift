@@ -51,6 +51,9 @@ struct Call {
     /// The shard of the partition that the request is addressed to, or `Shard.registry` for the split activity itself.
     /// Nil if no part has been chosen.
     var part: UInt16?
+    /// The earliest time at which the request can have reached the cluster, in milliseconds since boot; nil for a
+    /// request of the gateway's own.
+    var since: Int64?
 
     /// A special value of `hops`: the caller's node cannot reach the destination and asks the receiver to relay the
     /// request.
@@ -147,6 +150,8 @@ struct RequestTable {
     }
 
     mutating func take(_ origin: UInt64) -> PendingRequest? { pending.remove(origin) }
+
+    func user(of origin: UInt64) -> [UInt8] { pending[origin]?.user ?? [] }
 
     /// Removes and returns the requests whose deadline has passed.
     mutating func takeLate(now: Int64) -> [PendingRequest] {

@@ -27,10 +27,11 @@ extension Forward {
         case .frames(var frames):
             coder.frames(&frames)
             if coder.isReading { content = .frames(frames) }
-            guard var shard = part else { return }
+            guard var shard = part else { break }
             coder.shard(&shard)
             part = shard
         }
+        if coder.meshMinor >= 7 { coder.field(&heldMilliseconds) }
     }
 }
 
