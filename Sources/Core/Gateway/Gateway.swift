@@ -70,7 +70,7 @@ package struct Gateway {
         self.settings = settings
         apps = Self.indices(of: settings.apps)
         sessions = SessionTable(capacity: settings.sessionsMax)
-        gathering = Gathering(milliseconds: settings.gatherMilliseconds)
+        gathering = Gathering(milliseconds: settings.gatherMilliseconds, measureMilliseconds: 400)
         phoneQueue = PhoneQueue(gatherMilliseconds: settings.gatherMilliseconds)
         backpressure = Backpressure(waitingMax: settings.waitingMax, fullCredit: settings.credit)
     }

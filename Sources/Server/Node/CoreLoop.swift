@@ -72,6 +72,7 @@ actor CoreLoop {
     /// Keeps the callers' sessions, checks their requests and routes them to the owner.
     var gateway: Gateway
     var readiness: Readiness
+    var pacer: TurnPacer
     var memory: MemoryMeter = MemoryMeter()
 
     let poll: LoopPoll
@@ -108,6 +109,7 @@ actor CoreLoop {
             settings: settings, schemas: parts.schemas, nodeName: parts.nodeName, rules: parts.rules, apns: apns,
             log: log, readSettings: parts.readSettings)
         gateway = Gateway(reloader.gatewaySettings)
+        pacer = TurnPacer(gatherMilliseconds: settings.delivery.gatherMilliseconds)
         let hasProbes = settings.node(parts.nodeName)?.probes.isEmpty == false
         readiness = Readiness(name: parts.nodeName, waits: hasProbes && !settings.isClusterOfOne)
         core.use(reloader.gatewaySettings.access, now: Moment.now())

@@ -39,6 +39,11 @@ extension CoreLoop {
         mesh.maintain(&gateway, now: now)
         watchHealth(now: now)
         history.sampleTraffic(now: now)
+        pacer.rest(after: now, gateway.counters, core) { hasWorkLeft(now: now) }
+    }
+
+    private func hasWorkLeft(now: Moment) -> Bool {
+        dispatcher.hasOffers || web?.hasRequests == true || core.nextDeadline ?? .max <= now.bootMilliseconds
     }
 
     // MARK: Input

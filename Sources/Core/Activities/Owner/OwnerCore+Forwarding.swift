@@ -45,6 +45,9 @@ extension OwnerCore {
         set { events.scheduler.lanesAreBehind = newValue }
     }
     package var needsShortTurns: Bool { context.commitDelay.needsShortTurns(now: context.now.bootMilliseconds) }
+
+    /// The last batch in which this node wrote rows of the device registry.
+    package var registryBatch: UInt64 { context.shards[Shard.registry].written }
     package var retiresBefore: Int64 {
         get { context.retiresBefore }
         set { context.retiresBefore = newValue }

@@ -56,7 +56,7 @@ extension DeliverySettings: SettingsSection {
         .integer(
             "gather_ms", \.gatherMilliseconds, 0...50,
             """
-            Batching window for ZeroMQ events, which saves CPU and disk flushes. It applies only above a few hundred \
+            Batching window for requests, which saves CPU and disk flushes. It applies only above a few hundred \
             events per second. Under load, phones' requests wait longer, up to 280 ms. 0 turns batching off.
             """),
         .integer(
