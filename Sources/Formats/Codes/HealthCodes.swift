@@ -329,7 +329,7 @@ extension Code {
         directoryGone, databaseDamaged, diskFailing,
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
-        memoryFull, memoryShort, phonesRefused,
+        memoryFull, memoryShort, cpuShort, phonesRefused,
         limitReached, limitNear, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
         certificateExpired, certificateEnds,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,

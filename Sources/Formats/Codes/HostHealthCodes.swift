@@ -112,6 +112,10 @@ extension Code {
     public static let memoryShort: Code = condition(
         188, "memory-short", "A node needs more than 80% of its memory, including its reserve for a failover.",
         "Give the nodes more memory before the cluster refuses new data.", isWarning: true)
+    /// A node's core thread spends much of its time waiting for a CPU.
+    public static let cpuShort: Code = condition(
+        201, "cpu-short", "A node gets too little CPU, so its pushes and lease renewals are late.",
+        "Raise its CPU limit or request, or move other work off its machine.", isWarning: true)
     /// The phone listener recently refused requests. This is only a warning, because any caller can cause it.
     public static let phonesRefused: Code = condition(
         189, "phones-refused", "The phone listener has turned phones away in the last minute.",

@@ -108,6 +108,7 @@ import Wire
         (.limitReached, "n1 keys", facts { $0.fillings = [("keys", 100, 100), ("update_tokens", 90, 100)] }),
         (.limitNear, "n1 device_tokens", facts { $0.fillings = [("device_tokens", 91, 100)] }),
         (.memoryFull, "n1", facts { $0.memory = MemoryLoad(used: 7 << 30, failoverReserve: 2 << 30, limit: 10 << 30) }),
+        (.cpuShort, "n1", facts { $0.cpuWaitPercent = 80 }),
         (.memoryShort, "n1", facts { $0.memory = MemoryLoad(used: 8 << 30, failoverReserve: 0, limit: 10 << 30) }),
         (.phonesRefused, "n1", facts { $0.phoneRefusal = ("`limits.http_connections` was reached", 500) }),
         (.clockUnlikeAPNs, "n1", facts { $0.clockSkewSeconds = -90 }),

@@ -31,6 +31,7 @@ final class HealthMonitor {
     /// not.
     private let begunAnewAt: Int64?
     private var conditionWatch = ConditionWatch()
+    private var cpu: CPUWatch = CPUWatch()
     /// The error code last logged for failing database maintenance, so that it is logged only once; nil while that
     /// works.
     private var housekeepingTold: Code?
@@ -77,6 +78,7 @@ final class HealthMonitor {
         }
         let missed = core.owner.inspector.recentMisses(atMost: 3, now: now)
         facts.missed = (missed.count, missed.rows.map { $0.key.name })
+        facts.cpuWaitPercent = cpu.waitingPercent
         facts.isLeftBehind = core.isLeftBehind
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
@@ -128,6 +130,7 @@ final class HealthMonitor {
     func check(_ gateway: Gateway, now: Moment) {
         let boot = now.bootMilliseconds
         watchStore()
+        if let waited = RunQueue.waitedMilliseconds { cpu.note(waited: waited, now: boot) }
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         let (begun, ended) = conditionWatch.look(conditions(view, gateway, now: now), now: boot)
         for problem in begun {

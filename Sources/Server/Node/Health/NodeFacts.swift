@@ -185,6 +185,7 @@ struct NodeFacts {
     /// Settings of `[limits]` by name, each with the amount in use (`count`) and the configured limit (`most`).
     var fillings: [(setting: String, count: Int, most: Int)] = []
     var memory: MemoryLoad?
+    var cpuWaitPercent: Int = 0
     /// Why the phone listener last turned a phone away, and how many milliseconds ago.
     var phoneRefusal: (reason: String, milliseconds: Int64)?
     /// Seconds that the clock is behind that of APNs; 0 when they agree.

@@ -160,6 +160,7 @@ struct NodeHealth {
         },
         Rule(.voterAlone) { facts in facts.loneVoter.map { [($0, "\($0) is the only voter")] } ?? [] },
         Rule(.zoneShared) { facts in facts.sharedZones },
+        lacksCPU,
         Rule(.leaseMissing, if: { !$0.hasLease }) { "\($0) has no lease" },
         Rule(.shardsUnserved) { facts in
             guard facts.active < facts.owned else { return [] }
