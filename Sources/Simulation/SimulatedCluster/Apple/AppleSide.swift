@@ -34,6 +34,7 @@ struct AppleSide: Sendable {
     private var foreignRequests: Int32 = 0
     /// APNs' count of started activities at the last call of `takeStarted`.
     private var startsTaken = 0
+    private var excused: Set<Int> = []
     private var activitiesSeen: Int = 0
     private var effects: [Effect] = []
 
@@ -54,7 +55,7 @@ struct AppleSide: Sendable {
     }
 
     var nextArrivalMilliseconds: Int64? { apns.nextArrivalMilliseconds }
-    var wentBack: Int { apns.counters.wentBack }
+    var wentBack: Int { apns.counters.wentBack - excused.count }
     var alertedTwice: Int { apns.counters.alertedTwice }
 
     /// Sets the longest delay of a delivery, and the number of requests after which a connection gets GOAWAY.
@@ -160,11 +161,23 @@ struct AppleSide: Sendable {
         return (report.state, report.hasEnded, report.timestampSeconds, detail)
     }
 
+    /// Whether the latest step back is guarantee 2's first exception, and if so stops counting it. A start can have the
+    /// timestamp of the broadcast before it, which APNs may give to the new card when its phone reconnects.
+    mutating func excusesStoredBroadcast(among activities: [Int]) -> Bool {
+        let found: Int? = activities.first { index in
+            guard !excused.contains(index), let report = apns.report(ofActivity: index), report.wentBack == 1,
+                report.channelID != nil, report.history.count > 1, report.history[0].event == .start
+            else { return false }
+            return report.history[0].timestampSeconds == report.history[1].timestampSeconds
+        }
+        return found.map { excused.insert($0).inserted } ?? false
+    }
+
     /// The first activity that rang twice (if `alerted`) or went back to an older state, for the text of a violation.
     func culprit(among activities: [Int], alerted: Bool) -> Int? {
         activities.first { index in
             guard let report = apns.report(ofActivity: index) else { return false }
-            return alerted ? report.alertedTwice > 0 : report.wentBack > 0
+            return alerted ? report.alertedTwice > 0 : report.wentBack > (excused.contains(index) ? 1 : 0)
         }
     }
 

@@ -256,7 +256,8 @@ extension World {
     /// Checks that no device has gone back to an older state or rung twice.
     private mutating func afterDelivery(_ node: SimulatedNode?) {
         takeStarted()
-        if apple.wentBack > 0 {
+        while apple.wentBack > 0 {
+            if apple.excusesStoredBroadcast(among: phones.map(\.activity)) { continue }
             let culprit = apple.culprit(among: phones.map(\.activity), alerted: false)
             return fail(.deviceNeverGoesBack, node, "\(describe(activity: culprit)) went back")
         }
