@@ -32,6 +32,17 @@ import Testing
         #expect(report.violations.isEmpty, "\(report.violations.map { "\($0.text): \($0.repetition)" })")
     }
 
+    @Test func impatienceTurnsSlowWorkIntoMoreWork() {
+        let seed: UInt64 = 2
+        var options = options(nodes: 3, chaos: 30_000)
+        (options.plan, options.faults) = (.strain, [])
+        let patient = Simulation.run(seed: seed, options: options)
+        options.isPatient = false
+        let impatient = Simulation.run(seed: seed, options: options)
+        #expect(patient.violations.isEmpty, "\(patient.violations.map(\.text))")
+        #expect(impatient.failovers > patient.failovers && impatient.copiesBegun > patient.copiesBegun)
+    }
+
     @Test func aChannelThatIsLostForGoodIsReplaced() {
         var options = options(nodes: 3)
         (options.plan, options.faults) = (NemesisPlan.none, .lostChannels)

@@ -4,8 +4,6 @@ package import Wire
 /// Gives a busy member more time to renew its lease. Moving its shards would add work to nodes that are likely just as
 /// busy. Waiting is always safe, because an owner stops at its own lease's end.
 extension Coordinator {
-    /// The longest wait beyond a lease's end, in lease periods.
-    private static let lateLeasesMax: Int64 = 6
     /// A member that is late for more lease periods, again and again, is flapping.
     private static let harmlessLeasesMax: Int64 = 2
 
@@ -17,7 +15,7 @@ extension Coordinator {
     /// Whether a member whose lease has expired is merely late. `ability` is what else is known of it.
     func isLate(_ member: EnrolledMember, _ ability: Situation.Ability, now: Int64) -> Bool {
         ability.contains(.living) && ability.isDisjoint(with: [.barred, .hindered, .takesNoReplicas, .draining])
-            && now < lastLeaseEnd(of: member.member.id) + Self.lateLeasesMax * settings.leaseMilliseconds
+            && now < lastLeaseEnd(of: member.member.id) + settings.lateLeasesMax * settings.leaseMilliseconds
             && isStillHeard(member, now: now)
     }
 

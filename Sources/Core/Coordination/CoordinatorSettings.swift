@@ -39,6 +39,8 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var deafMilliseconds: Int64 = 3000
     /// Most shards that get new replicas at a time, in the whole cluster.
     package var movesMax = 64
+    /// The longest wait for a late member beyond the end of its lease, in lease periods.
+    package var lateLeasesMax: Int64 = 6
     /// Most shards in a planned handoff at a time. Owners that cannot serve have a separate allowance of this size.
     package var handoffsMax = 128
     /// The only shards to place; nil places all. The simulation sets it, because it has few keys and no time for four

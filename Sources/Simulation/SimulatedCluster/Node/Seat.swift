@@ -28,6 +28,7 @@ struct Seat: Sendable {
     var splitThreshold: Int?
     /// Whether the node starts with `--restored`.
     var isRestored: Bool = false
+    var isPatient: Bool = true
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -86,6 +87,7 @@ struct Seat: Sendable {
             settings.shards.rowsMergedPerTurn = 16
             settings.core.resendingKeysMax = 1
         }
+        if !isPatient { (settings.coordinator.lateLeasesMax, settings.shards.longTransferPieces) = (0, 1 << 20) }
         settings.logEntriesKept = 64
         settings.adoptedRowsPerTurn = 8
         settings.adoptedTokensPerTurn = 2

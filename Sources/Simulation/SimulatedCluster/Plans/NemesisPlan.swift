@@ -58,6 +58,8 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case transfer
     /// Starts, updates and timelines are published for later, and changed. A loss, a restore or an import follows.
     case futures
+    /// Turns take time in proportion to their work, while a node loses its disk and returns.
+    case strain
 
     /// The plans that run a `Story` in the place of the usual producers.
     static let stories: [NemesisPlan] = [.renewal, .lifecycle, .erasure, .transfer]
@@ -70,10 +72,11 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
         var dice = Dice(seed: seed ^ 0x5851_f42d_4c95_7f2d)
         guard dice.chance(perMille: 500) else {
             if nodes >= 3, seed > 100, seed % 10 == 4 { return .futures }
+            if nodes >= 3, seed > 100, seed % 10 == 7 { return .strain }
             // Stories take seeds that have no other plan, so that recorded seeds keep theirs.
             return nodes >= 3 && seed % 5 == 1 ? stories[Int(seed / 5) % stories.count] : .none
         }
-        let possible = allCases.filter { $0 != .none && !$0.isStory && nodes >= $0.nodesMin }
+        let possible = allCases.filter { ![.none, .strain].contains($0) && !$0.isStory && nodes >= $0.nodesMin }
         return possible.isEmpty ? .none : possible[dice.below(possible.count)]
     }
 
@@ -83,7 +86,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
         case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
             .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer, .futures:
             []
-        case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links:
+        case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links, .strain:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]
         }
     }

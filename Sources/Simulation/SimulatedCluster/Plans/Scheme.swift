@@ -35,6 +35,7 @@ struct Scheme: Sendable {
     var candidacy: Candidacy?
     var siege: Siege?
     var sickness: Sickness?
+    var strain: Strain?
     var shortage: MemoryShortage = MemoryShortage()
     /// How much longer than usual the first sick disk takes no writes, in milliseconds.
     var longSickness: Int64 = 0

@@ -31,6 +31,7 @@ extension World {
         case .clocks: plotClocks()
         case .disks: plotDisks()
         case .links: plotLinks()
+        case .strain: plotStrain()
         case .echoes: plotEchoes()
         case .tokens: plotTokens()
         case .fallbacks: plotFallbacks()

@@ -32,6 +32,7 @@ extension World {
         if node.gateway.gaps.isDue(now: now.bootMilliseconds) { lookForGaps(node, now) }
         node.gateway.watch(node.core, now: now)
         endTurn(node, now)
+        spendTime(node)
     }
 
     private mutating func readRequests(_ node: SimulatedNode, _ now: Moment) {
@@ -115,6 +116,7 @@ extension World {
     }
 
     private mutating func carryOut(_ effect: NodeEffect, _ node: SimulatedNode, _ now: Moment) {
+        charge(effect, to: node)
         switch effect {
         case .store(let batch, let writes, let isRetry):
             hash.mix(batch)
@@ -222,6 +224,7 @@ extension World {
         let header = node.core.header(to: member)
         if case .replication(let replication) = message {
             trace(node, "-> \(member.data) \(replication)")
+            if case .rows(let piece) = replication, piece.piece == 0, !piece.isLast { report.copiesBegun += 1 }
             if case .promised(let responses) = replication { checkPromises(responses, by: node) }
             if let problem = checks.sent(replication, header, by: node.index) {
                 return fail(problem.0, node, problem.1)

@@ -145,8 +145,9 @@ struct World {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
             shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas,
-            hasSmallPieces: report.seed % 5 == 2, renews: story?.renews == true, splitThreshold: splitThreshold,
-            isRestored: story?.futures?.isRestored == true)
+            hasSmallPieces: report.seed % 5 == 2 || scheme.plan == .strain, renews: story?.renews == true,
+            splitThreshold: splitThreshold,
+            isRestored: story?.futures?.isRestored == true, isPatient: options.isPatient)
     }
 
     /// Plans are written for three copies. Some worlds without a plan have two, and large ones four or five.
