@@ -53,9 +53,16 @@ package struct ClusterState: Hashable, Sendable {
     /// Applies the commands of one log entry. Every node ignores malformed payloads and inapplicable commands alike.
     package mutating func apply(_ payload: [UInt8]) -> [ClusterChange] {
         var changes: [ClusterChange] = []
+        let (formerMembers, formerLevel): ([NodeID: EnrolledMember], FeatureLevel) = (members, featureLevel)
         for command in ClusterCommand.decode(payload) ?? [] { apply(command, into: &changes) }
+        assert(featureLevel >= formerLevel && formerMembers.values.allSatisfy(hasOnlyAdvanced), "the state went back")
         assert(hasDistinctMembers, "two members share a number or a name")
         return changes
+    }
+
+    private func hasOnlyAdvanced(_ former: EnrolledMember) -> Bool {
+        guard let member = members[former.member.id] else { return true }
+        return member.generation >= former.generation && (member.isRemoved || !former.isRemoved)
     }
 
     private var hasDistinctMembers: Bool {

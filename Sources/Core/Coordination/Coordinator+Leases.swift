@@ -38,6 +38,7 @@ extension Coordinator {
             asks[member.id]?.isRefused = true
             return refuse(request, member.id, .tooEarly)
         }
+        assert(isActive, "only the leader grants leases")
         leases[member.id] = Lease(
             generation: member.incarnation.generation, until: now + settings.grantMilliseconds)
         let granted = shares.grant(

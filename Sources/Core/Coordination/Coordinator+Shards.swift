@@ -120,6 +120,7 @@ extension Coordinator {
                 }
                 round.underway += 1
             }
+            assert(next.epoch > entry.epoch, "an epoch is used twice")
             assert(mayPlace(next, after: entry, of: shard, situation), "a shard leaves an owner that may still send")
             if pending.startPlace(shard, epoch: next.epoch, now: now) {
                 round.placed.append(PlacedShard(shard: shard, entry: next))

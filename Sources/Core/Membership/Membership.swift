@@ -195,6 +195,8 @@ extension Membership {
         assert(Set(table.peers.map(\.id)).count == table.peers.count, "a peer has two rows")
         for peer in table.peers {
             assert(peer.id != me.id && !removed.contains(peer.id), "this node or a removed one has a row")
+            assert(peer.counter >= peer.member.incarnation.counter, "a row's state is older than its description")
+            assert(peer.suspicion == nil || peer.state == .suspect, "a peer that is not suspect could be declared dead")
             if peer.isPresent { presentCount += 1 }
             if peer.told != nil, mayTell(of: peer) { hasNews = true }
             if let suspicion = peer.suspicion { earliestSuspicion = min(earliestSuspicion, suspicion.deadline) }

@@ -184,6 +184,7 @@ extension ShardSet {
     /// Writes the new owner's first change, which has no rows. From here on this node's replica is authoritative.
     private func open(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
         let epoch = shard.epoch
+        assert(shard.promised == epoch && shard.table.watermark.epoch < epoch, "an epoch is opened twice")
         shard.openEpoch(batch: batch, uncommittedMax: settings.uncommittedMax)
         ownChanges.append(
             OwnChange(batch: batch, shard: shard.number, epoch: epoch, count: 1, madeAt: now))

@@ -81,6 +81,7 @@ extension ShardSet {
     /// alike.
     func apply(_ section: ReplicationSection, rows: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
+        assert(merge(of: section.shard) == nil, "a change meets a table that is between two versions")
         for row in section.rows {
             put(shard, row, version: section.version, rows: &rows)
         }
@@ -195,6 +196,7 @@ extension ShardSet {
             member.noteDurable(upTo: sent.count)
             scheduleCheck(shard)
         }
+        assert(peer.messages.isEmpty ? peer.bytesUnderWay == 0 : peer.bytesUnderWay >= 0, "bytes are miscounted")
         for refusal in refused { refusedBy(peer, refusal, stream: stream) }
         if !refused.isEmpty { peer.isRefused = true }
         if peer.isRefused, peer.messages.isEmpty { peer.beginStream() }
