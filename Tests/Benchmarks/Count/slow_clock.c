@@ -8,11 +8,18 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { FACTOR = 30, SECOND = 1000000000 };
+#ifndef FACTOR
+#define FACTOR 30
+#endif
+#ifndef SLOW_FILE
+#define SLOW_FILE "slow"
+#endif
+
+enum { SECOND = 1000000000 };
 static long never, *since = &never;
 
 __attribute__((constructor)) static void map(void) {
-    int file = open("slow", O_RDONLY | O_CLOEXEC);
+    int file = open(SLOW_FILE, O_RDONLY | O_CLOEXEC);
     if (file >= 0) since = mmap(0, sizeof(long), PROT_READ, MAP_SHARED, file, 0);
 }
 
@@ -54,3 +61,9 @@ int nanosleep(const struct timespec *time, struct timespec *rest) {
     long length = (time->tv_sec * SECOND + time->tv_nsec) * (*since ? FACTOR : 1);
     return clock_nanosleep(CLOCK_MONOTONIC, 0, &(struct timespec){length / SECOND, length % SECOND}, 0) ? -1 : 0;
 }
+
+#ifdef FLUSH_NANOSECONDS
+// Stands in for a disk of the node's own, whose flushes take this long by the slowed clocks.
+int fsync(int file) { return nanosleep(&(struct timespec){0, FLUSH_NANOSECONDS}, 0), 0; }
+int fdatasync(int file) { return fsync(file); }
+#endif

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 import phones
 import workload
 from harness import wait_for
-from http_load import HTTPLoad, post
+from http_load import HTTPLoad
 from mock_apns import MockAPNs
 from nodes import Nodes
 from producer import Producer
@@ -19,8 +19,7 @@ from report import phase
 from singles import KEY_INTERVAL_SECONDS
 
 AUDIENCE_UPDATES = 3
-# Storing and replicating go on after the last response, and belong to the work. The outcome of a small activity's
-# update is stored with its next one, so that of the last update is not counted.
+# Storing and replicating go on after the last response, and belong to the work.
 SETTLE_SECONDS = 0.5
 # For each node. They keep it busy although it gathers requests.
 PHONES_IN_FLIGHT = 160
@@ -96,23 +95,6 @@ class ClusterWork:
         for work, load in (("first lists", lists), ("routine lists", lists), ("checks", checks)):
             with self._measure(work, count):
                 load.send_all("kept", 0, self._nodes.phone_ports)
-
-    def register_small(self, activities: int) -> None:
-        """Creates activities with one token each."""
-        tokens = (workload.encode({"token": workload.token(workload.SINGLE_TOKEN, n)}) for n in range(activities))
-        requests = (
-            post(f"activities/order-{n}/tokens", self._nodes.token, token.decode()) for n, token in enumerate(tokens)
-        )
-        HTTPLoad(self._apns.directory, requests).send_all("kept", 0, self._nodes.http_ports.values())
-
-    def update_small(self, serials: range) -> None:
-        """Sends each of them one update, and waits for its push, so that the next is not conflated with it."""
-        batches = workload.batches(functools.partial(workload.single_event, activities=len(serials)), serials)
-        record = self._apns.record
-        answered = record.updates_answered + len(serials)
-        with self._measure("small activities", len(serials)):
-            self._producer.post_all("events", batches)
-            wait_for("the updates", lambda: record.updates_answered >= answered)
 
     def _update_audience(self, goals: int, devices: int) -> None:
         record = self._apns.record

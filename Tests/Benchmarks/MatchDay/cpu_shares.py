@@ -41,9 +41,10 @@ def parent_group(memberships: str, root: Path = ROOT) -> Path:
 class CPUShares:
     """One cgroup for each name. `stack` removes them, so their processes must have ended before."""
 
-    def __init__(self, stack: contextlib.ExitStack, names: list[str], share: float) -> None:
+    def __init__(self, stack: contextlib.ExitStack, names: list[str], share: float, period_us: int = PERIOD_US) -> None:
         parent = parent_group(Path("/proc/self/cgroup").read_text())
         self._share: float = share
+        self._period_us: int = period_us
         self._groups: dict[str, Path] = {name: parent / f"carillon-{os.getpid()}-{id(self):x}-{name}" for name in names}
         try:
             for group in self._groups.values():
@@ -59,7 +60,7 @@ class CPUShares:
     @contextlib.contextmanager
     def enforced(self) -> Iterator[None]:
         """Outside the block the groups have no limit, so that preparations take no longer than they must."""
-        self._set_quota(round(self._share * PERIOD_US))
+        self._set_quota(round(self._share * self._period_us))
         try:
             yield
         finally:
@@ -68,7 +69,7 @@ class CPUShares:
     def _set_quota(self, microseconds: int | None) -> None:
         for group in self._groups.values():
             if (group / "cpu.max").exists():
-                (group / "cpu.max").write_text(f"{microseconds or 'max'} {PERIOD_US}")
+                (group / "cpu.max").write_text(f"{microseconds or 'max'} {self._period_us}")
             else:
-                (group / "cpu.cfs_period_us").write_text(str(PERIOD_US))
+                (group / "cpu.cfs_period_us").write_text(str(self._period_us))
                 (group / "cpu.cfs_quota_us").write_text(str(microseconds or -1))

@@ -23,7 +23,7 @@ enum { ACCESS_TOKEN = 1, FCM_START, FCM_UPDATE };
 static struct {
     int64_t started, started_twice, on_channel, starts_answered, start_answered_at;
     int64_t start_received_at, longest_pause, pause_ended_at;
-    int64_t reached[SCORES], reached_at[SCORES], alerts, updates_answered;
+    int64_t reached[SCORES], reached_at[SCORES], alerts, updates_answered, updates_received;
     int64_t update_answered_at[UPDATES_MAX];
     uint8_t starts[DEVICES_MAX], next_score[DEVICES_MAX];
     struct {
@@ -126,6 +126,7 @@ static uint64_t received(const char *path, const char *body, int64_t now) {
     }
     // A start counts on arrival: the phone gets it even if the sender dies before the response.
     if (push.kind == START_TOKEN) count_start(push.number, body, now);
+    record->updates_received += push.kind == SINGLE_TOKEN;
     if (push.kind == SINGLE_TOKEN) push.number = number_after("\"serial\":", body) % UPDATES_MAX;
     if (push.kind == MATCH_TOKEN) {
         push.goals = number_after("\"goals\":", body) % SCORES;

@@ -59,6 +59,7 @@ class Record(ctypes.Structure):
         ("reached_at", ctypes.c_int64 * SCORES),
         ("alerts", ctypes.c_int64),
         ("updates_answered", ctypes.c_int64),
+        ("updates_received", ctypes.c_int64),
         ("update_answered_at", ctypes.c_int64 * (1 << 20)),
         ("starts", ctypes.c_uint8 * DEVICES_MAX),
         ("next_score", ctypes.c_uint8 * DEVICES_MAX),
@@ -89,6 +90,11 @@ class MockAPNs:
         assert server.stdout
         self.pid: int = server.pid
         self.port: int = int(server.stdout.readline())
+
+    def library(self, source: Path, *flags: str) -> str:
+        """Builds a library for LD_PRELOAD."""
+        self._run(f"cc -O2 -shared -fPIC -o {source.stem}.so", source, *flags)
+        return str(self.directory / f"{source.stem}.so")
 
     def reset(self) -> None:
         """Call it only while nothing is being sent."""

@@ -2,12 +2,14 @@
 
 import collections
 import contextlib
+import http.client
 import json
 import re
 import secrets
 from pathlib import Path
+from typing import Any
 
-from cpu_shares import CPUShares
+from cpu_shares import PERIOD_US, CPUShares
 from harness import Processes, free_ports, wait_for
 from mock_apns import MockAPNs
 
@@ -48,7 +50,7 @@ class Nodes(Processes):
 
     def __init__(
         self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, overrides: dict[str, str], count: int = 3,
-        phones: str = "", cpu_share: float | None = None, waits: bool = True,
+        phones: str = "", cpu_share: float | None = None, waits: bool = True, period_us: int = PERIOD_US,
     ) -> None:
         super().__init__(binary)
         stack.enter_context(self)
@@ -57,11 +59,13 @@ class Nodes(Processes):
         self.probe_ports: dict[str, int] = {}
         self.phone_ports: list[int] = []
         self._names: list[str] = [f"n{number + 1}" for number in range(count)]
-        self._shares: CPUShares | None = CPUShares(self, self._names, cpu_share) if cpu_share else None
+        self._shares: CPUShares | None = CPUShares(self, self._names, cpu_share, period_us) if cpu_share else None
+        self.ports: dict[str, dict[str, int]] = {}
         self._configure(apns, phones)
-        for owner in ["admin ops", *(f"node {name}" for name in self._names)]:
+        for owner in ["admin ops", "producer scores", *(f"node {name}" for name in self._names)]:
             self.run(f"keys new --role {owner}")
         self.token: str = re.findall(r"crl_\w+", self.run("keys new --role producer --http scores"))[0]
+        self._admin_token: str = re.findall(r"crl_\w+", self.run("keys new --role admin --http ops"))[0]
         stack.push(self._print_logs_after_error)
         for name in self._names:
             self.start_node(name)
@@ -72,6 +76,25 @@ class Nodes(Processes):
         super().start_node(name)
         if self._shares:
             self._shares.add(name, self._processes[name].pid)
+
+    def add_node(self, name: str) -> None:
+        """The node has no HTTP listener, so producers keep to the others."""
+        ports = zip(("producers", "control", "data"), free_ports(), strict=False)
+        with (self.directory / "cluster.toml").open("a") as file:
+            file.write(f'[node.{name}]\ndata_dir = "data/{name}"\n')
+            file.writelines(f'{key} = "tcp://127.0.0.1:{port}"\n' for key, port in ports)
+        self.run(f"keys new --role node {name}")
+        self.start_node(name)
+
+    def get(self, name: str, path: str) -> Any:
+        """A node's response to an admin."""
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.http_ports[name], timeout=120)) as line:
+            line.request("GET", f"/v1/{path}", headers={"Authorization": f"Bearer {self._admin_token}"})
+            return json.load(line.getresponse())
+
+    def logged(self, message: str) -> list[dict[str, Any]]:
+        lines = (line for name in self._processes for line in self.log(name).splitlines())
+        return [json.loads(line) for line in lines if f'"{message}"' in line]
 
     def limited(self) -> contextlib.AbstractContextManager[None]:
         return self._shares.enforced() if self._shares else contextlib.nullcontext()
@@ -110,6 +133,7 @@ class Nodes(Processes):
         ports = free_ports()
         for name in self._names:
             listeners = dict(zip(("producers", "control", "data", "http", "probes"), ports, strict=False))
+            self.ports[name] = listeners
             self.http_ports[name] = listeners["http"]
             self.probe_ports[name] = listeners["probes"]
             if phones:

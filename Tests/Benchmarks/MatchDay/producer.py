@@ -68,7 +68,7 @@ class Producer:
         self.retries.clear()
 
     def _send(self, path: str, body: bytes | None, event_id: str) -> tuple[int, bytes]:
-        names = list(self._nodes.pids)
+        names = [name for name in self._nodes.pids if name in self._nodes.http_ports]
         name = names[next(self._turns) % len(names)]
         key = (threading.get_ident(), name)
         if key not in self._connections:

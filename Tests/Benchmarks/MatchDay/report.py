@@ -102,15 +102,15 @@ def phase(name: str, pids: dict[str, int]) -> Iterator[Usage]:
     """Prints the process IDs before the block, for a profiler, and their CPU time after it."""
     pids = pids | {"driver": os.getpid()}
     print(f"{name}: pids", *(f"{process}={pid}" for process, pid in pids.items()), flush=True)
-    usage, began, before = Usage(), time.monotonic(), _cpu_seconds(pids)
+    usage, began, before = Usage(), time.monotonic(), cpu_seconds(pids)
     yield usage
     usage.seconds = time.monotonic() - began
-    usage.cpu = {process: seconds - before[process] for process, seconds in _cpu_seconds(pids).items()}
+    usage.cpu = {process: seconds - before[process] for process, seconds in cpu_seconds(pids).items()}
     used = (f"{process}={seconds:.2f}" for process, seconds in usage.cpu.items())
     print(f"  {usage.seconds:.2f} s; CPU seconds:", *used, flush=True)
 
 
-def _cpu_seconds(pids: dict[str, int]) -> dict[str, float]:
+def cpu_seconds(pids: dict[str, int]) -> dict[str, float]:
     """Leaves out the processes that have ended."""
     seconds, clock = {}, ctypes.c_int()
     for name, pid in pids.items():

@@ -1,4 +1,4 @@
-"""Runs the same work on three and on six nodes, and reports what the six gain (Docs/Performance.md).
+"""Reports what a large audience gains from six nodes, and small requests from twelve (Docs/Performance.md).
 
 CARILLON_BINARY names the build to measure. Exits with status 1 if a target is missed.
 """
@@ -9,35 +9,32 @@ import sys
 
 import options
 import rounds
+import small_requests
 from cluster_work import ClusterWork, Cost
 from mock_apns import MockAPNs
 from report import Report
 
 PHASES = ("audience", "phones", "small")
-SMALL_UPDATES_MAX = 4
-GAIN_TARGETS = dict.fromkeys(("start", "updates", "routine lists", "checks", "small activities"), 1.5)
+GAIN_TARGETS = dict.fromkeys(("updates", "routine lists", "checks"), 1.5)
 # Relative to the baseline's CPU time on three nodes.
-COST_TARGETS = {"start": 1.2, "updates": 1.2, "small activities": 1}
+COST_TARGETS = {"start": 1.2, "updates": 1.2}
 
 Costs = dict[int, dict[str, Cost]]
 
 
 def measure(arguments: argparse.Namespace, report: Report) -> None:
-    """The small activities get clusters of their own."""
+    if "small" in arguments.phases:
+        small_requests.measure(arguments, report)
+    if arguments.phases == {"small"}:
+        return
     costs: Costs = {nodes: {} for nodes in arguments.sizes}
     with contextlib.ExitStack() as stack:
         apns = MockAPNs(stack)
         stack.callback(judge, report, costs, arguments.cpu_share)
-        if arguments.phases & {"audience", "phones"}:
-            for nodes, cluster in start_clusters(stack, arguments, apns).items():
-                serve_audience(arguments, cluster)
-                costs[nodes] |= cluster.costs
-                cluster.stop()
-        if "small" in arguments.phases:
-            clusters = start_clusters(stack, arguments, apns)
-            update_in_turn(list(clusters.values()), arguments.activities, arguments.updates)
-            for nodes, cluster in clusters.items():
-                costs[nodes] |= cluster.costs
+        for nodes, cluster in start_clusters(stack, arguments, apns).items():
+            serve_audience(arguments, cluster)
+            costs[nodes] |= cluster.costs
+            cluster.stop()
     show_costs(costs)
 
 
@@ -56,14 +53,6 @@ def serve_audience(arguments: argparse.Namespace, cluster: ClusterWork) -> None:
         cluster.update(arguments.devices)
     if "phones" in arguments.phases:
         cluster.serve_phones(arguments.phones)
-
-
-def update_in_turn(clusters: list[ClusterWork], activities: int, updates: int) -> None:
-    """The clusters take turns, because a shared machine's speed drifts by more than they differ."""
-    for cluster in clusters:
-        cluster.register_small(activities)
-    for turn, cluster in enumerate(clusters * updates):
-        cluster.update_small(range(turn * activities, (turn + 1) * activities))
 
 
 def show_costs(costs: Costs) -> None:
@@ -90,7 +79,8 @@ def judge(report: Report, costs: Costs, cpu_share: float | None) -> None:
 def add_gain(report: Report, work: str, three: Cost, six: Cost, cpu_share: float | None) -> None:
     """Without shares the nodes compete for the CPUs, so the busiest node's CPU time stands in for wall time."""
     by_cpu = three.busiest / six.busiest
-    if not cpu_share:
+    # A start's window allows the same number in flight on any number of nodes, so its wall time shows no gain.
+    if not cpu_share or work == "start":
         report.add_at_least(f"Gain from six nodes, by CPU: {work}", by_cpu, GAIN_TARGETS.get(work), "x")
         return
     used = " and ".join(f"{cost.busiest / cost.seconds / cpu_share:.0%}" for cost in (three, six))
@@ -101,11 +91,6 @@ def add_gain(report: Report, work: str, three: Cost, six: Cost, cpu_share: float
 def main() -> int:
     parser = argparse.ArgumentParser(prog="Deploy/bench.sh scale-out", description=__doc__)
     parser.add_argument("--phones", type=int, help="for `phones`; 1,000 to --devices (default: up to 20,000)")
-    parser.add_argument("--activities", type=int, default=100_000, help="1,000 to 120,000 (default: 100,000)")
-    parser.add_argument(
-        "--updates", type=int, default=SMALL_UPDATES_MAX, choices=range(1, SMALL_UPDATES_MAX + 1),
-        help="for each small activity (default: %(default)s)",
-    )
     parser.add_argument(
         "--three-only", dest="sizes", action="store_const", const=(3,), default=(3, 6),
         help="measure the costs on three nodes, and no gains",
@@ -116,8 +101,6 @@ def main() -> int:
         arguments.phones = min(20_000, arguments.devices)
     if not 1000 <= arguments.phones <= arguments.devices:
         parser.error(f"--phones must be 1,000 to {arguments.devices:,}")
-    if not 1000 <= arguments.activities <= 120_000:
-        parser.error("--activities must be 1,000 to 120,000")
     options.check_cpu_share(parser, arguments.cpu_share, max(arguments.sizes))
     return rounds.run(arguments, measure)
 
