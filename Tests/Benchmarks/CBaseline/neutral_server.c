@@ -38,7 +38,7 @@ typedef struct {
 
 static crl_observer observer = {.streams = 1000};
 static uint64_t counter = 1;
-static uint64_t answers;
+static uint64_t answers, channels;
 
 // A ring of the requests whose answers are held back. All wait equally long, so the oldest is due first.
 static struct {
@@ -84,7 +84,7 @@ static void answer(nghttp2_session *session, int32_t stream) {
 
 static void answer_with_channel(nghttp2_session *session, int32_t stream) {
     char id[25];
-    snprintf(id, sizeof id, "%021lluA==", (unsigned long long)counter++);
+    snprintf(id, sizeof id, "%021lluA==", (unsigned long long)++channels);
     nghttp2_nv fields[2] = {
         {(uint8_t *)":status", (uint8_t *)"201", 7, 3, NGHTTP2_NV_FLAG_NONE},
         {(uint8_t *)"apns-channel-id", (uint8_t *)id, 15, 24, NGHTTP2_NV_FLAG_NO_INDEX},
@@ -115,6 +115,12 @@ static int on_header(
     const uint8_t *value, size_t length, uint8_t flags, void *data) {
     (void)flags;
     (void)data;
+    if (name_length == 15 && memcmp(name, "apns-channel-id", 15) == 0) {
+        // The observer finds the channel at the end of the path.
+        request *known = nghttp2_session_get_stream_user_data(session, frame->hd.stream_id);
+        size_t used = strlen(known->path);
+        snprintf(known->path + used, sizeof known->path - used, "#%.*s", (int)length, value);
+    }
     if (name_length != 5 || memcmp(name, ":path", 5) != 0) return 0;
     request *r;
     if (length >= sizeof r->path || !(r = malloc(sizeof *r))) return NGHTTP2_ERR_CALLBACK_FAILURE;

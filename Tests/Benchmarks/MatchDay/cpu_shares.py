@@ -1,7 +1,8 @@
-"""Gives each node a fixed share of a CPU by cgroup, as if it had a slow machine of its own."""
+"""Gives each node a fixed share of a CPU or of memory by cgroup, as if it had a slow machine of its own."""
 
 import contextlib
 import os
+import secrets
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -21,21 +22,30 @@ def share_max(nodes: int) -> float:
     return (len(os.sched_getaffinity(0)) - CPUS_RESERVED) / nodes
 
 
-def parent_group(memberships: str, root: Path = ROOT) -> Path:
+def parent_group(memberships: str, root: Path = ROOT, kind: str = "cpu") -> Path:
     """Where the groups go. `memberships` is the text of /proc/self/cgroup."""
     lines = (line.split(":", 2) for line in memberships.splitlines())
     paths = {controller: path.lstrip("/") for _, controllers, path in lines for controller in controllers.split(",")}
-    if "cpu" in paths:
+    if kind in paths:
         # In a container, the process's own group is mounted as the root.
-        own = root / "cpu" / paths["cpu"]
-        return own if own.is_dir() else root / "cpu"
+        own = root / kind / paths[kind]
+        return own if own.is_dir() else root / kind
     # In version 2, a group that has processes cannot pass a controller on, so it is usually an ancestor.
     own = Path(paths.get("", ""))
     for group in (root / path for path in (own, *own.parents)):
         control = group / "cgroup.subtree_control"
-        if control.exists() and "cpu" in control.read_text().split():
+        if control.exists() and kind in control.read_text().split():
             return group
-    raise Unavailable(f"no cgroup under {root} has `cpu` in its cgroup.subtree_control")
+    raise Unavailable(f"no cgroup under {root} has `{kind}` in its cgroup.subtree_control")
+
+
+def memory_group(stack: contextlib.ExitStack, limit: int) -> Path:
+    """`stack` removes the group, so its processes must have ended before."""
+    group = parent_group(Path("/proc/self/cgroup").read_text(), kind="memory") / f"carillon-{secrets.token_hex(6)}"
+    group.mkdir()
+    stack.callback(group.rmdir)
+    (group / ("memory.max" if (group / "memory.max").exists() else "memory.limit_in_bytes")).write_text(str(limit))
+    return group
 
 
 class CPUShares:

@@ -11,7 +11,7 @@
 
 enum { DEVICES_MAX = 1 << 24, UPDATES_MAX = 1 << 20, SCORES = 16, CHANNEL = DEVICES_MAX - 1 };
 // One more than a minute has, so that rounding to milliseconds cannot hide a peak.
-enum { ANDROIDS_MAX = 1 << 21, WINDOW_MS = 60001 };
+enum { ANDROIDS_MAX = 1 << 21, CARDS_MAX = 1 << 21, WINDOW_MS = 60001 };
 
 // A token ends with one of these digits and eight for its device's number.
 enum { START_TOKEN = 'a', MATCH_TOKEN = 'b', SINGLE_TOKEN = 'c' };
@@ -23,7 +23,7 @@ enum { ACCESS_TOKEN = 1, FCM_START, FCM_UPDATE };
 static struct {
     int64_t started, started_twice, on_channel, starts_answered, start_answered_at;
     int64_t start_received_at, longest_pause, pause_ended_at;
-    int64_t reached[SCORES], reached_at[SCORES], alerts, updates_answered, updates_received;
+    int64_t reached[SCORES], reached_at[SCORES], alerts, updates_answered, updates_received, management_requests;
     int64_t update_answered_at[UPDATES_MAX];
     uint8_t starts[DEVICES_MAX], next_score[DEVICES_MAX];
     struct {
@@ -38,6 +38,8 @@ static struct {
             uint32_t messages, timestamp, serial;
         } phones[ANDROIDS_MAX];
     } fcm;
+    // The channel of each device's last start, and the serial of the last push to each device and channel.
+    uint32_t channels[CARDS_MAX], device_serials[CARDS_MAX], channel_serials[CARDS_MAX];
 } *record;
 
 static char access_token[1100];
@@ -70,6 +72,7 @@ static void count_start(uint32_t device, const char *body, int64_t now) {
     if (record->starts[device] == 1) record->started_twice++;
     if (record->starts[device] < UINT8_MAX) record->starts[device]++;
     record->on_channel += record->labels[device].is_on_channel = strstr(body, "\"input-push-channel\"") != NULL;
+    record->channels[device % CARDS_MAX] = number_after("\"input-push-channel\":\"", body) % CARDS_MAX;
     record->labels[device].generation = number_after("\"generation\":", body);
     record->labels[device].age_ms = label_age_ms(body);
     if (record->start_received_at && now - record->start_received_at > record->longest_pause) {
@@ -116,13 +119,16 @@ static uint64_t received(const char *path, const char *body, int64_t now) {
     if (strncmp(path, "/v1/projects/", 13) == 0 && strstr(path, "/messages:send"))
         return received_by_fcm(body, now).bits;
     note push = {.bits = 0};
+    record->management_requests += strncmp(path, "/1/apps/", 8) == 0;
     if (strncmp(path, "/3/device/", 10) == 0) {
         const char *tail = path + strlen(path) - 9;
         push.kind = (uint8_t)tail[0];
         push.number = strtoul(tail + 1, NULL, 16) % DEVICES_MAX;
+        record->device_serials[push.number % CARDS_MAX] = number_after("\"serial\":", body);
     } else if (strncmp(path, "/4/broadcasts/", 14) == 0) {
         push.kind = MATCH_TOKEN;
         push.number = CHANNEL;
+        record->channel_serials[number_after("#", path) % CARDS_MAX] = number_after("\"serial\":", body);
     }
     // A start counts on arrival: the phone gets it even if the sender dies before the response.
     if (push.kind == START_TOKEN) count_start(push.number, body, now);

@@ -16,6 +16,7 @@ HERE = Path(__file__).resolve().parent
 DELAY_MS = 50
 DEVICES_MAX = 1 << 24
 ANDROIDS_MAX = 1 << 21
+CARDS_MAX = 1 << 21
 SCORES = 16
 
 
@@ -60,12 +61,22 @@ class Record(ctypes.Structure):
         ("alerts", ctypes.c_int64),
         ("updates_answered", ctypes.c_int64),
         ("updates_received", ctypes.c_int64),
+        ("management_requests", ctypes.c_int64),
         ("update_answered_at", ctypes.c_int64 * (1 << 20)),
         ("starts", ctypes.c_uint8 * DEVICES_MAX),
         ("next_score", ctypes.c_uint8 * DEVICES_MAX),
         ("labels", Label * DEVICES_MAX),
         ("fcm", FCMRecord),
+        ("channels", ctypes.c_uint32 * CARDS_MAX),
+        ("device_serials", ctypes.c_uint32 * CARDS_MAX),
+        ("channel_serials", ctypes.c_uint32 * CARDS_MAX),
     )
+
+    def shown(self, device: int) -> int:
+        """The serial of the last update for the device's card, by channel, token or FCM."""
+        if channel := self.channels[device]:
+            return self.channel_serials[channel]
+        return self.fcm.phones[device].serial or self.device_serials[device]
 
     def has_reached_channel(self, goals: int) -> bool:
         return self.next_score[DEVICES_MAX - 1] > goals
@@ -75,6 +86,7 @@ class MockAPNs:
     """Listens on loopback until `stack` closes."""
 
     STREAMS: int = 1000
+    DELAY_MS: int = DELAY_MS
 
     def __init__(self, stack: contextlib.ExitStack) -> None:
         self.directory: Path = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="carillon-apns-")))
@@ -84,7 +96,7 @@ class MockAPNs:
         os.ftruncate(memory, ctypes.sizeof(Record))
         self.record: Record = Record.from_buffer(mmap.mmap(memory, 0))
         server = stack.enter_context(subprocess.Popen(
-            ["./mock_apns", "server.pem", "server.key", str(DELAY_MS), f"/dev/fd/{memory}", str(self.STREAMS)],
+            ["./mock_apns", "server.pem", "server.key", str(self.DELAY_MS), f"/dev/fd/{memory}", str(self.STREAMS)],
             cwd=self.directory, stdin=subprocess.PIPE, stdout=subprocess.PIPE, pass_fds=[memory],
         ))
         assert server.stdout

@@ -3,7 +3,7 @@
 import base64
 import hashlib
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 START_TOKEN, MATCH_TOKEN, SINGLE_TOKEN = "abc"
@@ -56,13 +56,19 @@ def update_token(number: int) -> str:
     return f'{{"user":"user-{number}","device":"phone-{number}","token":"{token(MATCH_TOKEN, number)}"}}'
 
 
+def card_token(activity: str, number: int) -> str:
+    """An update token that differs from activity to activity."""
+    own = hashlib.shake_128(activity.encode()).hexdigest(8) + token(MATCH_TOKEN, number)[16:]
+    return f'{{"user":"user-{number}","device":"phone-{number}","token":"{own}"}}'
+
+
 def single_event(serial: int, activities: int) -> str:
     """An update for one of the activities that have a single token, which take turns."""
     fields = {"activity": f"order-{serial % activities}", "id": str(serial), "revision": serial + 1}
     return encode(fields | {"payload": update(serial=serial)}).decode()
 
 
-def batches(line: Callable[[int], str], numbers: range) -> list[bytes]:
+def batches(line: Callable[[int], str], numbers: Sequence[int]) -> list[bytes]:
     return [
         "".join(line(number) + "\n" for number in numbers[first : first + BATCH_LINES]).encode()
         for first in range(0, len(numbers), BATCH_LINES)
