@@ -93,14 +93,13 @@ package final class ShardLoader {
     /// Loads one row of a shard's table. Returns a fault if the row is unusable; only that row is skipped.
     private func restore(_ shard: UInt16, _ stored: RowContent, _ staged: inout Staged) -> Fault? {
         guard let kind = StoredKind(rawValue: stored.kind) else { return Fault(.rowUnknown, "kind \(stored.kind)") }
-        var key: [UInt8] { stored.key }
         var value: [UInt8] { stored.value ?? [] }
         switch kind {
         case .record: return restoreRecord(shard, stored) ? nil : Fault.unreadable(kind, value)
         case .beside, .intent, .settlement, .timeline, .openings, .channelOrigin, .token, .behind:
             return staged.events.add(stored, kind, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)
         case .start, .startTimes, .startPlan, .activityChannel:
-            return staged.cards.addStartRow(kind, key, value, in: shard, apps: context.appIndex)
+            return staged.cards.addStartRow(stored, kind, in: shard, apps: context.appIndex)
                 ? nil : .unreadable(kind, value)
         case .split:
             return staged.splits.add(stored, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)

@@ -161,6 +161,7 @@ package final class CardLayer {
         overdue.reportDue()
         limits.dropOldTimes()
         records.flushIfDue()
+        records.finished.packAll(events.envelopes, now: context.now)
     }
 
     // MARK: Reports

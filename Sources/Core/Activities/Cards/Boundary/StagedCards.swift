@@ -1,13 +1,13 @@
 import CarillonActivityTypes
 package import CarillonCoreTypes
 import CarillonRows
-import Wire
+package import Wire
 
 /// The rows of cards, which can be applied only after all records are loaded, each with the shard it came from.
 package struct StagedCards {
     private(set) var starts: [(shard: UInt16, activity: [UInt8], start: DeviceStart)] = []
     private(set) var startTimes: [(name: DeviceName, times: [StartTime])] = []
-    private(set) var startPlans: [(shard: UInt16, key: StartRowKey, value: [UInt8])] = []
+    private(set) var startPlans: [(shard: UInt16, key: StartRowKey, row: RowContent)] = []
     private(set) var channels: [(shard: UInt16, key: Key, row: ActivityChannelRow)] = []
 
     package init() {}
@@ -15,15 +15,16 @@ package struct StagedCards {
     /// Decodes and keeps a row of starts, start times or an automatic channel. Returns false if it is corrupt, of an
     /// unknown app or of another kind.
     package mutating func addStartRow(
-        _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8], in shard: UInt16, apps: [String: UInt16]
+        _ stored: RowContent, _ kind: StoredKind, in shard: UInt16, apps: [String: UInt16]
     ) -> Bool {
+        let (key, value): ([UInt8], [UInt8]) = (stored.key, stored.value ?? [])
         if kind == .start, let row = DeviceStartRows.decodeStart(key: key, value: value) {
             starts.append((shard, row.activity, row.start))
         } else if kind == .startTimes, let row = DeviceStartRows.decodeTimes(shard, key: key, value: value, apps: apps)
         {
             startTimes.append(row)
         } else if kind == .startPlan, let key = StartRowKey(key) {
-            startPlans.append((shard, key, value))
+            startPlans.append((shard, key, stored))
         } else if kind == .activityChannel, let key = Key(nameBytes: key), apps[key.app] != nil,
             let row = ActivityChannelRow(value)
         {

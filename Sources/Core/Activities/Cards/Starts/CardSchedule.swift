@@ -25,8 +25,8 @@ final class CardSchedule {
     /// Schedules a check of all of an activity's card records. If none has a `Card`, that is done only for a topic's
     /// activity and with `hasEndedTopics`, which says that some device has left a topic and asked to end its cards.
     func checkAll(of plan: StartPlan, at time: Int64, hasEndedTopics: Bool = false) {
-        guard plan.ledger.hasCards || hasEndedTopics && !plan.topics.isEmpty else { return }
-        for ordinal in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(ordinal, in: plan, at: time) }
+        guard plan.hasCards || hasEndedTopics && !plan.topics.isEmpty else { return }
+        for ordinal in stride(from: 0, to: plan.recordCount, by: Self.blockSize) { check(ordinal, in: plan, at: time) }
     }
 
     /// Removes the next due timer, and returns the positions in `plan.ledger` to check, which are empty if the timer is

@@ -47,53 +47,122 @@ final class StartPlan {
         func hash(into hasher: inout Hasher) { hasher.combine(mark) }
     }
 
+    /// The tables, which a packed plan does without.
+    private final class Tables {
+        var ledger: StartLedger
+        var pages: StartPages = StartPages()
+        var missingSince: LargeMap<Int, Int64> = LargeMap()
+        var moves: LargeMap<Int, (at: Int64, heir: Int)> = LargeMap()
+        var requests: LargeMap<UInt64, StartRequest> = LargeMap()
+        var attempts: LargeMap<Token, Attempt> = LargeMap()
+        var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
+
+        init(_ ledger: StartLedger) { self.ledger = ledger }
+
+        /// Whether the ledger's few records and the first start are all that they hold.
+        var areSmall: Bool {
+            requests.count == 1 && pages.all.isEmpty && attempts.isEmpty && missingSince.isEmpty && moves.isEmpty
+        }
+    }
+
     let keyState: KeyState
     /// Distinguishes this instance's rows from those that an earlier activity of the same name has left.
     let id: UInt64
-    var ledger: StartLedger
-    var pages: StartPages = StartPages()
+    let instance: UInt32
+    /// False once the next instance has begun, or the activity is forgotten or has moved.
+    var isCurrent: Bool = true
     /// When `CardSchedule` next checks each block of 256 records in `ledger`, in milliseconds since 1970; `.max` for
     /// never.
     var cardChecks: [Int64] = []
-    /// Since when each phone's lists have lacked its card, by position in `ledger`, for the devices whose start is to
-    /// be repeated.
-    var missingSince: LargeMap<Int, Int64> = LargeMap()
-    /// For each record that a phone has left for another name: that name's record, and when it got the start token.
-    var moves: LargeMap<Int, (at: Int64, heir: Int)> = LargeMap()
     var routineLists: RoutineLists = RoutineLists()
-    /// The instance's starts, by the hash of their event ID (`EventID.mark`). Each refers back to this `StartPlan`, a
-    /// cycle that `StartRecords.remove` breaks.
-    var requests: LargeMap<UInt64, StartRequest> = LargeMap()
     /// The instance's first published start. Its other starts and pages of start records are valid only while its row
     /// exists, so one deletion voids them all.
-    var anchor: StartRequest?
+    var anchor: StartRequest? {
+        willSet { _ = tables }
+    }
     var lostStarts: LostStarts = LostStarts()
     /// The topics of the instance's starts, apart from cancelled ones.
     var topics: Set<[UInt8]> = []
     /// The keys under which `Audiences` lists the cards that devices have kept after leaving those topics.
     var leavers: Set<Int> = []
-    var attempts: LargeMap<Token, Attempt> = LargeMap()
-    /// The number of `attempts` for each provider.
-    var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
     /// The ticket under which the starts in `attempts` were offered, and by which the lanes' reports find this
     /// `StartPlan`.
     var ticket: UInt64 = 0
-    /// False once the next instance has begun, or the activity is forgotten or has moved.
-    var isCurrent: Bool = true
     /// Nil until a start on a channel was sent.
     var repeats: BroadcastRepeater.Repeats?
     /// When a scheduled start last became due, in milliseconds since 1970.
     var lastScheduledAt: Int64 = 0
     /// The sum of the starts' `StartRequest.unrecordedCount`.
     var unrecordedCount: Int = 0
+    private var unpacked: Tables?
+    private var packed: StartLedger.Packed?
+    private let finished: FinishedPlans
 
-    init(keyState: KeyState, instance: UInt32, id: UInt64) {
-        self.keyState = keyState
-        self.id = id
-        ledger = StartLedger(app: keyState.account.app, instance: instance)
+    init(keyState: KeyState, instance: UInt32, id: UInt64, finished: FinishedPlans = FinishedPlans()) {
+        (self.keyState, self.instance, self.id, self.finished) = (keyState, instance, id, finished)
+        unpacked = Tables(StartLedger(app: keyState.account.app, instance: instance))
     }
 
-    var instance: UInt32 { ledger.instance }
+    // MARK: Tables
+
+    var ledger: StartLedger {
+        @inline(__always) _read { yield tables.ledger }
+        @inline(__always) _modify { yield &tables.ledger }
+    }
+    var pages: StartPages {
+        @inline(__always) _read { yield tables.pages }
+        @inline(__always) _modify { yield &tables.pages }
+    }
+    /// Since when each phone's lists have lacked its card, by position in `ledger`, for the devices whose start is to
+    /// be repeated.
+    var missingSince: LargeMap<Int, Int64> {
+        @inline(__always) _read { yield tables.missingSince }
+        @inline(__always) _modify { yield &tables.missingSince }
+    }
+    /// For each record that a phone has left for another name: that name's record, and when it got the start token.
+    var moves: LargeMap<Int, (at: Int64, heir: Int)> {
+        @inline(__always) _read { yield tables.moves }
+        @inline(__always) _modify { yield &tables.moves }
+    }
+    /// The instance's starts, by the hash of their event ID (`EventID.mark`). Each refers back to this `StartPlan`, a
+    /// cycle that `StartRecords.remove` breaks.
+    var requests: LargeMap<UInt64, StartRequest> {
+        @inline(__always) _read { yield tables.requests }
+        @inline(__always) _modify { yield &tables.requests }
+    }
+    var attempts: LargeMap<Token, Attempt> {
+        @inline(__always) _read { yield tables.attempts }
+        @inline(__always) _modify { yield &tables.attempts }
+    }
+    /// The number of `attempts` for each provider.
+    var attemptCounts: ByProvider<Int> {
+        @inline(__always) _read { yield tables.attemptCounts }
+        @inline(__always) _modify { yield &tables.attemptCounts }
+    }
+
+    @inline(__always) private var tables: Tables { unpacked ?? unpack() }
+
+    var isPacked: Bool { unpacked == nil }
+
+    /// Has the plan packed at the end of this turn, if its activity has ended and it is small.
+    func packSoon() { if keyState.hasEnded { finished.add(self) } }
+
+    func pack() {
+        guard let tables = unpacked, tables.areSmall, tables.requests.entry(at: 0).value === anchor else { return }
+        (packed, unpacked) = (tables.ledger.packed, nil)
+    }
+
+    private func unpack() -> Tables {
+        let tables: Tables = Tables(StartLedger(app: keyState.account.app, instance: instance))
+        unpacked = tables
+        if let records = packed.take() { tables.ledger.append(records) }
+        if let anchor { tables.requests.updateValue(anchor, forKey: anchor.storedEvent.record.eventMark) }
+        packSoon()
+        return tables
+    }
+
+    // MARK: Queries
+
     /// Whether every device that was sent a start has a record in `ledger`. After a restore, some may be missing.
     var hasAllRecords: Bool { anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } ?? false }
 

@@ -79,6 +79,7 @@ final class StartReconciler {
         let open = plan.requests.all.map(\.value).filter { $0.closure == nil }
         for request in open { close(request, as: .superseded) }
         if !open.isEmpty || plan.ledger.hasCards { sender.recall(plan) }
+        plan.packSoon()
     }
 
     /// Closes a published start to further devices, without settling it. `closure` records why.
@@ -271,6 +272,7 @@ final class StartReconciler {
 
     /// Queues the published start again if it has devices left, and settles it once it has gone through its audience.
     func review(_ request: StartRequest) {
+        if request.closure != nil { request.plan.packSoon() }
         if request.canAdvance(.apns) || request.canAdvance(.fcm) { queue.wake(request) }
         guard request.storedEvent.inLanes == 0, !request.outcome.isFinal,
             request.closure != nil || !request.isInPass && !queue.holdsFirstPass(of: request)

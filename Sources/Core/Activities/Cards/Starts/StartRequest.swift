@@ -29,10 +29,24 @@ final class StartRequest {
         case budget(ticket: UInt64)
     }
 
+    /// What a packed start reads from its row again, or no longer needs.
+    private final class Details {
+        let event: StoredEvent
+        var options: StartAudience
+        var targets: StartTargets
+        var walks: ByProvider<AudienceWalk> = ByProvider(AudienceWalk.init)
+        var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
+
+        init(_ event: StoredEvent, _ options: StartAudience, _ targets: StartTargets) {
+            (self.event, self.options, self.targets) = (event, options, targets)
+        }
+    }
+
     let plan: StartPlan
-    let storedEvent: StoredEvent
-    private(set) var options: StartAudience
-    private(set) var targets: StartTargets
+    private var unpacked: Details?
+    /// The start's own row, which the shard's table shares.
+    var row: RowContent?
+    private var packedTally: Tally = Tally()
     /// Whether the published payload already says whether the card gets a channel or an update token.
     let choosesSubscription: Bool
     /// `StartTime.number` of its producer, by which the hourly limit counts.
@@ -43,10 +57,6 @@ final class StartRequest {
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
     var isWatched: Bool = false
-    /// How far the start has got through its audience, for each provider, so that one that is slow or down does not
-    /// hold up the other.
-    var walks: ByProvider<AudienceWalk> = ByProvider(AudienceWalk.init)
-    var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
     var lastProvider: PushProvider = .apns
     var outcome: EventOutcome = .accepted
     /// Why no further device is started; nil while the start still takes new devices.
@@ -59,12 +69,57 @@ final class StartRequest {
 
     init(_ event: StoredEvent, options: StartAudience, targets: StartTargets?, in plan: StartPlan) {
         self.plan = plan
-        self.storedEvent = event
-        self.options = options
-        self.targets = targets ?? StartTargets(options)
+        unpacked = Details(event, options, targets ?? StartTargets(options))
         choosesSubscription = options.followsChannel || StartPayload.choosesSubscription(Array(event.record.payload))
         producer = StartTime.number(of: event.record.producer)
     }
+
+    var storedEvent: StoredEvent { details.event }
+    var options: StartAudience { details.options }
+    var targets: StartTargets { details.targets }
+    /// How far the start has got through its audience, for each provider, so that one that is slow or down does not
+    /// hold up the other.
+    var walks: ByProvider<AudienceWalk> {
+        _read { yield details.walks }
+        _modify { yield &details.walks }
+    }
+    var windows: ByProvider<StartWindow> {
+        _read { yield details.windows }
+        _modify { yield &details.windows }
+    }
+
+    // MARK: Packing
+
+    private var details: Details { unpacked ?? unpack() }
+
+    var isPacked: Bool { unpacked == nil }
+
+    /// Whether the start is for one user, will send nothing more, and is stored as it is.
+    var isFinished: Bool {
+        guard !isPacked else { return true }
+        let isOver: Bool = closure != nil && outcome.isFinal && plan.attempts.isEmpty && storedEvent.inLanes == 0
+        guard isSingle, isOver, keyState.storedEvent(originalSequence: storedEvent.originalSequence) == nil else {
+            return false
+        }
+        return row?.value.flatMap { StartRequestRow($0) }?.record == storedEvent.record
+    }
+
+    /// Call it only if `isFinished`.
+    func pack() { (packedTally, unpacked) = (storedEvent.tally, nil) }
+
+    private func unpack() -> Details {
+        guard let stored = row?.value.flatMap({ StartRequestRow($0) }), let record = stored.record,
+            let options = StartAudience(packed: record.audience)
+        else { preconditionFailure("a start was packed without a readable row") }
+        let event: StoredEvent = StoredEvent(loaded: record, ticket: keyState.tickets.current)
+        event.restoreSettled(packedTally)
+        let details: Details = Details(event, options, stored.targets)
+        unpacked = details
+        plan.packSoon()
+        return details
+    }
+
+    // MARK: Progress
 
     /// Notes a device that gets no start, because there is no room for its `CardRecord`.
     func skipUnrecorded(isFirstPass: Bool) {
@@ -104,9 +159,9 @@ final class StartRequest {
 
     /// Replaces the start's recipients with a subset, and restarts the walk through its audience.
     func narrow(to recipients: [StartTargets.Recipient]) {
-        targets.recipients = recipients
+        details.targets.recipients = recipients
         resetWalks()
-        (options.user, options.device) = ([], [])
+        (details.options.user, details.options.device) = ([], [])
         storedEvent.narrowAudience(to: options)
     }
 

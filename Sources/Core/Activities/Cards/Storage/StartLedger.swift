@@ -9,18 +9,28 @@ import CarillonPrimitives
 /// - `revokedUsers` lists exactly the records whose stored card is revoked for the whole user.
 struct StartLedger: RandomAccessCollection {
     /// A status without its time. `reason` is an index into `reasons`.
-    private struct Code: Hashable {
+    fileprivate struct Code: Hashable {
         var state: StartState
         var marks: CardMarks
         var reason: UInt8
     }
 
-    private struct Entry {
+    fileprivate struct Entry {
         var since: Int64
         var nameOffset: Int
         var userLength: UInt8
         var deviceLength: UInt8
         var code: Code
+    }
+
+    /// The records without their index and totals.
+    struct Packed {
+        fileprivate let records: [(entry: Entry, card: StoredCard?)]
+        fileprivate let names: [UInt8]
+        fileprivate let reasons: [String]
+
+        var count: Int { records.count }
+        var hasCards: Bool { records.contains { $0.card != nil } }
     }
 
     let app: UInt16
@@ -124,6 +134,25 @@ struct StartLedger: RandomAccessCollection {
         names += user
         names += device
         count(code, 1)
+    }
+
+    var packed: Packed {
+        Packed(
+            records: indices.map { (entries[$0], storedCard(at: $0)) }, names: names.map(\.self),
+            reasons: reasons.count > 1 ? reasons : [])
+    }
+
+    /// Fills an empty ledger.
+    mutating func append(_ packed: Packed) {
+        if !packed.reasons.isEmpty { reasons = packed.reasons }
+        for (entry, card) in packed.records {
+            let middle: Int = entry.nameOffset + Int(entry.userLength)
+            let name: DeviceName = DeviceName(
+                app: app, user: Array(packed.names[entry.nameOffset..<middle]),
+                device: Array(packed.names[middle...].prefix(Int(entry.deviceLength))))
+            name.withParts { append(user: $0, device: $1, status(entry.code, since: entry.since)) }
+            setCard(card, at: count - 1)
+        }
     }
 
     mutating func eraseName(at ordinal: Int) {

@@ -5,6 +5,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import Codes
+import Wire
 
 /// Rebuilds each activity's `StartPlan` from a shard's rows. A start that was being sent to a device becomes `unknown`
 /// and is not repeated. Every published start then goes through its audience again, and finds the devices that have no
@@ -13,7 +14,7 @@ struct StartLoader {
     private struct Rows {
         let shard: UInt16
         var starts: [DeviceStart] = []
-        var parts: [(key: StartRowKey, value: [UInt8])] = []
+        var parts: [(key: StartRowKey, row: RowContent)] = []
     }
 
     let context: OwnerContext
@@ -32,7 +33,7 @@ struct StartLoader {
             activities.change(row.activity, from: Rows(shard: row.shard)) { $0.starts.append(row.start) }
         }
         for row in staged.startPlans {
-            activities.change(row.key.activity, from: Rows(shard: row.shard)) { $0.parts.append((row.key, row.value)) }
+            activities.change(row.key.activity, from: Rows(shard: row.shard)) { $0.parts.append((row.key, row.row)) }
         }
         return activities.all.compactMap { activity, rows in
             let keyState = keys.keyState(stored: activity, in: rows.shard)
@@ -98,7 +99,8 @@ struct StartLoader {
         var isWhole = names.count == states.count
         for (number, (names, states)) in zip(UInt64(0)..., zip(names, states)) where isWhole {
             isWhole = names.key.number == number && states.key.number == number
-            isWhole = isWhole && loadPage(number, names: names.value, states: states.value, into: plan)
+            isWhole =
+                isWhole && loadPage(number, names: names.row.value ?? [], states: states.row.value ?? [], into: plan)
         }
         records.count(plan, 1)
         summary.starts += plan.ledger.count
@@ -117,8 +119,8 @@ struct StartLoader {
             lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? 0)
         }
         plan.keyState.resumeStarts(sentUpTo: lastSent)
-        for (key, value) in parts where key.part == .anchor || key.part == .request {
-            isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
+        for (key, row) in parts where key.part == .anchor || key.part == .request {
+            isWhole = loadRequest(row, into: plan, isAnchor: key.part == .anchor) && isWhole
         }
         repeater.resume(plan)
         records.schedule.checkAll(
@@ -146,8 +148,9 @@ struct StartLoader {
         return true
     }
 
-    private func loadRequest(_ value: [UInt8], into plan: StartPlan, isAnchor: Bool) -> Bool {
-        guard let row = StartRequestRow(value), let record = row.record, record.instance == plan.instance else {
+    private func loadRequest(_ stored: RowContent, into plan: StartPlan, isAnchor: Bool) -> Bool {
+        guard let row = StartRequestRow(stored.value ?? []), let record = row.record, record.instance == plan.instance
+        else {
             return false
         }
         let event =
@@ -155,7 +158,7 @@ struct StartLoader {
             ?? StoredEvent(loaded: record, ticket: plan.keyState.tickets.current)
         if record.expiresAtMilliseconds != event.record.expiresAtMilliseconds { event.apply(.closed) }
         guard let request = open(event, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
-        (request.storage, request.channelsMax) = (.ownRow, row.channelsMax)
+        (request.storage, request.channelsMax, request.row) = (.ownRow, row.channelsMax, stored)
         return true
     }
 

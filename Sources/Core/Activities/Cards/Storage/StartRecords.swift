@@ -4,6 +4,7 @@ import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import Wire
 
 /// Keeps the `StartPlan` (published starts and per-device records) of each of this node's activities. It counts the
 /// records and writes their rows.
@@ -22,6 +23,7 @@ final class StartRecords {
     private(set) var awaitedCount: Int = 0
     /// When the changed pages of start records are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
+    let finished: FinishedPlans = FinishedPlans()
     let schedule: CardSchedule = CardSchedule()
     /// The devices that have yet to register an update token, by when their wait began, in milliseconds since boot. An
     /// entry is obsolete if `since` no longer matches its `CardRecord.since`.
@@ -37,6 +39,7 @@ final class StartRecords {
 
     deinit {
         for (_, plan) in plans.all { (plan.requests, plan.anchor, plan.attempts) = (LargeMap(), nil, LargeMap()) }
+        finished.removeAll()
     }
 
     subscript(keyState: KeyState) -> StartPlan? { plans[keyState] }
@@ -46,7 +49,7 @@ final class StartRecords {
         if let known = plans[keyState] { return known }
         serial += 1
         let fresh = UInt64(truncatingIfNeeded: context.now.wallMilliseconds) << 20 &+ serial
-        let plan = StartPlan(keyState: keyState, instance: keyState.instance, id: id ?? fresh)
+        let plan = StartPlan(keyState: keyState, instance: keyState.instance, id: id ?? fresh, finished: finished)
         plans.updateValue(plan, forKey: keyState)
         return plan
     }
@@ -164,7 +167,10 @@ final class StartRecords {
         request.storage = .ownRow
         let row = StartRequestRow(
             request.storedEvent.record, request.targets, request.outcome, channelsMax: request.channelsMax)
-        context.buffer.write(request.keyState, .startPlan, StartRowKey(request).bytes, row.bytes)
+        let content = RowContent(
+            kind: StoredKind.startPlan.rawValue, joining: StartRowKey(request).bytes[...], row.bytes[...])
+        request.row = content
+        context.buffer.write(request.keyState.shard, content)
     }
 
     func leaveProtectedRow(_ request: StartRequest) {

@@ -48,6 +48,8 @@ extension StoredEvent {
     /// instance.
     package func settleAddedStart() { isSettled = true }
 
+    package func restoreSettled(_ results: Tally) { (isSettled, tally) = (true, results) }
+
     package func narrowAudience(to audience: StartAudience) { record.fields.audience = audience.packed }
 
     // MARK: Schedules
