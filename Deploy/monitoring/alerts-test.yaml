@@ -148,6 +148,18 @@ tests:
         exp_alerts:
           - exp_labels: {job: carillon, severity: critical}
             exp_annotations: {summary: "The cluster is short of memory and refuses new devices, tokens and keys"}
+  - name: a producer fills its channels
+    interval: 1m
+    input_series:
+      - {series: 'carillon_limit_used{job="carillon",limit="producer_channels",holder="p"}', values: "3999x4 4000x5"}
+      - {series: 'carillon_limit_ceiling{job="carillon",limit="producer_channels",holder="p"}', values: "5000x10"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: CarillonLimitNear}
+      - eval_time: 8m
+        alertname: CarillonLimitNear
+        exp_alerts:
+          - exp_labels: {job: carillon, limit: producer_channels, holder: p, severity: warning}
+            exp_annotations: {summary: "The limit producer_channels is 80% full; run carillon status"}
   - name: a token that all nodes report, a certificate that expires, and refused phones
     interval: 1m
     input_series:
@@ -228,3 +240,14 @@ tests:
         exp_samples: [{labels: '{reason="none"}', value: 0}]
       - {expr: *conditions, eval_time: 3m, exp_samples: [{labels: '{reason="disk-slow"}', value: 1}]}
       - {expr: *conditions, eval_time: 5m, exp_samples: []}
+  - name: a limit warns at 80% of the ceiling of its own node
+    interval: 1m
+    input_series:
+      - {series: 'carillon_limit_used{job="c",instance="n1",limit="producer_channels",holder="a"}', values: "4000x5"}
+      - {series: 'carillon_limit_ceiling{job="c",instance="n1",limit="producer_channels",holder="a"}', values: "5000x5"}
+      - {series: 'carillon_limit_used{job="c",instance="n2",limit="keys"}', values: "150000x5"}
+      - {series: 'carillon_limit_ceiling{job="c",instance="n2",limit="keys"}', values: "190000x5"}
+    promql_expr_test:
+      - expr: count by (limit) (ALERTS{alertname="CarillonLimitNear",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{labels: '{limit="producer_channels"}', value: 1}]

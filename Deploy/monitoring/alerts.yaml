@@ -104,6 +104,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The cluster is short of memory and refuses new devices, tokens and keys"
+      - alert: CarillonLimitNear
+        expr: max by (job, limit, holder) (carillon_limit_used / carillon_limit_ceiling) >= 0.8
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} full; run carillon status"
       - alert: CarillonPhonesRefused
         expr: count by (job) (carillon_trouble{reason="phones-refused"} > 0)
         for: 5m

@@ -96,14 +96,14 @@ extension Code {
 
     // MARK: Bounds
 
-    /// A node refuses new keys or tokens because a limit in `[limits]` is reached. Existing ones are still served.
+    /// New keys, tokens or channels are refused because a limit is reached. Existing ones are still served.
     public static let limitReached = condition(
-        180, "limit-reached", "A node has reached its limit of channels, activities or tokens and rejects new ones.",
-        "Raise the setting in [limits] and restart the nodes one at a time, or delete unused entries.")
-    /// A node is above 90% of its limit on keys or tokens. Nothing is refused yet.
+        180, "limit-reached", "A node, producer or app has reached a limit, and more is rejected.",
+        "A producer's settings apply after carillon reload, and those in [limits] after a restart.")
+    /// A limit is 80% full.
     public static let limitNear = condition(
-        181, "limit-near", "A node has used more than 90% of its limit of channels, activities or tokens.",
-        "Raise the setting in [limits] before the limit is reached.", isWarning: true)
+        181, "limit-near", "A node, producer, app or activity has used 80% of a limit.",
+        "A producer's settings apply after carillon reload, and those in [limits] after a restart.", isWarning: true)
     /// The cluster refuses new data for lack of memory. Updates, ends and replacement tokens are still accepted.
     public static let memoryFull: Code = condition(
         187, "memory-full", "A node is short of memory, so the cluster refuses new devices, tokens and keys.",

@@ -64,6 +64,9 @@ func faults(_ text: String, _ environment: [String: String] = [:]) -> [Fault] {
         (defaults.nodes, defaults.apps) = (settings.nodes, settings.apps)
         (defaults.producers, defaults.admins) = (settings.producers, settings.admins)
         defaults.readers = settings.readers
+        let limits = defaults.limits  // Setting these fixes them.
+        (defaults.limits.keys, defaults.limits.updateTokens) = (limits.keys, limits.updateTokens)
+        defaults.limits.topicStarts = limits.topicStarts
         defaults.cluster.voters = settings.cluster.voters
         #expect(settings == defaults)
     }

@@ -24,7 +24,10 @@ import Testing
     @Test func theImagesClusterTomlHasTheSettingsOfTheDefaultFile() throws {
         let path: String = root + "/Deploy/image-cluster.toml"
         let example: LoadedSettings = try Settings.load(path: path, environment: [:]).get()
-        #expect(try example.settings == load(Settings.defaultFile, file: path).settings)
+        // The default file sets these, whereas in the image they grow with memory.
+        let growing = ["keys = ", "names = ", "update_tokens = ", "topic_starts = "]
+        let lines = Settings.defaultFile.split(separator: "\n").filter { !growing.contains(where: $0.hasPrefix) }
+        #expect(try example.settings == load(lines.joined(separator: "\n"), file: path).settings)
         #expect(example.warnings.isEmpty)
     }
 

@@ -24,6 +24,7 @@ import Testing
         let page = NodeMetrics.text(
             [
                 "apps": [["app": "a"]], "cluster": ["troubles": [["code": "CRL-T100"]]],
+                "limits": [["name": "keys", "holder": ""]],
                 "listeners": [["name": "phones", "responses": ["200": 1]]],
                 "stages": ["settle": ["starts_by_type": [["app": "a", "type": "Ride"]]]],
             ], withNames: false)

@@ -105,8 +105,13 @@ import Wire
         (.keysUnreadable, "n1", facts { $0.keysFaults = ["no such directory"] }),
         (.descriptorsShort, "n1", facts { $0.descriptors = (1024, 1269) }),
         (.descriptorsRunOut, "n1", facts { ($0.openDescriptors, $0.descriptors.limit) = (900, 1000) }),
-        (.limitReached, "n1 keys", facts { $0.fillings = [("keys", 100, 100), ("update_tokens", 90, 100)] }),
-        (.limitNear, "n1 device_tokens", facts { $0.fillings = [("device_tokens", 91, 100)] }),
+        (
+            .limitReached, "n1 keys",
+            facts {
+                $0.fillings = [Filling(.keys, count: 100, most: 100), Filling(.updateTokens, count: 79, most: 100)]
+            }
+        ),
+        (.limitNear, "n1 device_tokens", facts { $0.fillings = [Filling(.deviceTokens, count: 80, most: 100)] }),
         (.memoryFull, "n1", facts { $0.memory = MemoryLoad(used: 7 << 30, failoverReserve: 2 << 30, limit: 10 << 30) }),
         (.cpuShort, "n1", facts { $0.cpuWaitPercent = 80 }),
         (.memoryShort, "n1", facts { $0.memory = MemoryLoad(used: 8 << 30, failoverReserve: 0, limit: 10 << 30) }),

@@ -7,6 +7,8 @@ package struct Holdings: Sendable {
     /// The producer's count. It is always 0 for anonymous producers, whose name is empty.
     package subscript(producer: [UInt8]) -> Int { producer.isEmpty ? 0 : counts[producer] ?? 0 }
 
+    package var largest: Int? { counts.values.max() }
+
     /// Returns an equal name that shares its storage with the one kept here, so that holding it costs no allocation.
     package func shared(_ producer: [UInt8]) -> [UInt8] {
         counts.index(forKey: producer).map { counts.keys[$0] } ?? producer

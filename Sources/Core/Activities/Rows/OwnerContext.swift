@@ -76,6 +76,7 @@ package final class OwnerContext {
         for app in settings.appsWithOtherProject(in: new) { projectChangedAt[app] = now }
         settings.firebaseProjects = new.firebaseProjects
         settings.startsPerProducerMax = new.startsPerProducerMax
+        settings.quotas = new.quotas
         settings.lifecycles = new.lifecycles
         settings.appChecksums = new.appChecksums
         settings.appEnvironments = new.appEnvironments

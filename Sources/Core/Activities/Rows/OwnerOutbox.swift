@@ -11,12 +11,13 @@ package final class OwnerOutbox {
 
     private let moveRetryMilliseconds: Int64
     private let overloadRetryMilliseconds: Int64
-    private let keysMax: Int
+    package let keyLimit: Fault
 
     init(settings: OwnerSettings) {
         moveRetryMilliseconds = settings.moveRetryMilliseconds
         overloadRetryMilliseconds = settings.overloadRetryMilliseconds
-        keysMax = settings.keysMax
+        keyLimit = settings.refusal(
+            at: .keys, fixed: .limit(of: "this node", "\(settings.keysMax) channels and activities", setting: "keys"))
     }
 
     /// Moves the pending effects to the end of `taken`, in order.
@@ -50,10 +51,6 @@ package final class OwnerOutbox {
         case .memoryLimit, .phoneLimit: ProducerProtocol.capacityRetryMilliseconds
         default: overloadRetryMilliseconds
         }
-    }
-
-    package var keyLimit: Fault {
-        .limit(of: "this node", "\(keysMax) channels and activities", setting: "keys")
     }
 
     package func refuseAtKeyLimit(_ origin: UInt64) { refuseWithoutRetry(origin, keyLimit) }

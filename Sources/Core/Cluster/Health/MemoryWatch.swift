@@ -40,7 +40,8 @@ package struct MemoryWatch: Sendable {
     /// The memory left for new data on the fullest node, which may be this one.
     package var room: MemoryRoom {
         let least: UInt16 = peers.values.reduce(ownRoomMebibytes) { min($0, $1.mebibytes) }
-        return least == .max ? .unlimited : MemoryRoom(bytes: Int(least) << 20)
+        let spare: Int = own.map { max(0, (least == .max ? $0.room : Int(least) << 20) - $0.limit / 10) } ?? 0
+        return MemoryRoom(bytes: least == .max ? .max : Int(least) << 20, spareBytes: spare)
     }
 
     mutating func measure(_ load: MemoryLoad, now: Int64) {

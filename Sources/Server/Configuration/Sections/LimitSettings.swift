@@ -1,15 +1,15 @@
 /// `[limits]`: bounds on the queues and tables that outside input can fill.
 public struct LimitSettings: Sendable, Hashable {
-    /// The maximum number of live channels and activities on a node.
-    public var keys = 100_000
+    /// The maximum number of channels and activities on a node.
+    public var keys = 100_000 { didSet { fixed.insert("keys") } }
     /// The maximum number of update tokens of one activity.
     public var tokensPerActivity = 2_000_000
     /// The maximum number of update tokens on a node.
-    public var updateTokens = 3_000_000
+    public var updateTokens = 3_000_000 { didSet { fixed.insert("update_tokens") } }
     /// The maximum number of push-to-start and notification tokens, of all producers together.
     public var deviceTokens = 5_000_000
     /// The maximum number of start records that a node keeps for starts to topics: one for each device and activity.
-    public var topicStarts: Int = 20_000_000
+    public var topicStarts: Int = 20_000_000 { didSet { fixed.insert("topic_starts") } }
     /// The maximum number of starts per hour from one producer to one device.
     public var startsPerDeviceHour = 10
     /// The maximum number of producer sessions.
@@ -31,6 +31,8 @@ public struct LimitSettings: Sendable, Hashable {
     /// What one device may do at a node's phone listener: requests per minute, and new update tokens per day.
     package var phoneRequestsPerMinute: Int = 120
     package var phoneTokensPerDay: Int = 200
+    /// The names of the limits that were set. Those would otherwise grow with memory.
+    package private(set) var fixed: Set<String> = []
 
     /// Creates the default settings.
     public init() {}
@@ -40,13 +42,13 @@ extension LimitSettings: SettingsSection {
     static let fields: [Field<Self>] = [
         .integer(
             "keys", \.keys, 1...10_000_000,
-            "Maximum live channels and activities per node. Each keeps its latest payload in memory."),
+            "Maximum channels and activities per node, including ended ones. Unless set, it grows with memory."),
         .integer(
             "tokens_per_activity", \.tokensPerActivity, 1...10_000_000,
             "Maximum update tokens registered for one activity."),
         .integer(
             "update_tokens", \.updateTokens, 1...100_000_000,
-            "Maximum update tokens per node, across all producers."),
+            "Maximum update tokens per node, across all producers. Unless set, it grows with memory."),
         .integer(
             "device_tokens", \.deviceTokens, 1...100_000_000,
             """
@@ -57,7 +59,7 @@ extension LimitSettings: SettingsSection {
             "topic_starts", \.topicStarts, 1...1_000_000_000,
             """
             Maximum start records of topic audiences per node: one for each device and activity. At the limit, new \
-            topic starts are refused.
+            topic starts are refused. Unless set, it grows with memory.
             """),
         .integer(
             "starts_per_device_hour", \.startsPerDeviceHour, 1...255,

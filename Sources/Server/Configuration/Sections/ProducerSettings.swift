@@ -92,7 +92,7 @@ extension ProducerSettings: NamedSection {
             """
             Maximum channels and activities created by this producer that one node stores, including ended ones (see \
             `storage.activity_keep_ms`). At the limit, existing ones still accept events. The limit grows in \
-            proportion while the node covers for failed nodes.
+            proportion while the node covers for failed nodes, and with memory unless it or `limits.keys` is set.
             """),
         .integer(
             "device_tokens", \.limits.deviceTokens, 1...100_000_000,
@@ -131,13 +131,15 @@ public struct ProducerLimits: Sendable, Hashable {
     /// The maximum size in bytes of buffered requests and responses.
     public var waitingBytes = 67_108_864
     /// The maximum number of channels and activities that a node stores for the producer.
-    public var names = 50_000
+    public var names = 50_000 { didSet { fixed.insert("names") } }
     /// The maximum number of push-to-start and notification tokens.
     public var deviceTokens = 4_000_000
     /// The maximum number of update tokens.
-    public var updateTokens = 2_000_000
+    public var updateTokens = 2_000_000 { didSet { fixed.insert("update_tokens") } }
     /// The maximum number of existing channels that the producer has created.
     public var channels = 5_000
+    /// The names of the limits that were set. Those would otherwise grow with memory.
+    package private(set) var fixed: Set<String> = []
 
     /// Creates the default settings.
     public init() {}

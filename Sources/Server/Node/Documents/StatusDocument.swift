@@ -1,5 +1,5 @@
 internal import CarillonAPNs
-import CarillonActivityTypes
+internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonConfiguration
 import CarillonDelivery
@@ -80,6 +80,11 @@ struct StatusDocument {
         write(producers.reports, as: Metrics.producers, &json)
         Metrics.webhooks.write(each: webhooks.readings, &json) { $1.member("name", $0.name) }
         Metrics.listeners.write(each: producers.httpListeners, &json) { $1.member("name", $0.name) }
+        // Rows that hold nothing would only lengthen the document, by six for each producer.
+        Metrics.limits.write(each: health.fillings(gateway).filter { $0.count > 0 || $0.holder.isEmpty }, &json) {
+            $1.member("name", $0.capacity.rawValue)
+            $1.member("holder", $0.holder)
+        }
         Metrics.process.write(ProcessUsage.current(), &json)
         Metrics.memory.write(core.memory.own, &json)
         json.endObject()

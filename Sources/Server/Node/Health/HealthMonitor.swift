@@ -82,7 +82,7 @@ final class HealthMonitor {
         facts.isLeftBehind = core.isLeftBehind
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
-        (facts.fillings, facts.memory) = (core.owner.status.fillings, core.memory.own)
+        (facts.fillings, facts.memory) = (fillings(gateway), core.memory.own)
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
         facts.timestampsAhead = core.owner.status.timestampsAhead(now: now)
         producers.addFacts(to: &facts, now: now)
@@ -102,6 +102,16 @@ final class HealthMonitor {
         facts.refoundedMilliseconds = refoundedAt.map { now.bootMilliseconds - $0 }
         noteRefusal(in: &facts, now: now)
         return NodeHealth.conditions(facts)
+    }
+
+    func fillings(_ gateway: Gateway) -> [Filling] {
+        let reports: [ProducerBook.Report] = producers.reports
+        let connections: [Filling] = settings.producers.map { producer in
+            let count: Int = reports.first { $0.name == producer.name }?.connections ?? 0
+            return Filling(.producerConnections, of: producer.name, count: count, most: producer.limits.connections)
+        }
+        let sessions: Filling = Filling(.sessions, count: gateway.sessionCount, most: settings.limits.producers)
+        return core.owner.status.fillings + [sessions] + connections
     }
 
     private func noteRefusal(in facts: inout NodeFacts, now: Moment) {

@@ -182,8 +182,7 @@ struct NodeFacts {
     var tokens: [(app: String, refused: Int, all: Int)] = []
     /// How many keys recently had their last state rejected or expire, and the names of some of them.
     var missed: (count: Int, names: [String]) = (0, [])
-    /// Settings of `[limits]` by name, each with the amount in use (`count`) and the configured limit (`most`).
-    var fillings: [(setting: String, count: Int, most: Int)] = []
+    var fillings: [Filling] = []
     var memory: MemoryLoad?
     var cpuWaitPercent: Int = 0
     /// Why the phone listener last turned a phone away, and how many milliseconds ago.

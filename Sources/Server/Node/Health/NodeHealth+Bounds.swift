@@ -1,3 +1,4 @@
+internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import Codes
 
@@ -6,15 +7,14 @@ internal import Codes
 extension NodeHealth {
     static func filling(_ code: Code, isFull: Bool) -> Rule {
         Rule(code) { facts in
-            var found: [(about: String, text: String)] = []
-            for (setting, count, most) in facts.fillings where most > 0 {
-                let isReached = count >= most
-                let isNear = count > most - most / 10
-                guard isReached || isNear, isReached == isFull else { continue }
-                let text = "\(facts.name) is using \(count) of the \(most) allowed by limits.\(setting)"
-                found.append((about: "\(facts.name) \(setting)", text: text))
+            facts.fillings.filter { $0.isNear && ($0.isFull && $0.capacity.stopsNewWork) == isFull }.map { filling in
+                let capacity: Capacity = filling.capacity
+                let holder: String = filling.holder.isEmpty ? facts.name : "\(filling.holder), on \(facts.name),"
+                let remedy: String = filling.followsMemory ? Capacity.memoryRemedy : capacity.remedy
+                let about: String = [facts.name, capacity.rawValue, filling.holder].filter { !$0.isEmpty }.joined(
+                    separator: " ")
+                return (about, "\(holder) is using \(filling.count) of \(filling.most) \(capacity.things); \(remedy)")
             }
-            return found
         }
     }
 

@@ -19,6 +19,7 @@ extension OwnerSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map(\.name))
         keysMax = settings.limits.keys
+        (followingMemory, quotas) = (settings.limitsFollowingMemory, settings.quotas)
         tokensPerActivityMax = settings.limits.tokensPerActivity
         tokensMax = settings.limits.updateTokens
         startsPerProducerMax = settings.producers.map(\.limits.updateTokens).max() ?? startsPerProducerMax

@@ -1,3 +1,4 @@
+internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonWeb
 
@@ -27,6 +28,13 @@ extension Metrics {
                 "responses", by: "status", "HTTP responses, including refusals.",
                 metric: "carillon_http_responses_total"
             ) { $0.counts.responses.sorted { $0.key < $1.key }.map { (String($0.key), $0.value) } },
+        ])
+
+    static let limits: MetricSection<Filling> = MetricSection(
+        [MetricStep(each: "limits", by: [("limit", "name"), ("holder", "holder")])],
+        [
+            .gauge("used", "How much of a limit is in use.", metric: "carillon_limit_used") { $0.count },
+            .gauge("ceiling", "The value of a limit that applies now.", metric: "carillon_limit_ceiling") { $0.most },
         ])
 
     static let memory: MetricSection<MemoryLoad?> = MetricSection(

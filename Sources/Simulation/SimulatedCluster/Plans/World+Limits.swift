@@ -11,10 +11,13 @@ internal import Codes
 extension World {
     /// I22: passes a request to a core, and checks that no table grows beyond its limit by it.
     mutating func applyWithinLimits(_ input: NodeInput, _ node: SimulatedNode, _ now: Moment) {
-        let before = node.core.owner.status.fillings
+        var tables: [Filling] {
+            node.core.owner.status.fillings.filter { [.keys, .updateTokens, .deviceTokens].contains($0.capacity) }
+        }
+        let before: [Filling] = tables
         applyWithinMemory(input, node, now)
-        for (old, new) in zip(before, node.core.owner.status.fillings) where new.count > max(old.count, new.most) {
-            fail(.queuesAreBounded, node, "has \(new.count) \(new.setting), and may have \(new.most)")
+        for (old, new) in zip(before, tables) where new.count > max(old.count, old.most) {
+            fail(.queuesAreBounded, node, "has \(new.count) \(new.capacity.things), and may have \(old.most)")
         }
     }
 

@@ -9,8 +9,18 @@ package struct MemoryRoom: Hashable, Sendable {
     package static let unlimited: MemoryRoom = MemoryRoom(bytes: .max)
 
     package let bytes: Int
+    /// The part of `bytes` that may be used beyond the default limits. It ends before memory is reported as short,
+    /// which leaves room for the work within those limits.
+    private let spareBytes: Int
 
-    package init(bytes: Int) { self.bytes = bytes }
+    package init(bytes: Int, spareBytes: Int = 0) { (self.bytes, self.spareBytes) = (bytes, spareBytes) }
+
+    /// How many more items an app that has `count` may add beyond a default limit of `most`. It may have half of that
+    /// limit whatever others have, and otherwise three times what is still spare. So no app takes all, and busy apps
+    /// tend towards equal shares as their activities are forgotten.
+    package func headroom(of capacity: Capacity, beyond most: Int, holding count: Int) -> Int {
+        max(0, most / 2 - count, (3 * (spareBytes / capacity.bytesEach) - count) / 4)
+    }
 
     /// The fault with which to refuse a new device, token, key or start; nil while there is memory left.
     package var refusal: Fault? { bytes > 0 ? nil : Fault(.memoryLimit) }

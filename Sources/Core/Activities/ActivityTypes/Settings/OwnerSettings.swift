@@ -7,6 +7,10 @@ package struct OwnerSettings: Hashable, Sendable {
     package var apps: [String]
     /// The most channels and activities; one more is refused as overloaded.
     package var keysMax = 1_000_000
+    /// The node's limits that nobody has set, and that therefore grow with its memory.
+    package var followingMemory: Set<Capacity> = []
+    /// By producer name. A request brings the limit of its own node, which applies in place of the number here.
+    package var quotas: [[UInt8]: ProducerQuota] = [:]
     /// Most tokens of one activity; one more is refused as overloaded.
     package var tokensPerActivityMax = 10_000
     /// The most tokens of a shard whose unsent alerts a handoff passes on to the next owner. Each token costs a recall

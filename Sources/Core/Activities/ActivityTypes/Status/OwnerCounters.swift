@@ -50,6 +50,8 @@ package struct OwnerCounters: Hashable, Sendable {
     package var startsRepeated: UInt64 = 0
     /// Starts that were not sent because the device had reached its hourly limit.
     package var startsLimited: UInt64 = 0
+    /// Android starts that failed while a limit on update tokens was reached.
+    package var startsAtTokenLimit: UInt64 = 0
     /// Starts after which the app did not register an update token in time.
     package var startsOverdue: UInt64 = 0
     /// Starts sent and overdue by app and attributes type, counting only starts that expect an update token.

@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys
@@ -97,13 +98,13 @@ package struct AppReports {
     /// device had an update token or has a profile, it counts against the token limit. Other devices have their own
     /// limit, because a producer could invent any number.
     private func mayAddDismissal(_ keyState: KeyState, _ input: RegisterInput, hadToken: Bool) -> Bool {
-        guard !context.shards.hasReached(input.tokensMax, records.countsByCreator[keyState.creator]) else {
+        guard !records.isFull(for: keyState.creator, app: keyState.account.app, most: input.tokensMax) else {
             return false
         }
         let count = records.dismissalsByCreator[keyState.creator]
         guard hadToken || registry.table.hasProfile(input.deviceName) else {
             return count < context.settings.unknownDeviceDismissalsMax
         }
-        return !context.shards.hasReached(input.tokensMax, tokens.tokenCount(of: keyState.creator) + count)
+        return !tokens.isFull(for: keyState.creator, app: keyState.account.app, most: input.tokensMax, adding: count)
     }
 }

@@ -11,17 +11,18 @@ import Wire
 /// The checks and updates that cards need when an event is published or released.
 extension CardLayer {
     /// The most published starts that one activity may keep, because a failover loads them all in one turn.
-    private static let requestsMax: Int = 200_000
+    static let keptStartsMax: Int = 200_000
 
     // MARK: Checks
 
     /// Why a start is refused, if it exceeds a limit on records, memory or size, or needs all nodes to be upgraded;
     /// else nil.
     package func limitFault(for event: PublishInput, _ keyState: KeyState?) -> Fault? {
-        if limits.hasReached(event.limits.starts, producer: event.producer, keyState) {
+        if limits.hasReached(event.limits.starts, producer: event.producer, app: event.app, keyState) {
             let detail =
                 "this node holds the producer's maximum of start records (update_tokens = \(event.limits.starts))"
-            return Fault(.producerLimit, detail, at: "update_tokens")
+            return context.settings.refusal(
+                at: .producerStarts, of: event.producer, fixed: Fault(.producerLimit, detail, at: "update_tokens"))
         }
         if let policy = context.settings.cardPolicies[event.app],
             let fault = CardLabel.fault(of: event, attribute: policy.attribute)
@@ -34,9 +35,11 @@ extension CardLayer {
             return Fault(.upgradeIncomplete, "audiences need all nodes to be upgraded")
         }
         let most = context.settings.topicStartsMax
-        guard !targets.topics.isEmpty, records.topicCount >= most else { return nil }
-        return Fault(
-            .producerLimit, "this node has reached its limit of \(most) topic starts; raise limits.topic_starts")
+        guard !targets.topics.isEmpty,
+            context.isFull(.topicStarts, count: records.topicCount, own: records.topicCounts[event.app], most: most)
+        else { return nil }
+        let detail: String = "this node has reached its limit of \(most) topic starts; raise limits.topic_starts"
+        return context.settings.refusal(at: .topicStarts, fixed: Fault(.producerLimit, detail))
     }
 
     /// How many devices follow the start's topics, as an estimate of the start records that it will add. From 1,000 on,
@@ -61,7 +64,7 @@ extension CardLayer {
                 || selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
         {
             guard let plan,
-                plan.requests.count >= Self.requestsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
+                plan.requests.count >= Self.keptStartsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
             else { return nil }
             return Fault(.producerLimit, "the activity has too many starts for single users; start it by topic")
         }
@@ -132,6 +135,7 @@ extension CardLayer {
                 keyState, .startPlan, StartRowKey(plan, .anchor, former.storedEvent.originalSequence).bytes, nil)
         }
         reconciler.open(request)
+        largeActivities.note(keyState, count: plan.requests.count, most: Self.keptStartsMax)
     }
 
     /// Gives a start another row before a new event replaces the key's newest record, if that is the start's only row.

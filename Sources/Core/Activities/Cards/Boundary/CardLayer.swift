@@ -34,6 +34,7 @@ package final class CardLayer {
     let reviewer: CardReviewer
     let reconciler: StartReconciler
     let loader: StartLoader
+    var largeActivities: LargeActivities = LargeActivities()
     private let resender: StateResender
     private let overdue: OverdueStarts
 

@@ -28,9 +28,10 @@ final class StartLimits {
 
     /// Whether a producer is at its limit of `most` starts: either the activities of the key's creator have that many
     /// start records, or the producer has sent that many starts in the last hour.
-    func hasReached(_ most: Int, producer: [UInt8], _ keyState: KeyState?) -> Bool {
+    func hasReached(_ most: Int, producer: [UInt8], app: UInt16, _ keyState: KeyState?) -> Bool {
         let sent = history.count(of: StartTime.number(of: producer))
-        return context.shards.hasReached(most, max(records.countsByCreator[keyState?.creator ?? producer], sent))
+        return context.isFull(.producerStarts, of: producer, count: sent, own: sent, most: most)
+            || records.isFull(for: keyState?.creator ?? producer, app: app, most: most)
     }
 
     /// Whether the activity is below `startsPerActivityMax`, its limit on start records. Those of topic starts do not

@@ -86,7 +86,8 @@ struct StartSelector {
         (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
         // Check the producer's limit on start records again, since others may have used it up while this start waited.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
-        let isAtLimit = limits.hasReached(most, producer: request.storedEvent.record.producer, plan.keyState)
+        let isAtLimit = limits.hasReached(
+            most, producer: request.storedEvent.record.producer, app: plan.keyState.account.app, plan.keyState)
         let fresh: CardRecord = CardRecord(marks: request.hasTopics ? .ofTopic : [])
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
@@ -162,6 +163,7 @@ struct StartSelector {
             let ordinal: Int = record(.blocked(failure), facts, at: known, in: plan)
             request.skip(CardRecord(.failed(failure)))
             if failure == .limited { context.outbox.counters.startsLimited += 1 }
+            if facts.wanted.reachedLimit != nil { context.outbox.counters.startsAtTokenLimit += 1 }
             if failure == .limited, facts.seen.listsCards {
                 records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds + 1_000)
             }

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
+import CarillonDelivery
 import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
@@ -18,7 +19,8 @@ final class StartRecords {
     /// `dismissalsByCreator` counts the dismissed ones among them.
     private(set) var countsByCreator: Holdings = Holdings()
     private(set) var dismissalsByCreator: Holdings = Holdings()
-    private(set) var topicCount: Int = 0
+    private(set) var countsByApp: AppCounts = AppCounts()
+    private(set) var topicCounts: AppCounts = AppCounts()
     /// How many devices were sent a start and have yet to register an update token.
     private(set) var awaitedCount: Int = 0
     /// When the changed pages of start records are written, in milliseconds since boot.
@@ -139,6 +141,13 @@ final class StartRecords {
 
     // MARK: Counts
 
+    var topicCount: Int { topicCounts.total }
+
+    func isFull(for producer: [UInt8], app: UInt16, most: Int) -> Bool {
+        context.isFull(
+            .producerStarts, of: producer, count: countsByCreator[producer], own: countsByApp[app], most: most)
+    }
+
     /// Adds all of an instance's start records to this node's totals, such as `countsByCreator`. A `sign` of -1
     /// subtracts them.
     func count(_ plan: StartPlan, _ sign: Int) {
@@ -151,7 +160,8 @@ final class StartRecords {
 
     private func count(_ status: StoredStatus, _ change: Int, _ plan: StartPlan) {
         if status.awaitsToken { awaitedCount += change }
-        guard !status.marks.contains(.ofTopic) else { return topicCount += change }
+        guard !status.marks.contains(.ofTopic) else { return topicCounts.add(change, to: plan.keyState.account.app) }
+        countsByApp.add(change, to: plan.keyState.account.app)
         countsByCreator.add(plan.keyState.creator, change)
         if status.state == .dismissed { dismissalsByCreator.add(plan.keyState.creator, change) }
     }

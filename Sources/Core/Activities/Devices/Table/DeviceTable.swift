@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
 import CarillonPrimitives
-import CarillonRows
+package import CarillonRows
 package import Wire
 
 /// Devices with their tokens and profiles, found by name, user, token and topic.
@@ -75,7 +75,7 @@ package final class DeviceTable {
     /// devices charge the growth of this number to their turn; see `Effort`.
     package var topicsVisited: Int = 0
     /// How much each producer contributes to `load`. Only registrations that this node handled are counted.
-    private(set) var holdings: Holdings = Holdings()
+    package private(set) var holdings: Holdings = Holdings()
 
     init(tableVersion: Int = 0) { self.tableVersion = tableVersion }
 
@@ -320,6 +320,17 @@ package final class DeviceTable {
     ) -> Bool {
         guard hasMutes, let device = slot(app, parts.user, parts.device) else { return false }
         return mutes.silences(device, app: app, topics: all, followed: topics)
+    }
+
+    /// Looks only at the first thousand followers.
+    package func findsMutedFollower(of all: [[UInt8]], app: UInt16) -> Bool {
+        guard hasMutes else { return false }
+        let wanted: Set<[UInt8]> = Set(all)
+        return all.contains { topic in
+            topics.slots(of: topic, app: app).page(from: 0, atMost: 1 + 1_000 / all.count).slots.contains {
+                mutes.silences($0, app: app, topics: wanted, followed: topics)
+            }
+        }
     }
 
     func takeReporters() -> [Int] {

@@ -5,6 +5,7 @@ import CarillonDevices
 package import CarillonKeys
 package import CarillonPrimitives
 package import CarillonRows
+package import Codes
 
 /// The update tokens in use and in quarantine, and their rows.
 package final class UpdateTokens {
@@ -12,6 +13,8 @@ package final class UpdateTokens {
     package private(set) var quarantine = Quarantine()
     /// Tokens that are in use but must be removed, because their user has signed out or their card was replaced.
     package private(set) var signedOut: FIFO<TokenEntry> = FIFO()
+
+    package private(set) var largeActivities: LargeActivities = LargeActivities()
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -77,17 +80,42 @@ package final class UpdateTokens {
         active[destination]?.destination.environment ?? quarantine[destination]?.row.environment
     }
 
-    package func hasRoom(for destination: Destination, _ keyState: KeyState?, _ instance: UInt32) -> Bool {
-        reachedLimit(for: destination, keyState, instance) == nil && keyState?.hasPlace(forTokensOf: instance) != false
+    package func hasRoom(
+        for destination: Destination, _ keyState: KeyState?, _ instance: UInt32, by producer: [UInt8] = []
+    ) -> Bool {
+        reachedLimit(for: destination, keyState, instance, by: producer) == nil
+            && keyState?.hasPlace(forTokensOf: instance) != false
     }
 
     /// The limit that another token of an instance would exceed; nil if there is none.
-    package func reachedLimit(for destination: Destination, _ keyState: KeyState?, _ instance: UInt32) -> StartLimit? {
+    package func reachedLimit(
+        for destination: Destination, _ keyState: KeyState?, _ instance: UInt32, by producer: [UInt8] = []
+    ) -> StartLimit? {
         let own: Int = keyState?.wholeTokenCount(of: instance) ?? 0
+        if let keyState { largeActivities.note(keyState, count: own + 1, most: context.settings.tokensPerActivityMax) }
         if own >= context.settings.tokensPerActivityMax { return .activityTokens }
-        let others: Int = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
-        return others < context.settings.tokensMax ? nil : .nodeTokens
+        return isFull(app: destination.app, by: producer, freeing: quarantine[destination] == nil ? 0 : 1)
+            ? .nodeTokens : nil
     }
+
+    package func isFull(app: UInt16, by producer: [UInt8] = [], freeing freed: Int = 0) -> Bool {
+        let count: Int = active.count + quarantine.count - freed
+        var own: Int { min(heldCount(app: app), producer.isEmpty ? .max : tokenCount(of: producer)) }
+        return context.isFull(.updateTokens, count: count, own: own, most: context.settings.tokensMax)
+    }
+
+    package var nodeLimit: Fault {
+        let limit: String = "\(context.settings.tokensMax) update tokens"
+        return context.settings.refusal(
+            at: .updateTokens, fixed: .limit(of: "this node", limit, setting: "update_tokens"))
+    }
+
+    package func isFull(for producer: [UInt8], app: UInt16, most: Int, adding added: Int = 0) -> Bool {
+        let count: Int = tokenCount(of: producer) + added
+        return context.isFull(.producerTokens, of: producer, count: count, own: heldCount(app: app) + added, most: most)
+    }
+
+    package func heldCount(app: UInt16) -> Int { tokenCounts(app: app).all + (quarantine.deadCounts[app] ?? 0) }
 
     /// Adds a token with a new row, which the caller writes.
     package func addToken(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> TokenEntry {

@@ -35,14 +35,20 @@ package final class KeyStore {
     /// Whether the events of some key go to this APNs channel.
     package func servesChannel(_ channel: Destination) -> Bool { channels.serves(channel) }
 
-    /// Creates the state of a new key. Returns nil if the node has `keysMax` keys or does not own the key's shard.
-    package func makeKeyState(_ key: Key, app: UInt16) -> KeyState? {
+    /// Creates the state of a new key. Returns nil if the node has no room or does not own the key's shard.
+    package func makeKeyState(_ key: Key, app: UInt16, by producer: [UInt8] = []) -> KeyState? {
         let shard = context.shards.shard(of: key)
-        guard states.count < context.settings.keysMax || context.mutant == .namesBeyondLimit, context.shards.owns(shard)
+        guard hasRoom(for: 1, app: app, by: producer) || context.mutant == .namesBeyondLimit, context.shards.owns(shard)
         else {
             return nil
         }
         return makeKeyState(key, app: app, shard)
+    }
+
+    package func hasRoom(for count: Int, app: UInt16, by producer: [UInt8]) -> Bool {
+        var own: Int { min(states.countsByApp[app], producer.isEmpty ? .max : states.countsByCreator[producer]) }
+        return !context.isFull(
+            .keys, count: states.count + count - 1, own: own + count - 1, most: context.settings.keysMax)
     }
 
     /// Makes a key in the given shard without checking limits.
@@ -57,11 +63,14 @@ package final class KeyStore {
 
     /// The fault for a producer that has already created its limit of `most` keys on this node; nil if it may create
     /// another.
-    package func refusalToBegin(_ producer: [UInt8], _ most: Int) -> Fault? {
-        guard context.shards.hasReached(most, states.countsByCreator[producer]) else { return nil }
-        return Fault(
-            .producerLimit, "this node holds the producer's maximum of channels and activities (names = \(most))",
-            at: "names")
+    package func refusalToBegin(_ producer: [UInt8], _ most: Int, app: UInt16) -> Fault? {
+        let count: Int = states.countsByCreator[producer]
+        guard context.isFull(.producerKeys, of: producer, count: count, own: states.countsByApp[app], most: most) else {
+            return nil
+        }
+        let detail: String = "this node holds the producer's maximum of channels and activities (names = \(most))"
+        return context.settings.refusal(
+            at: .producerKeys, of: producer, fixed: Fault(.producerLimit, detail, at: "names"))
     }
 
     /// The trace ID of an event that is offered to the lanes under this ticket.

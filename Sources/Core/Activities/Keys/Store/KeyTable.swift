@@ -1,6 +1,6 @@
 import CarillonDelivery
 import CarillonPrimitives
-import CarillonRows
+package import CarillonRows
 package import Wire
 
 /// The keys that this node serves, indexed by key and by ticket.
@@ -15,7 +15,8 @@ package final class KeyTable {
     /// The keys, indexed by slot (the low half of each of their tickets). A free slot is nil.
     package private(set) var slots: [KeyState?] = []
     /// How many keys each producer has created. After a restart a key counts against its last publisher.
-    private(set) var countsByCreator = Holdings()
+    package private(set) var countsByCreator = Holdings()
+    package private(set) var countsByApp: AppCounts = AppCounts()
     /// Finds a key's slot by the hash of its app, kind and name.
     private var index = HashIndex()
     private var freeSlots: [Int] = []
@@ -40,6 +41,7 @@ package final class KeyTable {
         let slot = freeSlots.popLast() ?? slots.count
         let keyState = KeyState(key: key, shard: shard, account: account, ticket: makeTicket(slot: slot))
         if slot == slots.count { slots.append(keyState) } else { slots[slot] = keyState }
+        countsByApp.add(1, to: account.app)
         index.insert(hash: Self.hash(key.nameBytes), position: slot)
         return keyState
     }
@@ -50,6 +52,7 @@ package final class KeyTable {
         slots[slot] = nil
         freeSlots.append(slot)
         index.remove(hash: Self.hash(keyState.stem.bytes), position: slot)
+        countsByApp.add(-1, to: keyState.account.app)
         countsByCreator.remove(keyState.creator)
     }
 

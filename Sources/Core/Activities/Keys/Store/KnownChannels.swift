@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 package import CarillonDelivery
 import CarillonPrimitives
+package import CarillonRows
 import LiveActivity
 package import Wire
 
@@ -9,6 +10,7 @@ package struct KnownChannels {
     package var watch = ChannelWatch()
     /// How many channels the cluster has, by app name.
     private(set) var countsByApp: [String: Int] = [:]
+    package private(set) var countsByProducer: Holdings = Holdings()
     package private(set) var entries: [Key: ChannelEntry] = [:]
     /// How many keys send their events to each APNs channel.
     private var users: [Destination: Int] = [:]
@@ -20,6 +22,8 @@ package struct KnownChannels {
         watch.note(key, from: entries[key], to: entry, now: now)
         if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }
         if entry != nil { countsByApp[key.app, default: 0] += 1 }
+        countsByProducer.remove(entries[key]?.producer ?? [])
+        countsByProducer.add(entry?.producer ?? [])
         count(entries[key], by: -1)
         count(entry, by: 1)
         entries[key] = entry

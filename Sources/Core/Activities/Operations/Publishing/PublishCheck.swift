@@ -80,7 +80,7 @@ final class PublishCheck {
             return .failure(Fault(.overloaded, "too many requests are waiting for disk writes"))
         }
         guard Int(event.app) < context.settings.apps.count else { return .failure(Fault(.unknownApp)) }
-        if keyState == nil, let fault = keys.refusalToBegin(event.producer, event.limits.keys) {
+        if keyState == nil, let fault = keys.refusalToBegin(event.producer, event.limits.keys, app: event.app) {
             return .failure(fault)
         }
         // The memory limit refuses only new activities. A channel exists before its first event, and may have

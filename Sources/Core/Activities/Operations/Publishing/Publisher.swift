@@ -68,7 +68,7 @@ package final class Publisher {
         switch checks.admit(&event, key, keyState) {
         case .failure(let fault): context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
         case .success(let instance):
-            guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app) else {
+            guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app, by: event.producer) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
             }
             if event.replaces, keyState.needsEnd(now: now) {
@@ -137,12 +137,15 @@ package final class Publisher {
             }
         }
         guard !context.buffer.storeIsFailing else { return context.outbox.refuseNotStored(channel.origin) }
-        guard events.keys.states.count + halves.count(where: { $0.keyState == nil }) <= context.settings.keysMax else {
+        let newCount: Int = halves.count { $0.keyState == nil }
+        guard newCount == 0 || events.keys.hasRoom(for: newCount, app: channel.app, by: channel.producer) else {
             return context.outbox.refuseAtKeyLimit(channel.origin)
         }
         context.outbox.counters.repeated += UInt64(responses.count)
         for half in halves {
-            guard let keyState = half.keyState ?? events.keys.makeKeyState(half.event.key.base, app: half.event.app)
+            guard
+                let keyState = half.keyState
+                    ?? events.keys.makeKeyState(half.event.key.base, app: half.event.app, by: channel.producer)
             else {
                 continue
             }

@@ -130,11 +130,11 @@ package final class Registrar {
         }
         if let keyState = events.keys.states[key] { retention.evictOldInstances(keyState, for: instance) }
         guard
-            events.tokens.hasRoom(for: destination, events.keys.states[key], instance)
+            events.tokens.hasRoom(for: destination, events.keys.states[key], instance, by: input.producer)
                 || role == .successor && events.tokens.replaces(input, events.keys.states[key], instance)
         else { throw roomRefusal(input, instance) }
         let known: KeyState? = events.keys.states[key]
-        guard let keyState = known ?? events.keys.makeKeyState(key, app: destination.app) else {
+        guard let keyState = known ?? events.keys.makeKeyState(key, app: destination.app, by: input.producer) else {
             throw Refusal(limit: context.outbox.keyLimit)
         }
         if known == nil { phones.noteCreation(by: input) }
@@ -148,8 +148,10 @@ package final class Registrar {
         throws(Refusal)
     {
         if let fault = phones.refusal(toAdd: input, to: keyState) { throw Refusal(fault) }
-        if keyState == nil, let fault = events.keys.refusalToBegin(input.producer, input.keysMax) {
-            guard input.producer.isOfPhones else { throw Refusal(fault) }
+        if keyState == nil,
+            let fault = events.keys.refusalToBegin(input.producer, input.keysMax, app: input.destination.app)
+        {
+            guard input.producer.isOfPhones, !context.settings.followsMemory(.keys) else { throw Refusal(fault) }
             let detail: String = "phones have created \(input.keysMax) activities on a node, half of `limits.keys`"
             throw Refusal(.producerLimit, detail, at: fault.place)
         }
@@ -158,11 +160,12 @@ package final class Registrar {
             throw Refusal(fault)
         }
         guard
-            !context.shards.hasReached(input.tokensMax, events.tokens.tokenCount(of: input.producer))
+            !events.tokens.isFull(for: input.producer, app: input.destination.app, most: input.tokensMax)
                 || !mayBeLate && events.tokens.replaces(input, keyState, instance)
         else {
             let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
-            throw Refusal(.producerLimit, detail, at: "update_tokens")
+            let fault: Fault = Fault(.producerLimit, detail, at: "update_tokens")
+            throw Refusal(context.settings.refusal(at: .producerTokens, of: input.producer, fixed: fault))
         }
     }
 
@@ -291,9 +294,8 @@ package final class Registrar {
             let limit = "\(context.settings.tokensPerActivityMax) tokens"
             return Refusal(limit: .limit(of: "activity \(input.key.name)", limit, setting: "tokens_per_activity"))
         }
-        guard events.tokens.active.count + events.tokens.quarantine.count < context.settings.tokensMax else {
-            let limit = "\(context.settings.tokensMax) update tokens"
-            return Refusal(limit: .limit(of: "this node", limit, setting: "update_tokens"))
+        if events.tokens.isFull(app: input.destination.app, by: input.producer) {
+            return Refusal(limit: events.tokens.nodeLimit)
         }
         return Refusal(.overloaded, "the tokens of an earlier instance are still being removed")
     }

@@ -46,12 +46,11 @@ package import Wire
     /// Whether all of the shard's writes are committed.
     package func isCommitted(_ shard: UInt16) -> Bool { states[Int(shard)].written <= states[Int(shard)].committed }
 
-    /// Whether a producer's `count` on this node has reached the per-node limit `most`. The limit assumes an even share
-    /// of the shards, and is scaled up while this node owns more, as when other nodes are down.
-    package func hasReached(_ most: Int, _ count: Int) -> Bool {
-        guard count >= most else { return false }
-        let share = Int(Shard.count)
-        return count >= most * max(share, shardCount * membersCount) / share
+    /// A producer's per-node limit assumes an even share of the shards. It is scaled up while this node owns more, as
+    /// when other nodes are down.
+    package func scaled(_ most: Int) -> Int {
+        let share: Int = Int(Shard.count)
+        return most > 1 << 40 ? most : most * max(share, shardCount * membersCount) / share
     }
 
     /// Whether the shard is owned and all its rows are loaded.

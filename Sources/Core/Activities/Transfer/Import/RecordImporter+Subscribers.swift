@@ -29,7 +29,9 @@ extension RecordImporter {
             throw conflict(known, token.instance)
         }
         guard !options.isDryRun else { return true }
-        guard tokens.hasRoom(for: destination, known, token.instance) else { throw tokenLimit(of: token.key) }
+        guard tokens.hasRoom(for: destination, known, token.instance) else {
+            throw tokenLimit(of: token.key, app: destination.app)
+        }
         let keyState: KeyState = try findOrCreate(token.key, usedAt: token.registeredAt)
         keyState.noteToken(of: token.instance)
         guard row.fault == nil else {
@@ -61,10 +63,10 @@ extension RecordImporter {
         return start.sinceMilliseconds > row.registeredAtMilliseconds
     }
 
-    private func tokenLimit(of key: Key) -> Fault {
+    private func tokenLimit(of key: Key, app: UInt16) -> Fault {
         let settings: OwnerSettings = context.settings
-        return events.tokens.active.count + events.tokens.quarantine.count >= settings.tokensMax
-            ? .limit(of: "this node", "\(settings.tokensMax) update tokens", setting: "update_tokens")
+        return events.tokens.isFull(app: app)
+            ? events.tokens.nodeLimit
             : .limit(of: key.name, "\(settings.tokensPerActivityMax) tokens", setting: "tokens_per_activity")
     }
 

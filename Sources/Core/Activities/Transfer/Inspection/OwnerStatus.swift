@@ -96,16 +96,8 @@ package final class OwnerStatus {
 
     // MARK: Limits and budgets
 
-    /// For each `[limits]` setting that caps one of this node's tables, how many entries it has and may have.
-    package var fillings: [(setting: String, count: Int, most: Int)] {
-        var all: [(setting: String, count: Int, most: Int)] = [
-            ("keys", events.keys.states.count, context.settings.keysMax),
-            ("update_tokens", events.tokens.active.count + events.tokens.quarantine.count, context.settings.tokensMax),
-        ]
-        if context.shards.owns(Shard.registry) {
-            all.append(("device_tokens", registry.table.load, context.settings.deviceTokensMax))
-        }
-        return all
+    package var fillings: [Filling] {
+        FillingSurvey(context: context, registry: registry, events: events, cards: cards).all
     }
 
     package var waitingCount: Int { events.scheduler.waitingCount }
