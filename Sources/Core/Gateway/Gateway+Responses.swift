@@ -6,6 +6,9 @@ import Wire
 
 /// Returns responses to callers and receipts to producers.
 extension Gateway {
+    /// The name of a pending request's caller.
+    package func user(of origin: UInt64) -> String { String(decoding: requests.user(of: origin), as: UTF8.self) }
+
     /// Sends the core's reply to the caller of the request `origin`. It is dropped if that request or its session is
     /// gone.
     package mutating func reply(_ origin: UInt64, _ reply: Reply) {

@@ -160,6 +160,19 @@ extension Code {
         "The activity ended shortly before this start, which has begun a new instance and shows a new card.",
         "If the start was only late, end the activity again. Set `instance` so that late starts are refused.")
 
+    /// A warning: the event was taken for a retry of one in an earlier instance.
+    public static let idOfEarlierRun: Code = Code(
+        "CRL-P153", "id-of-earlier-run",
+        "The event was not sent, because an earlier run had its ID and payload. If it is no retry, put the run into "
+            + "its ID, or set the app's `reuse_event_ids`.",
+        "Unless it was a retry, put the run into each event's ID, or set the app's `reuse_event_ids`.")
+
+    /// A warning: an update or end has an alert without text or sound.
+    public static let alertBlank: Code = Code(
+        "CRL-P154", "alert-blank",
+        "The alert has no text or sound. Android stays silent, but an iPhone or watch may still vibrate.",
+        "Leave out `alert` in a silent update.")
+
     /// A warning: the event fits into an APNs push, but not into an FCM message.
     public static let tooLargeForFCM: Code = Code(
         "CRL-P139", "too-large-for-fcm",
@@ -210,6 +223,6 @@ extension Code {
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
-        ownChannelNotReached,
+        ownChannelNotReached, idOfEarlierRun, alertBlank,
     ]
 }

@@ -88,6 +88,7 @@ actor CoreLoop {
     let health: HealthMonitor
     let documents: Documents
     let notices: NoticeLog
+    var refusals: RefusalLog
     let audit: AuditLog
     private let reloader: Reloader
 
@@ -122,6 +123,7 @@ actor CoreLoop {
         dispatcher = Dispatcher(
             apns: apns, reports: parts.mailboxes.reports, tasks: handle.tasks, wakeup: parts.thread.wakeup,
             settings: settings)
+        refusals = RefusalLog(log: log)
         history = EventHistory(core: core, apns: apns)
         notices = NoticeLog(core: core, nodeName: parts.nodeName, log: log, settings: settings)
         health = HealthMonitor(

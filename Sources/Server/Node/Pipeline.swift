@@ -116,6 +116,7 @@ extension CoreLoop {
         audit.tellLeftOut(now: now.bootMilliseconds)
         store.followErasures(revision: core.owner.erasureRevision, now: now)
         web?.followErasures(revision: core.owner.erasureRevision)
+        refusals.note(core.owner.counters, now: now)
         health.check(gateway, now: now)
     }
 
@@ -174,6 +175,7 @@ extension CoreLoop {
             for ack in [channel, activity] { history.note(ack, now: now) }
         default: break
         }
+        refusals.note(reply, now: now) { gateway.user(of: origin) }
         gateway.reply(origin, reply)
     }
 
@@ -200,7 +202,9 @@ extension CoreLoop {
         case .step(let eventID, let key, let step): history.note(eventID, key, step, now: now)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
-        case .overLimit(let user, let limit): producers.noteOverLimit(user, limit)
+        case .overLimit(let user, let limit):
+            producers.noteOverLimit(user, limit)
+            refusals.note(limit, of: user, now: now)
         case .document(let query, let connection):
             let document = documents.document(query, gateway, asker: connection.number, now: now)
             producers.send(DocumentShelf.response(query, with: document).frames(), to: connection.route)

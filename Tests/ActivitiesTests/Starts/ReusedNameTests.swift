@@ -51,6 +51,15 @@ import Wire
             ?? out.refusals.joined()
     }
 
+    @Test(arguments: [false, true]) mutating func aStepOfAnEarlierRunIsSentOrWarnedOf(reusesIDs: Bool) {
+        site = Self.site { $0.appsReusingIDs = reusesIDs ? [0] : [] }
+        for event in [start("s1"), Stadium.event("picked-up"), Stadium.event("delivered", .end)] { publish(event) }
+        publish(start("s2"), after: 5 * Stadium.hour)
+        let ack = site.send(.publish(Stadium.event("picked-up"))).acknowledgements.first
+        #expect(ack?.isRepeated == !reusesIDs && ack?.matchesEarlierRun == !reusesIDs)
+        #expect(keyState?.silencedEventID == (reusesIDs ? nil : Array("picked-up".utf8)))
+    }
+
     /// It passes the eight instances whose tokens are kept, the 16 openings and the 64 tickets.
     @Test mutating func everyRunGetsItsAndroidCardAndTheRowsLevelOff() {
         var rowCounts: [Int] = []

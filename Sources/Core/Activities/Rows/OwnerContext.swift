@@ -77,6 +77,8 @@ package final class OwnerContext {
         settings.firebaseProjects = new.firebaseProjects
         settings.startsPerProducerMax = new.startsPerProducerMax
         settings.quotas = new.quotas
+        settings.appsReusingIDs = new.appsReusingIDs
+        settings.appsReservingChannels = new.appsReservingChannels
         settings.lifecycles = new.lifecycles
         settings.appChecksums = new.appChecksums
         settings.appEnvironments = new.appEnvironments

@@ -110,6 +110,7 @@ extension Ack {
 
 extension Acknowledgement {
     var warnings: [WireFinding] {
+        if matchesEarlierRun { return [WireFinding(warning: .idOfEarlierRun, at: "id")] }
         if reopensActivity { return [WireFinding(warning: .activityReopened, at: "instance")] }
         return dropsScheduledEvent ? [WireFinding(warning: .scheduleDropped, at: "not_before_ms")] : []
     }

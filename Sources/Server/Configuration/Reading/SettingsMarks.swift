@@ -22,6 +22,8 @@ extension Settings {
                 "\(app.deleteChannelsAfterMilliseconds)",
             ]
             said += app.lifecycleValues.map { "\($0)" }
+            if app.reusesEventIDs { said.append("reuses IDs") }
+            if app.reservesChannels { said.append("reserves channels") }
             if app.tracksCards { said.append("cards \(app.renewAfterMilliseconds)") }
             if !app.cardAttribute.isEmpty { said.append("attribute \(app.cardAttribute)") }
             if app.sendsToAndroid { said.append("android \(app.fcmPerMinute)\(app.fcmToGoogle ? " google" : "")") }

@@ -69,6 +69,10 @@ public struct AppSettings: Sendable, Hashable {
     public var renewAfterMilliseconds: Int = 0
     /// Whether only this cluster creates channels for the app at APNs.
     public var exclusiveChannels = false
+    /// Whether the last channels are kept for large audiences.
+    public var reservesChannels: Bool = false
+    /// Whether an event with the ID and payload of an earlier run's is sent.
+    public var reusesEventIDs: Bool = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
     public var deleteChannelsAfterMilliseconds = 0
     /// The most pushes per second for this app from all nodes together; 0 uses the value in `[budget.app]`.
@@ -176,6 +180,18 @@ extension AppSettings: NamedSection {
             """
             Replace a card of this age by a quiet start, so that the activity outlasts the eight-hour limit of iOS. \
             Use 27000000 (7.5 hours). 0 turns renewal off; other values imply identify_cards.
+            """),
+        .boolean(
+            "reuse_event_ids", \.reusesEventIDs,
+            """
+            Let every run of a name use the same event IDs and payloads, as release 0.5 did. A retry that comes over a \
+            minute after its run's end is then sent to the next run, unless it has `instance`.
+            """),
+        .boolean(
+            "reserve_channels", \.reservesChannels,
+            """
+            Keep the last 40% of the producer's and the app's channels for topic starts with at least 100 followers, \
+            and for your own. Smaller audiences then get update tokens.
             """),
         .boolean(
             "exclusive_channels", \.exclusiveChannels,

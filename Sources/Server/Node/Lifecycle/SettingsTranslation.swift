@@ -28,13 +28,16 @@ extension OwnerSettings {
         startsPerDeviceHourMax = settings.limits.startsPerDeviceHour
         startTokenWaitMilliseconds = Int64(settings.delivery.startTokenWaitMilliseconds)
         lateStartMilliseconds = Int64(settings.delivery.lateStartMilliseconds)
-        exclusiveApps = Set(settings.apps.indices.filter { settings.apps[$0].exclusiveChannels }.map { UInt16($0) })
+        func apps(with flag: (AppSettings) -> Bool) -> Set<UInt16> {
+            Set(settings.apps.indices.filter { flag(settings.apps[$0]) }.map { UInt16($0) })
+        }
+        (exclusiveApps, androidApps) = (apps(with: \.exclusiveChannels), apps(with: \.sendsToAndroid))
+        (appsReusingIDs, appsReservingChannels) = (apps(with: \.reusesEventIDs), apps(with: \.reservesChannels))
         for (index, app) in settings.apps.enumerated() where app.tracksCards {
             cardPolicies[UInt16(index)] = CardPolicy(
                 renewAfterMilliseconds: Int64(app.renewAfterMilliseconds),
                 attribute: app.cardAttribute.isEmpty ? nil : app.cardAttribute)
         }
-        androidApps = Set(settings.apps.indices.filter { settings.apps[$0].sendsToAndroid }.map { UInt16($0) })
         activityKeepMilliseconds = Int64(settings.storage.activityKeepMilliseconds)
         for (index, app) in settings.apps.enumerated() where !app.lifecycleValues.isEmpty {
             lifecycles[UInt16(index)] = LifecycleOptions(

@@ -1,3 +1,4 @@
+internal import Codes
 internal import LiveActivity
 
 /// One statement about a key, a token or a start, with the next step. It says only what the nodes have recorded.
@@ -203,7 +204,7 @@ extension Finding {
     /// The finding for a problem with the key's latest event; nil if there is none. Pass `isReached` for a device with
     /// a working card, to ignore failures that concern only other devices.
     static func problem(of key: KeyRow, isReached: Bool = false) -> Finding? {
-        if let found = lostPlan(of: key) ?? stall(of: key) { return found }
+        if let found = lostPlan(of: key) ?? stall(of: key) ?? silencedEvent(of: key) { return found }
         if key.details["is_start_superseded"]?.bool == true {
             return Finding(
                 fact: "The start of \(key.link) was superseded by a later event before it was sent.",
@@ -296,6 +297,13 @@ extension Finding {
         return Finding(
             fact: "The card of \(key.link) has been stale for \(Format.duration(now - time)): no newer state has come.",
             advice: "Publish an update or the end, or allow more time with `stale_after_s` or `stale-date`.")
+    }
+
+    private static func silencedEvent(of key: KeyRow) -> Finding? {
+        guard let id = key.details["id_of_earlier_run"]?.string else { return nil }
+        return Finding(
+            fact: "The event '\(id)' of \(key.link) was not sent, because an earlier run had its ID and payload.",
+            advice: Code.idOfEarlierRun.action)
     }
 
     static func lostChannel(of key: KeyRow) -> Finding? {

@@ -61,6 +61,8 @@ package struct Acknowledgement: Hashable, Sendable {
     /// Whether the event is a start that began a new instance shortly after an end, without explicitly asking for one.
     /// It may be a delayed start of the instance that has ended.
     package var reopensActivity: Bool = false
+    /// Whether the event repeats one of an earlier instance, which its producer did not name and may not have meant.
+    package var matchesEarlierRun: Bool = false
     /// Whether the event is an update that replaced a scheduled event, which will now never be sent.
     package var dropsScheduledEvent: Bool = false
     /// The event's outcome so far. It is `accepted` unless `isRepeated` is true.

@@ -68,6 +68,10 @@ package struct OwnerSettings: Hashable, Sendable {
     /// lists exactly one unknown channel, the coordinator uses that one instead of creating another. It never does so
     /// for other apps.
     package var exclusiveApps: Set<UInt16> = []
+    /// The apps whose runs may all use the same event IDs and payloads.
+    package var appsReusingIDs: Set<UInt16> = []
+    /// The apps that keep their last channels for large audiences.
+    package var appsReservingChannels: Set<UInt16> = []
     /// Most callers waiting for one channel operation; further ones are refused as overloaded.
     package var channelWaitersMax = 64
     /// How long an activity is kept after its last event or registration, in milliseconds: the 8 h that a phone shows

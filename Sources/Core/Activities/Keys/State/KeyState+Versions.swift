@@ -14,7 +14,7 @@ extension KeyState {
             event, instance: instance, epoch: epoch, timestamp: timestamp, priority: priority, now: now)
         let wasOwed = newest?.isReleased == true
         self.instance = instance
-        newest = stored
+        (newest, silencedEventID) = (stored, nil)
         unsettled.append(stored)
         let content = event.storedLifecycle?.payloadHash ?? RecentEvents.content(of: event.payload, event.layout)
         // The end that a start with `replace` causes must not cost the producer one of its IDs.

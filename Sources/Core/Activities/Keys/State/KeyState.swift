@@ -31,6 +31,7 @@ package final class KeyState {
         var timelineRow: [UInt8]?
         var openingsRow: [UInt8]?
         var channelOrigin: Int64?
+        var silencedEventID: [UInt8]?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -200,6 +201,12 @@ package final class KeyState {
     package var channelOrigin: Int64? {
         get { rare?.channelOrigin }
         set { (newValue == nil ? rare : madeRare())?.channelOrigin = newValue }
+    }
+
+    /// The last event since `newest` that was taken for a retry from an earlier instance. It is not stored.
+    package var silencedEventID: [UInt8]? {
+        get { rare?.silencedEventID }
+        set { (newValue == nil ? rare : madeRare())?.silencedEventID = newValue }
     }
 
     package internal(set) var deletion: ChannelDeletion {

@@ -37,7 +37,10 @@ final class Deduplication {
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
         let mayBeginRun: Bool = event.event == .start && (start == nil || keyState.hasEnded || event.replaces)
         if mayBeginRun, hasOutlivedID(event, keyState) { return nil }
-        guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, now: now) else { return nil }
+        let reusesIDs: Bool = context.settings.appsReusingIDs.contains(event.app)
+        guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, reusesIDs: reusesIDs, now: now) else {
+            return nil
+        }
         guard !cards.hasLost(event.eventID, in: keyState) else { return nil }
         guard hasSameContent(event, as: known, isOfStart: start != nil, keyState) else {
             return .failure(Fault(.reusedID))
@@ -48,10 +51,12 @@ final class Deduplication {
             return .failure(Fault(.reusedID, "an earlier start with this ID has another audience; use a new ID"))
         }
         let (epoch, replicaCount) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].replicaCount)
-        return .success(
-            Acknowledgement(
-                eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
-                instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome))
+        var ack: Acknowledgement = Acknowledgement(
+            eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
+            instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome)
+        ack.matchesEarlierRun = event.instance == nil && known.instance < keyState.instance
+        if ack.matchesEarlierRun { keyState.silencedEventID = event.eventID }
+        return .success(ack)
     }
 
     /// The key's openings, with what else is known of how its newest instance began. Call it before the next instance,
