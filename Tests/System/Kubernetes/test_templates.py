@@ -104,6 +104,7 @@ class TemplateTests(unittest.TestCase):
         del expected["node"], expected["cluster"]["voters"], expected["simulator"]["starts_with_node"]
         del expected["app"]["cricket"]["key_file"], expected["app"]["cricket"]["fcm_key_file"]
         del expected["producer"]["server"]["apps"]
+        del expected["app"]["cricket"]["reserve_channels"]  # Only helm install knows that an installation is new.
 
         def subset(actual: Any, shape: Any) -> Any:
             if not isinstance(shape, dict):

@@ -99,6 +99,12 @@ app:
     {{- end }}
     {{- end }}
     identify_cards: true
+    {{- /* A release that was installed without it keeps its behavior, and helm template cannot tell. */}}
+    {{- $isNew := and $.Release.IsInstall (include "carillon.isConnected" $) }}
+    {{- $installed := lookup "v1" "ConfigMap" $.Release.Namespace (include "carillon.fullname" $) }}
+    {{- if or $isNew (contains "reserve_channels = true" (toString $installed.data)) }}
+    reserve_channels: true
+    {{- end }}
   {{- end }}
 network:
   {{- with .Values.proxy.url }}

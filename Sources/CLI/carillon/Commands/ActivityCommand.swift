@@ -86,6 +86,7 @@ enum ActivityCommand {
         }
         var rows: [[Table.Cell]] = funnel.topics.map { row("topic", "", $0) }
         if !funnel.channelID.isEmpty { rows.append(row("channel", "automatic", funnel.channelID)) }
+        if !funnel.noChannel.isEmpty { rows.append(row("no channel", funnel.noChannel, "iPhones got update tokens")) }
         if funnel.isInProgress { rows.append(row("funnel", "in progress", "a start is scheduled or being sent")) }
         return rows + funnel.steps.map { row("funnel", $0.label, "\($0.count)") }
     }

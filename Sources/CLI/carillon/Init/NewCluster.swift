@@ -81,6 +81,7 @@ struct NewCluster {
             stale_after_s = 3600        # a card turns stale an hour after its last event
             end_after_idle_s = 28800    # and ends after eight hours without one
             start_expiration_s = 1800   # APNs keeps a start for an offline phone this long
+            reserve_channels = true     # the last channels go to large audiences
             identify_cards = true       # starts tell the app which activity they belong to\(phoneKeys)
             \(android)
 

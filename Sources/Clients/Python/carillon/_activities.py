@@ -77,6 +77,8 @@ class Funnel(TypedDict):
     in_progress: bool
     topics: list[str]
     channel_id: str
+    no_channel: NotRequired[str]
+    """Why iPhones got update tokens: limit, reserved or unavailable."""
 
 
 class _Token(TypedDict):

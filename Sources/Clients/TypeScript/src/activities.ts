@@ -69,6 +69,8 @@ export interface Funnel {
   in_progress: boolean;
   topics: string[];
   channel_id: string;
+  /** Why iPhones got update tokens: limit, reserved or unavailable. */
+  no_channel?: string;
 }
 
 interface Token {

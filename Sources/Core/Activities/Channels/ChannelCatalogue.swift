@@ -247,6 +247,7 @@ package final class ChannelCatalogue {
         case .lost(let key): suspect(key.base, now: now)
         case .over(let key): deleteEnded(key.base)
         case .wanted(let app, let key, let policy, let producer):
+            lines[app]?.queue.setRank(producer.rank, of: key.base, producer: producer.name)
             guard entries[key.base]?.state ?? .failed == .failed else { break }
             begin(origin: 0, app: app, key: key.base, policy: policy, producer)
         case .unwanted(let key):
@@ -308,7 +309,7 @@ package final class ChannelCatalogue {
         names[app, default: ChannelNames()].insert(key)
         if let known { uncount(known) }
         made[producer.name, default: 0] += 1
-        lines[app, default: Line()].queue.add(key, of: producer.name)
+        lines[app, default: Line()].queue.add(key, of: producer.name, rank: producer.rank)
         effects.append(.write(key, entry.row))
     }
 
@@ -352,7 +353,8 @@ package final class ChannelCatalogue {
             entries[key] = entry
             guard wasLive else { return }
             lines[entry.app]?.suspected[key] = nil
-            lines[entry.app, default: Line()].queue.add(key, of: entry.producer)
+            // A deletion that no caller waits for yields to the channels of starts.
+            lines[entry.app, default: Line()].queue.add(key, of: entry.producer, rank: origin == 0 ? 0 : .max)
             effects.append(.write(key, entry.row))
             effects.append(.changed(key))
         }

@@ -5,14 +5,16 @@ import Wire
 struct ChannelQueue: Hashable {
     /// The queue of each producer, by producer name. Empty queues are removed.
     private var waiting: [[UInt8]: [Key]] = [:]
+    /// The ranks below `.max` of the queued names. Each queue is sorted by rank, the highest first.
+    private var ranks: [Key: UInt32] = [:]
     /// The producers in the order in which they are served.
     private var turns: [[UInt8]] = []
 
     private(set) var count = 0
     var isEmpty: Bool { count == 0 }
 
-    /// Appends a name to its producer's queue. With `isNext`, both the name and its producer go to the front.
-    mutating func add(_ key: Key, of producer: [UInt8], isNext: Bool = false) {
+    /// Queues a name behind those of its rank. With `isNext`, both the name and its producer go to the front.
+    mutating func add(_ key: Key, of producer: [UInt8], rank: UInt32 = .max, isNext: Bool = false) {
         count += 1
         let isNew = waiting[producer] == nil
         if isNext {
@@ -20,9 +22,25 @@ struct ChannelQueue: Hashable {
             waiting[producer, default: []].insert(key, at: 0)
             turns.insert(producer, at: 0)
         } else {
-            waiting[producer, default: []].append(key)
+            insert(key, of: producer, rank: rank)
             if isNew { turns.append(producer) }
         }
+    }
+
+    /// Moves a name, if it is queued, as when its scheduled start has become due.
+    mutating func setRank(_ rank: UInt32, of key: Key, producer: [UInt8]) {
+        guard rank != ranks[key] ?? .max, let index = waiting[producer]?.firstIndex(of: key) else { return }
+        waiting[producer]?.remove(at: index)
+        insert(key, of: producer, rank: rank)
+    }
+
+    private mutating func insert(_ key: Key, of producer: [UInt8], rank: UInt32) {
+        var (low, high): (Int, Int) = (0, waiting[producer]?.count ?? 0)
+        while low < high, let middle = waiting[producer]?[(low + high) / 2] {
+            if ranks[middle] ?? .max < rank { high = (low + high) / 2 } else { low = (low + high) / 2 + 1 }
+        }
+        waiting[producer, default: []].insert(key, at: low)
+        ranks[key] = rank == .max ? nil : rank
     }
 
     /// Takes the next name of the first producer that `mayHave` accepts, and moves that producer to the back.
@@ -30,7 +48,7 @@ struct ChannelQueue: Hashable {
         guard let turn = turns.firstIndex(where: mayHave) else { return nil }
         let producer = turns.remove(at: turn)
         guard let key = waiting[producer]?.removeFirst() else { return nil }
-        count -= 1
+        (count, ranks[key]) = (count - 1, nil)
         if waiting[producer]?.isEmpty == true { waiting[producer] = nil } else { turns.append(producer) }
         return key
     }

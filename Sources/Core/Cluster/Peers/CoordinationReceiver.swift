@@ -100,13 +100,13 @@ final class CoordinationReceiver {
         // started again since.
         case .channelOver(let name) where !settings.isRestored: return Key(nameBytes: name).map { .over($0) }
         case .channelUnwanted(let name) where !settings.isRestored: return Key(nameBytes: name).map { .unwanted($0) }
-        case .channelWanted(let name, let storesMessage, let producer, let channelsMax):
+        case .channelWanted(let name, let storesMessage, let producer, let channelsMax, let rank):
             guard let key = Key(nameBytes: name), key.kind == .channel, let app = owner.appIndex[key.app] else {
                 return nil
             }
             return .wanted(
                 app: app, key: key, policy: storesMessage ? .mostRecent : .none,
-                by: ChannelProducer(name: producer, channelsMax: Int(channelsMax)))
+                by: ChannelProducer(name: producer, channelsMax: Int(channelsMax), rank: rank))
         default: return nil
         }
     }

@@ -78,7 +78,7 @@ final class OwnerBridge {
                 peers.tellCoordinator(
                     .channelWanted(
                         name: Array(key.nameBytes), storesMessage: policy == .mostRecent, producer: producer.name,
-                        channelsMax: UInt32(clamping: producer.channelsMax)))
+                        channelsMax: UInt32(clamping: producer.channelsMax), rank: producer.rank))
             case .channelUnwanted(let key): peers.tellCoordinator(.channelUnwanted(name: Array(key.nameBytes)))
             case .deviceTokenRefused(let destination, let fault):
                 tellRegistry(of: destination) {

@@ -67,6 +67,7 @@ extension ActivityReport {
         sum.failed.merge(other.failed, uniquingKeysWith: +)
         sum.isInProgress = sum.isInProgress || other.isInProgress
         if sum.channelID.isEmpty { sum.channelID = other.channelID }
+        if sum.noChannel.isEmpty { sum.noChannel = other.noChannel }
         funnel = sum
     }
 }

@@ -8,7 +8,7 @@ extension FunnelView {
         (targeted, sent, accepted) = (funnel.targeted, funnel.sent, funnel.accepted)
         (onChannel, tokenReported, dismissed) = (funnel.onChannel, funnel.tokenReported, funnel.dismissed)
         (unknown, failed, isInProgress) = (funnel.unknown, funnel.failed, funnel.isInProgress)
-        onAndroid = funnel.onAndroid
+        (onAndroid, noChannel) = (funnel.onAndroid, funnel.noChannel?.rawValue ?? "")
         topics = funnel.topics.prefix(Audience.topicsMax).map { String(decoding: $0, as: UTF8.self) }
         channelID = String(decoding: funnel.channelID ?? [], as: UTF8.self)
     }

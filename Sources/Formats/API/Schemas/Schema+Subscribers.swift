@@ -46,7 +46,11 @@ extension Schema {
             "targeted": .integer, "sent": .integer, "accepted": .integer, "on_channel": .integer,
             "token_reported": .integer, "dismissed": .integer, "unknown": .integer, "failed": .map(.integer),
             "in_progress": .flag, "topics": .list(.text), "channel_id": .text,
-        ], optional: ["on_android": .integer.meaning("Starts that FCM accepted. They are part of `accepted`.")])
+        ],
+        optional: [
+            "on_android": .integer.meaning("Starts that FCM accepted. They are part of `accepted`."),
+            "no_channel": .text.meaning("Why iPhones got update tokens: `limit`, `reserved` or `unavailable`."),
+        ])
     private static let start: Schema = .object(
         "Start", ["state": .text],
         optional: [

@@ -46,7 +46,8 @@ public enum CoordinationMessage: Hashable, Sendable {
     case channelOver(name: [UInt8])
     /// To the coordinator: create this channel unless it exists, and count it against the `channelsMax` channels that
     /// `producer` may have. Since mesh protocol 2.2.
-    case channelWanted(name: [UInt8], storesMessage: Bool, producer: [UInt8], channelsMax: UInt32)
+    /// The highest `rank` is created first. Minor versions below 7 do not have it.
+    case channelWanted(name: [UInt8], storesMessage: Bool, producer: [UInt8], channelsMax: UInt32, rank: UInt32 = .max)
     /// To the coordinator: delete this channel if it exists. Since mesh protocol 2.2.
     case channelUnwanted(name: [UInt8])
     /// To the owner of the device registry: APNs refused the device token `address`. `kind` is a raw

@@ -28,6 +28,8 @@ public struct FunnelView: Hashable, Sendable {
     public var topics: [String] = []
     /// The APNs ID of the channel that Carillon created for the instance; empty if there is none.
     public var channelID: String = ""
+    /// Why iPhones got update tokens instead of a channel: `limit`, `reserved` or `unavailable`. Otherwise empty.
+    public var noChannel: String = ""
 
     /// Creates an empty funnel.
     public init() {}
@@ -45,6 +47,7 @@ public struct FunnelView: Hashable, Sendable {
         for reason in json["failed"]?.object ?? [] { failed[reason.name] = count(reason.value) }
         isInProgress = json["in_progress"]?.bool == true
         topics = (json["topics"]?.array ?? []).compactMap(\.string)
+        noChannel = json["no_channel"]?.string ?? ""
         channelID = json["channel_id"]?.string ?? ""
     }
 
@@ -53,13 +56,15 @@ public struct FunnelView: Hashable, Sendable {
         let reasons: [JSONValue.Member] = failures.prefix(ProducerProtocol.headerMembersMax).map {
             JSONValue.Member($0.key, .count($0.value))
         }
-        return [
+        let usual: JSONValue = [
             "targeted": .count(targeted), "sent": .count(sent), "accepted": .count(accepted),
             "on_channel": .count(onChannel), "token_reported": .count(tokenReported), "dismissed": .count(dismissed),
             "unknown": .count(unknown), "failed": .object(reasons), "in_progress": .bool(isInProgress),
             "topics": .array(topics.map(JSONValue.string)), "channel_id": .string(channelID),
             "on_android": .count(onAndroid),
         ]
+        return noChannel.isEmpty
+            ? usual : .object((usual.object ?? []) + [JSONValue.Member("no_channel", .string(noChannel))])
     }
 
     /// The labelled counts in the order in which they are shown.

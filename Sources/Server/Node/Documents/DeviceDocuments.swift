@@ -94,6 +94,7 @@ struct DeviceDocuments {
         json.tally("start_refusals", diagnosis.startRefusals)
         if let mismatch = diagnosis.typeMismatch { write(mismatch, &json) }
         if diagnosis.hasLostChannel { json.member("is_channel_lost", true) }
+        if let reason = diagnosis.noChannel { json.member("no_channel", reason.rawValue) }
         if let id = diagnosis.silencedEventID { json.member("id_of_earlier_run", String(decoding: id, as: UTF8.self)) }
         if let time = diagnosis.staleAt { json.member("stale_at_ms", time) }
         json.count("priority_10_count", diagnosis.priorityUse.count)

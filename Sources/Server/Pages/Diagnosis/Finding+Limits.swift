@@ -1,3 +1,5 @@
+internal import LiveActivity
+
 /// Findings about starts that Carillon's own limits have refused. Neither APNs nor FCM has seen those.
 extension Finding {
     /// Nil if `reason` is not that of such a limit.
@@ -18,5 +20,18 @@ extension Finding {
                 advice: "Start large audiences by topic, or raise the producer's `update_tokens`.")
         default: nil
         }
+    }
+
+    static func missingChannel(of key: KeyRow) -> Finding? {
+        let cause: String
+        switch key.details.text("no_channel") {
+        case "limit": cause = "its producer or app had reached its limit of channels"
+        case "reserved": cause = "`reserve_channels` keeps the last ones for audiences of 100 or more"
+        case "unavailable": cause = "APNs did not create one within 10 s"
+        default: return nil
+        }
+        return Finding(
+            isCause: false, fact: "\(key.link) was started without a channel: \(cause).",
+            advice: "Its iPhones get updates once their apps have registered update tokens.")
     }
 }

@@ -277,7 +277,7 @@ extension Finding {
         // Turning Live Activities off is the user's choice, not a fault of the activity.
         var off: Finding? = starts(of: key, in: activitiesOff)
         off?.isCause = false
-        return (found + [off]).compactMap(\.self)
+        return (found + [off, missingChannel(of: key)]).compactMap(\.self)
     }
 
     private static func starts(of key: KeyRow, in state: String) -> Finding? {

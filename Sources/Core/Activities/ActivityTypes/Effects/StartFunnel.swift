@@ -21,6 +21,7 @@ package struct StartFunnel: Hashable, Sendable {
     package var topics: [[UInt8]] = []
     /// Apple's ID of the channel that Carillon created for the instance.
     package var channelID: [UInt8]?
+    package var noChannel: NoChannel?
 
     package init() {}
 }

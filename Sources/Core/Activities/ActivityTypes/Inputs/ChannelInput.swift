@@ -40,11 +40,14 @@ package struct ChannelProducer: Hashable, Sendable {
     package var name: [UInt8] = []
     /// The most channels that the producer may have, over all apps.
     package var channelsMax = Int.max
+    /// `ChannelNeed.rank` for a start's channel. A caller that waits for the response comes before them all.
+    package var rank: UInt32 = .max
 
     /// Makes an anonymous producer without a limit.
     package init() {}
 
-    package init(name: [UInt8], channelsMax: Int) {
+    package init(name: [UInt8], channelsMax: Int, rank: UInt32 = .max) {
+        self.rank = rank
         self.name = name
         self.channelsMax = channelsMax
     }

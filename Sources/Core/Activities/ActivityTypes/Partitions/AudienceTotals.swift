@@ -65,6 +65,8 @@ package struct AudienceTotals: Hashable, Sendable {
         }
         for field in StartFunnel.counts { coder.count(&funnel[keyPath: field]) }
         coder.counts(&funnel.failed)
+        funnel.noChannel =
+            starts.lazy.filter { $0.state == .channel }.compactMap { NoChannel(rawValue: $0.reason) }.first
         coder.field(&funnel.isInProgress)
         coder.field(&hasLostChannel)
         coder.optional(&unsentSeconds)
@@ -87,6 +89,7 @@ extension StartFunnel {
         for field in Self.counts { self[keyPath: field] += other[keyPath: field] }
         failed.merge(other.failed, uniquingKeysWith: +)
         isInProgress = isInProgress || other.isInProgress
+        noChannel = noChannel ?? other.noChannel
     }
 }
 

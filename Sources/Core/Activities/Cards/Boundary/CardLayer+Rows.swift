@@ -15,10 +15,10 @@ extension CardLayer {
         let orphans: [CardRemains] = loader.load(rows, &summary)
         for row in rows.startTimes { limits.load(row.times, of: row.name) }
         for (shard, key, row) in rows.channels {
-            channels.load(row, of: key, in: shard)
-            guard let end = row.end, let keyState = events.keys.keyState(stored: row.activity, in: shard) else {
-                continue
-            }
+            let keyState: KeyState? = events.keys.keyState(stored: row.activity, in: shard)
+            let isAhead: Bool = row.instance == keyState?.instance && keyState.flatMap(scheduledTime) != nil
+            channels.load(row, of: key, in: shard, isAhead: isAhead)
+            guard let end = row.end, let keyState else { continue }
             repeater.resume(end, of: keyState, instance: row.instance)
         }
         return orphans

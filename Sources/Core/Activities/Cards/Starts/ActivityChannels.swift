@@ -20,6 +20,8 @@ final class ActivityChannels {
         /// When the coordinator was last asked, in milliseconds since boot.
         var askedAt: Int64?
         var isRefused: Bool = false
+        /// Whether it was made for a start that is not due yet. It gets no broadcasts until then.
+        var isAhead: Bool = false
 
         init(key: Key, shard: UInt16, row: ActivityChannelRow) { (self.key, self.shard, self.row) = (key, shard, row) }
     }
@@ -56,22 +58,84 @@ final class ActivityChannels {
 
     func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
 
-    /// Asks the coordinator to create the channel for the instance of a published start, if need be. Returns true while
-    /// the start should wait for it, and false once the channel exists, was refused or is taking too long.
-    func awaitsChannel(for request: StartRequest, isMuted: Bool = false) -> Bool {
-        let known: Binding? = current(of: request.keyState).first { $0.key.isOfMutedChannel == isMuted }
-        guard let binding = known ?? bind(request.plan, isMuted: isMuted), !binding.isRefused,
-            now.isWithin(Self.waitMilliseconds, ofStored: binding.row.createdAt)
-        else { return false }
-        if let entry = keys.channels[binding.key] { return entry.state == .intended }
-        guard keys.channelCounts[binding.key.app] ?? 0 < context.settings.channelsPerAppMax else { return false }
-        if binding.askedAt.map({ now.bootMilliseconds - $0 >= 1_000 }) ?? true {
-            binding.askedAt = now.bootMilliseconds
-            let producer = ChannelProducer(name: request.storedEvent.record.producer, channelsMax: request.channelsMax)
-            context.buffer.afterWrites(
-                binding.shard, .channelWanted(binding.key, request.targets.channelStorage, producer))
+    /// Asks the coordinator to create the channel for the instance of a due start, if need be. Returns true while the
+    /// start should wait for it, and false once the channel exists, cannot be had or is taking too long.
+    func awaitsChannel(for request: StartRequest, _ need: ChannelNeed, isMuted: Bool = false) -> Bool {
+        beginUse(of: request.keyState)
+        guard let binding = binding(for: request, need, isMuted: isMuted) else { return false }
+        let state: ChannelState? = keys.channels[binding.key]?.state
+        guard state == nil || state == .intended else { return false }
+        let isOver: Bool = binding.isRefused || !now.isWithin(Self.waitMilliseconds, ofStored: binding.row.createdAt)
+        if let reason = (state == nil ? shortage(for: request, need) : nil) ?? (isOver ? .unavailable : nil) {
+            request.plan.noChannel = request.plan.noChannel ?? reason
+            return false
         }
+        ask(for: binding, request, need)
         return true
+    }
+
+    /// Asks for the channel of a start that is due soon. Returns whether it exists.
+    func prepare(for request: StartRequest, _ need: ChannelNeed, isMuted: Bool) -> Bool {
+        guard let binding = binding(for: request, need, isMuted: isMuted) else { return false }
+        if keys.channels[binding.key]?.state == .live { return true }
+        if !binding.isRefused, shortage(for: request, need) == nil { ask(for: binding, request, need) }
+        return false
+    }
+
+    func isPrepared(_ keyState: KeyState) -> Bool {
+        !bindings.isEmpty && current(of: keyState).contains(where: \.isAhead)
+    }
+
+    /// Deletes the channels that were made for a start which will not be sent soon after all.
+    func releasePrepared(of keyState: KeyState) {
+        for binding in current(of: keyState) where binding.isAhead {
+            binding.row.instance = 0
+            // Its creation may still be on its way to the coordinator.
+            delete(binding, at: now.wallMilliseconds + Self.retryMilliseconds)
+        }
+    }
+
+    private func beginUse(of keyState: KeyState) {
+        for binding in current(of: keyState) where binding.isAhead {
+            (binding.isAhead, binding.isRefused, binding.askedAt) = (false, false, nil)
+            binding.row.createdAt = now.wallMilliseconds
+            write(binding)
+            subscribe(binding, repeats: false)
+        }
+    }
+
+    private func binding(for request: StartRequest, _ need: ChannelNeed, isMuted: Bool) -> Binding? {
+        if let known = current(of: request.keyState).first(where: { $0.key.isOfMutedChannel == isMuted }) {
+            return known
+        }
+        guard let binding = bind(request.plan, isMuted: isMuted) else { return nil }
+        binding.isAhead = !need.isDue && !request.plan.mayHaveCards
+        // A released channel may not have been deleted yet.
+        if keys.channels[binding.key] != nil { subscribe(binding, repeats: false) }
+        return binding
+    }
+
+    /// Every node knows all channels, and so what the coordinator would refuse.
+    private func shortage(for request: StartRequest, _ need: ChannelNeed) -> NoChannel? {
+        let limits: [(count: Int, most: Int)] = [
+            (keys.channelCounts[request.keyState.key.app] ?? 0, context.settings.channelsPerAppMax),
+            (keys.channels.countsByProducer[request.storedEvent.record.producer], request.channelsMax),
+        ]
+        if limits.contains(where: { $0.count >= $0.most }) { return .limit }
+        return limits.contains { $0.count >= share(of: $0.most, request, need) } ? .reserved : nil
+    }
+
+    private func share(of limit: Int, _ request: StartRequest, _ need: ChannelNeed) -> Int {
+        need.share(of: limit, reserving: context.settings.appsReservingChannels.contains(request.keyState.account.app))
+    }
+
+    private func ask(for binding: Binding, _ request: StartRequest, _ need: ChannelNeed) {
+        guard binding.askedAt.map({ now.bootMilliseconds - $0 >= 1_000 }) ?? true else { return }
+        binding.askedAt = now.bootMilliseconds
+        let producer: ChannelProducer = ChannelProducer(
+            name: request.storedEvent.record.producer, channelsMax: share(of: request.channelsMax, request, need),
+            rank: need.rank)
+        context.buffer.afterWrites(binding.shard, .channelWanted(binding.key, request.targets.channelStorage, producer))
     }
 
     /// Updates an activity's subscribers after its channel has changed in the channel catalog. `isRevised` means that
@@ -140,8 +204,9 @@ final class ActivityChannels {
     }
 
     /// Restores a channel from its row, and subscribes it to its activity. Call it before `KeyRecovery.resume`.
-    func load(_ row: ActivityChannelRow, of key: Key, in shard: UInt16) {
+    func load(_ row: ActivityChannelRow, of key: Key, in shard: UInt16, isAhead: Bool = false) {
         let binding = Binding(key: key, shard: shard, row: row)
+        binding.isAhead = isAhead
         bindings[key] = binding
         let keyState = keyState(of: binding)
         if let keyState {
@@ -197,6 +262,7 @@ final class ActivityChannels {
     }
 
     private func subscribers(of binding: Binding, _ keyState: KeyState) -> [Subscriber] {
+        guard !binding.isAhead else { return [] }
         let account = keys.channels.account(of: binding.key, app: keyState.account.app)
         return keys.channels.destinations(of: binding.key, app: account.app).map {
             ChannelSubscriber(

@@ -21,6 +21,7 @@ final class StartConditions {
     private static let catchUpMilliseconds: Int64 = 1_000
     /// An activity without events for this long counts as abandoned.
     private static let idleMillisecondsMax: Int64 = 72 * 3_600_000
+    private static let prepareAgainMilliseconds: Int64 = 15_000
     private static let keptRequestsMax: Int = 100_000
 
     private(set) var withheldStarts: [ObjectIdentifier: KeyHolds.Hold] = [:]
@@ -62,8 +63,7 @@ final class StartConditions {
         // tokens.
         if awaitsTrials(request) || hasStaleRegistry(request) { return .wait(.devices) }
         guard !request.walks[provider].hasBegun else { return .send }
-        let hasDevices: Bool = request.keyState.share?.isEmpty != true
-        if provider.hasChannels, request.wantsChannel, hasDevices, channels.awaitsChannel(for: request) {
+        if provider.hasChannels, let need = channelNeed(of: request), channels.awaitsChannel(for: request, need) {
             return .wait(.channel)
         }
         // The end of the previous instance goes first.
@@ -151,7 +151,45 @@ final class StartConditions {
 
     /// Asks the coordinator for the activity's channel without alerts, if need be. Returns true while the start should
     /// wait for it.
-    func awaitsMutedChannel(_ request: StartRequest) -> Bool { channels.awaitsChannel(for: request, isMuted: true) }
+    func awaitsMutedChannel(_ request: StartRequest) -> Bool {
+        channelNeed(of: request).map { channels.awaitsChannel(for: request, $0, isMuted: true) } ?? false
+    }
+
+    /// Has a scheduled start's channels created if it is due soon. Returns when to look at the start again, in
+    /// milliseconds since 1970.
+    func prepare(_ request: StartRequest) -> Int64 {
+        let dueAt: Int64 = request.storedEvent.record.notBeforeMilliseconds ?? 0
+        guard let need = channelNeed(of: request), context.mayStart(request) else { return dueAt }
+        guard isDueSoon(request) else { return request.dueAt - ChannelNeed.leadMilliseconds }
+        let mayNeedMuted: Bool =
+            need.isLarge
+            && registry.table.findsMutedFollower(of: request.targets.topics, app: request.keyState.account.app)
+        let exist: [Bool] = (mayNeedMuted ? [false, true] : [false]).map {
+            channels.prepare(for: request, need, isMuted: $0)
+        }
+        return exist.contains(false) ? min(dueAt, now.wallMilliseconds + Self.prepareAgainMilliseconds) : dueAt
+    }
+
+    /// Call it when a scheduled start was closed or moved.
+    func releaseUnneededChannels(of plan: StartPlan) {
+        guard plan.isCurrent, channels.isPrepared(plan.keyState) else { return }
+        let isNeeded: Bool = plan.requests.all.contains { $1.closure == nil && $1.wantsChannel && isDueSoon($1) }
+        if !isNeeded { channels.releasePrepared(of: plan.keyState) }
+    }
+
+    private func isDueSoon(_ request: StartRequest) -> Bool {
+        request.dueAt - ChannelNeed.leadMilliseconds <= now.wallMilliseconds
+    }
+
+    private func channelNeed(of request: StartRequest) -> ChannelNeed? {
+        guard request.wantsChannel, request.keyState.share?.isEmpty != true else { return nil }
+        let app: UInt16 = request.keyState.account.app
+        let followers: Int = request.targets.topics.reduce(0) {
+            $0 + registry.table.slots(following: $1, app: app).count
+        }
+        let isDue: Bool = request.storedEvent.record.notBeforeMilliseconds ?? .min <= now.wallMilliseconds
+        return ChannelNeed(followers: followers + request.targets.recipients.count, isDue: isDue)
+    }
 
     /// Whether a settled start must be kept while its activity runs, because repeats and renewals may need its
     /// attributes. Without renewal, an activity keeps at most `keptRequestsMax` that name users, to leave room for new

@@ -71,6 +71,8 @@ final class StartPlan {
     let instance: UInt32
     /// False once the next instance has begun, or the activity is forgotten or has moved.
     var isCurrent: Bool = true
+    /// It is not stored. The next owner finds it anew, unless the channel has come since.
+    var noChannel: NoChannel?
     /// When `CardSchedule` next checks each block of 256 records in `ledger`, in milliseconds since 1970; `.max` for
     /// never.
     var cardChecks: [Int64] = []
@@ -143,6 +145,9 @@ final class StartPlan {
     @inline(__always) private var tables: Tables { unpacked ?? unpack() }
 
     var isPacked: Bool { unpacked == nil }
+    /// These two leave a plan packed, for loops over all plans.
+    var recordCount: Int { packed?.count ?? ledger.count }
+    var hasCards: Bool { packed?.hasCards ?? ledger.hasCards }
 
     /// Has the plan packed at the end of this turn, if its activity has ended and it is small.
     func packSoon() { if keyState.hasEnded { finished.add(self) } }
@@ -205,6 +210,7 @@ final class StartPlan {
     var counts: StartFunnel {
         var funnel = StartFunnel()
         funnel.isInProgress = !attempts.isEmpty
+        funnel.noChannel = noChannel
         funnel.targeted = unrecordedCount
         if unrecordedCount > 0 { funnel.failed[StartLimit.records.rawValue] = unrecordedCount }
         for (status, count) in ledger.totals where !status.marks.contains(.elsewhere) {

@@ -93,7 +93,10 @@ final class StartReconciler {
         timetable.remove(request)
     }
 
-    func noteMove(of request: StartRequest) { queue.setAlarm(for: request, at: request.dueAt) }
+    func noteMove(of request: StartRequest) {
+        conditions.releaseUnneededChannels(of: request.plan)
+        queue.setAlarm(for: request, at: request.dueAt - (request.wantsChannel ? ChannelNeed.leadMilliseconds : 0))
+    }
 
     /// Closes a scheduled start as if it had never had an audience.
     func cancel(_ request: StartRequest) {
@@ -218,7 +221,7 @@ final class StartReconciler {
             if outcome == .expired { discard(request) }
         case .wait(.budget(.notBefore)):
             request.wait = .timer(.budget(.notBefore))
-            queue.setAlarm(for: request, at: request.storedEvent.record.notBeforeMilliseconds ?? 0)
+            queue.setAlarm(for: request, at: conditions.prepare(request))
         case .wait(let delay): queue.pause(request, for: delay == .rights ? 1_000 : 50, because: delay)
         }
         return false
@@ -292,6 +295,7 @@ final class StartReconciler {
         // back.
         if outcome != .superseded, !request.outcome.isFinal { request.storedEvent.apply(.closed) }
         stop(request, as: outcome)
+        if request.wantsChannel { conditions.releaseUnneededChannels(of: request.plan) }
         review(request)
     }
 

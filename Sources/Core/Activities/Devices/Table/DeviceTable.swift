@@ -63,7 +63,7 @@ package final class DeviceTable {
     private var departures: [TopicDeparture] = []
     private var reporters: [Int] = []
     private var endedTopicCount: Int = 0
-    private var mutes: MuteIndex = MuteIndex()
+    private(set) var mutes: MuteIndex = MuteIndex()
     /// The devices that have an FCM token, which is then their only one.
     private(set) var android: SlotSet = SlotSet()
     /// The devices whose last reported list has at least as many running cards as an iPhone can show.
@@ -320,17 +320,6 @@ package final class DeviceTable {
     ) -> Bool {
         guard hasMutes, let device = slot(app, parts.user, parts.device) else { return false }
         return mutes.silences(device, app: app, topics: all, followed: topics)
-    }
-
-    /// Looks only at the first thousand followers.
-    package func findsMutedFollower(of all: [[UInt8]], app: UInt16) -> Bool {
-        guard hasMutes else { return false }
-        let wanted: Set<[UInt8]> = Set(all)
-        return all.contains { topic in
-            topics.slots(of: topic, app: app).page(from: 0, atMost: 1 + 1_000 / all.count).slots.contains {
-                mutes.silences($0, app: app, topics: wanted, followed: topics)
-            }
-        }
     }
 
     func takeReporters() -> [Int] {

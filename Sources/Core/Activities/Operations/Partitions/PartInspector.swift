@@ -54,6 +54,10 @@ struct PartInspector {
             AudienceTotals.Starts(state: $0.state, reason: $0.reason, count: $0.count)
         }
         (totals.funnel, totals.hasLostChannel) = (cards.counts(of: keyState), cards.hasLostChannel(keyState))
+        // The reason travels as a count of zero, which older releases add up harmlessly.
+        if let reason = totals.funnel.noChannel {
+            totals.starts.append(AudienceTotals.Starts(state: .channel, reason: reason.rawValue, count: 0))
+        }
         if let since = keyState.unsentSinceMilliseconds, keyState.newest?.isDue(now: context.now) == true {
             totals.unsentSeconds = max(0, context.now.bootMilliseconds - since) / 1_000
             (totals.delay, totals.deferral) = (cards.delay(of: keyState), keyState.deferral ?? "")

@@ -1,3 +1,4 @@
+package import CarillonActivityTypes
 package import CarillonPrimitives
 package import Wire
 
@@ -12,6 +13,7 @@ package struct KeyDiagnosis: Sendable {
     package var startRefusals: [String: Int] = [:]
     package var typeMismatch: TypeMismatch?
     package var hasLostChannel: Bool = false
+    package var noChannel: NoChannel?
     package var silencedEventID: [UInt8]?
     /// The `stale-date` of the activity's current state, in milliseconds since 1970; nil if it has none.
     package var staleAt: Int64?

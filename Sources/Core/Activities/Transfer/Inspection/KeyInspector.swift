@@ -289,6 +289,7 @@ package final class KeyInspector {
             hasLostChannel: cards.hasLostChannel(keyState) || keyState.share?.others.hasLostChannel == true,
             staleAt: cards.staleTime(of: keyState),
             priorityUse: events.scheduler.priorities.use(of: keyState, now: now.bootMilliseconds))
+        found.noChannel = cards.counts(of: keyState).noChannel ?? keyState.share?.others.funnel.noChannel
         found.silencedEventID = keyState.silencedEventID
         found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]
         found.topics = cards.topics(of: keyState).prefix(Self.topicsMax).sorted { $0.lexicographicallyPrecedes($1) }

@@ -124,12 +124,12 @@ extension CoordinationMessage: MeshMessage {
             self = .channelLost(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
         case .channelOver(let name):
             self = .channelOver(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
-        case .channelWanted(let name, let storesMessage, let producer, let channelsMax):
+        case .channelWanted(let name, let storesMessage, let producer, let channelsMax, let rank):
             self = .channelWanted(
                 name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes),
                 storesMessage: coder.coded(storesMessage),
                 producer: coder.coded(producer, limit: Int(UInt8.max), prefix: .fourBytes),
-                channelsMax: coder.coded(channelsMax))
+                channelsMax: coder.coded(channelsMax), rank: coder.meshMinor >= 7 ? coder.coded(rank) : rank)
         case .channelUnwanted(let name):
             self = .channelUnwanted(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
         case .tokenRefused(let kind, let app, let address, let fault):
