@@ -1,6 +1,8 @@
 import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import LiveActivity
 import Testing
 import Wire
@@ -63,6 +65,25 @@ import Wire
         #expect(broadcasts.map(\.item.quiet) == [false, true])
         #expect(
             try #require(broadcasts.first).item.timestampSeconds > #require(stadium.starts.first).item.timestampSeconds)
+    }
+
+    @Test(arguments: [false, true]) mutating func aRepeatForALateFollowerSpendsNoPriority(isLate: Bool) {
+        stadium.publish(Stadium.start())
+        stadium.run()
+        if isLate {
+            stadium.wait(60_000)
+            stadium.add([Stadium.fan("latecomer")])
+            stadium.run()
+        }
+        var goal = Stadium.event("goal")
+        goal.priority = 10
+        stadium.publish(goal)
+        stadium.run()
+        stadium.run(after: 9_000)
+        #expect(
+            stadium.arrived.filter { $0.destination.kind == .channel }.map(\.item.priority) == [10, isLate ? 5 : 10])
+        #expect(
+            stadium.driver.core.status.priorityUse(app: 0, now: stadium.driver.now).busiestCount == (isLate ? 1 : 2))
     }
 
     @Test(arguments: ["lost response", "slow broadcast", "crash"])

@@ -52,7 +52,8 @@ extension Metrics {
                 "priority_10", "Events sent at priority 10.", metric: "carillon_priority_10_events_total"
             ) { $0.priority.sent },
             .gauge(
-                "priority_10_hour_max", "Most events of priority 10 that one key has sent in its current hour.",
+                "priority_10_hour_max",
+                "Most pushes of priority 10 that one key has sent in its current hour, including repeats.",
                 metric: "carillon_priority_10_hour_max"
             ) { $0.priority.busiestCount },
             .counter(

@@ -17,23 +17,32 @@ struct BroadcastSchedule: Hashable {
     private var lastStartAt: Int64 = .min
     /// Until when starts that lack the newest state may arrive at online phones.
     private var outdatedUntil: Int64 = .min
+    /// Until when the starts of a fan-out may arrive, as opposed to those of late followers.
+    private var fanOutUntil: Int64 = .min
+    /// Whether the next repeat is for a fan-out, and so for much of the audience. One for late followers must not use
+    /// up everybody's budget of priority 10.
+    private(set) var servesFanOut: Bool = false
 
     /// Notes a start on the channel that APNs has accepted, or may have. `isOutdated` means that a newer state than its
     /// own was already broadcast.
-    mutating func noteStart(expiresAt: Int64, isOutdated: Bool, now: Int64) {
+    mutating func noteStart(expiresAt: Int64, isOutdated: Bool, isLate: Bool = false, now: Int64) {
         (lastStartAt, startsExpireAt) = (now, max(startsExpireAt, expiresAt))
+        if !isLate { fanOutUntil = now + Self.arrivalMilliseconds }
         guard isOutdated else { return }
+        servesFanOut = servesFanOut || !isLate
         outdatedUntil = now + Self.arrivalMilliseconds
         dueAt = min(dueAt ?? .max, now + Self.delayMilliseconds)
     }
 
     /// Notes the first broadcast of a new state, which makes a repeat of the previous one needless.
     mutating func noteBroadcast(isEnd: Bool, now: Int64) {
+        servesFanOut = now < fanOutUntil
         outdatedUntil = lastStartAt + Self.arrivalMilliseconds
         dueAt = now < outdatedUntil ? now + Self.delayMilliseconds : repeatForOfflinePhones(isEnd: isEnd, now: now)
     }
 
     mutating func noteRepeat(isEnd: Bool, now: Int64) {
+        servesFanOut = servesFanOut && now < min(fanOutUntil, outdatedUntil)
         dueAt = now < outdatedUntil ? outdatedUntil : repeatForOfflinePhones(isEnd: isEnd, now: now)
     }
 

@@ -64,10 +64,12 @@ final class ActivityChannels {
         beginUse(of: request.keyState)
         guard let binding = binding(for: request, need, isMuted: isMuted) else { return false }
         let state: ChannelState? = keys.channels[binding.key]?.state
-        guard state == nil || state == .intended else { return false }
-        let isOver: Bool = binding.isRefused || !now.isWithin(Self.waitMilliseconds, ofStored: binding.row.createdAt)
+        guard state != .live, state != .replacing else { return false }
+        let since: Int64 = max(binding.row.createdAt, request.storedEvent.record.notBeforeMilliseconds ?? .min)
+        let mayCome: Bool = !binding.isRefused && state ?? .intended == .intended
+        let isOver: Bool = !mayCome || !now.isWithin(Self.waitMilliseconds, ofStored: since)
         if let reason = (state == nil ? shortage(for: request, need) : nil) ?? (isOver ? .unavailable : nil) {
-            request.plan.noChannel = request.plan.noChannel ?? reason
+            if !isMuted { request.plan.noChannel = request.plan.noChannel ?? reason }
             return false
         }
         ask(for: binding, request, need)
@@ -147,8 +149,13 @@ final class ActivityChannels {
     }
 
     /// Broadcasts the newest state again, without its alert.
-    func repeatState(of keyState: KeyState) {
+    func repeatState(of keyState: KeyState, isDemoted: Bool) {
+        let former: [ChannelSubscriber] = keyState.channels(of: keyState.instance)
         for binding in current(of: keyState) { subscribe(binding, repeats: true) }
+        guard isDemoted, let state = keyState.current else { return }
+        for channel in keyState.channels(of: keyState.instance) where !former.contains(where: { $0 === channel }) {
+            channel.demotedEvent = state.originalSequence
+        }
     }
 
     /// Stores the end that is still to be repeated on the channels of a former instance; nil deletes it.

@@ -56,11 +56,13 @@ final class BroadcastRepeater {
 
     /// Notes a start on a channel that APNs has accepted, or may have. `state` is the `originalSequence` of the event
     /// whose state it carries, and `expiresAt` is in milliseconds since 1970.
-    func noteStart(in plan: StartPlan, state: UInt64, expiresAt: Int64) {
+    func noteStart(in plan: StartPlan, state: UInt64, expiresAt: Int64, isLate: Bool) {
         let current: StoredEvent? = plan.keyState.current
         let lacksBroadcast: Bool = current.map { $0.isReleased && !$0.isStart && $0.originalSequence != state } ?? false
         change(repeats(of: plan)) {
-            $0.noteStart(expiresAt: expiresAt - wallOffset, isOutdated: lacksBroadcast || !plan.isCurrent, now: now)
+            $0.noteStart(
+                expiresAt: expiresAt - wallOffset, isOutdated: lacksBroadcast || !plan.isCurrent, isLate: isLate,
+                now: now)
         }
     }
 
@@ -164,8 +166,9 @@ final class BroadcastRepeater {
                 offer(state, to: channel, of: keyState)
             }
         } else {
-            channels.repeatState(of: keyState)
+            channels.repeatState(of: keyState, isDemoted: !repeats.schedule.servesFanOut)
         }
+        if state.event == .end || repeats.schedule.servesFanOut { scheduler.countResend(of: state, keyState) }
         change(repeats) { $0.noteRepeat(isEnd: state.event == .end, now: now) }
         repeats.broadcastAt = now
     }

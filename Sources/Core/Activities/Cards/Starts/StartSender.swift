@@ -230,7 +230,9 @@ final class StartSender {
         if report.offer.counts { tally(report, attempt) }
         let mayArrive: Bool = report.isAccepted || report.outcome == .unknown
         if mayArrive, let time = attempt.channelStartExpiresAt {
-            repeater.noteStart(in: plan, state: attempt.state, expiresAt: time)
+            // An audience's cards are renewed together, as they were started.
+            let isLate: Bool = if case .renewal = attempt.purpose { false } else { !report.offer.counts }
+            repeater.noteStart(in: plan, state: attempt.state, expiresAt: time, isLate: isLate)
         }
         guard plan.isCurrent else { return attempt.request }
         record(report, attempt)

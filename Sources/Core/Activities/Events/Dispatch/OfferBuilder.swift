@@ -17,7 +17,7 @@ final class OfferBuilder {
         /// lanes group unproven tokens by it, so one producer's bad tokens affect only its own new tokens.
         var registrant: UInt32
         var isChannel: Bool
-        /// Whether the push drops to priority 5, because the device has used up its hourly allowance of priority 10.
+        /// Whether the push drops to priority 5, as when the device has used up its hourly allowance of priority 10.
         var isDemoted: Bool
         /// Whether the push repeats at priority 10 a state that was sent at priority 5 (see `PriorityRepeats`).
         var isRepeat: Bool
@@ -156,7 +156,7 @@ final class OfferBuilder {
                     || alerts && mutes.isMuted(subscriber, topics: topics),
                 counts: !isRepeat && event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
-                isDemoted: isDemoted(subscriber, by: excess), isRepeat: isRepeat,
+                isDemoted: isDemoted(event, for: subscriber, by: excess), isRepeat: isRepeat,
                 card: subscriber.destination.provider == .fcm ? CardAddress(subscriber.destination) : nil)
             groups.add(subscriber.destination, treatment)
             if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
@@ -177,7 +177,12 @@ final class OfferBuilder {
         return CardEnvelope(content)
     }
 
-    private func isDemoted(_ subscriber: Subscriber, by excess: PriorityAllowance.Spending?) -> Bool {
+    private func isDemoted(_ event: StoredEvent, for subscriber: Subscriber, by excess: PriorityAllowance.Spending?)
+        -> Bool
+    {
+        if subscriber.destination.kind == .channel {
+            return (subscriber as? ChannelSubscriber)?.demotedEvent == event.originalSequence
+        }
         guard let excess, let token = subscriber as? TokenEntry else { return false }
         return excess.room(for: token, in: registry.table) < 0
     }

@@ -40,6 +40,9 @@ package struct PriorityAllowance {
         var instance: UInt32 = 0
         var count: Int32 = 0
         var repeats: Int32 = 0
+        var resends: Int32 = 0
+
+        var pushes: Int { Int(count) + Int(repeats) + Int(resends) }
     }
 
     private struct App {
@@ -71,16 +74,28 @@ package struct PriorityAllowance {
             return event.demote()
         }
         hour.count += 1
-        hours.set(hour, for: keyState.tickets.first)
         apps[app].use.sent += 1
-        guard hour.count > apps[app].busiest.count || apps[app].busiest.end <= now else { return }
+        store(hour, of: keyState, now: now)
+    }
+
+    private mutating func store(_ hour: Hour, of keyState: KeyState, now: Int64) {
+        let app: Int = Int(keyState.account.app)
+        while apps.count <= app { apps.append(App()) }
+        hours.set(hour, for: keyState.tickets.first)
+        guard hour.pushes > apps[app].busiest.pushes || apps[app].busiest.end <= now else { return }
         (apps[app].busiest, apps[app].use.busiestName) = (hour, keyState.key.name)
     }
 
     mutating func chargeRepeat(of keyState: KeyState, now: Int64) {
         var hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
         hour.repeats += 1
-        hours.set(hour, for: keyState.tickets.first)
+        store(hour, of: keyState, now: now)
+    }
+
+    mutating func countResend(of keyState: KeyState, now: Int64) {
+        var hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
+        hour.resends += 1
+        store(hour, of: keyState, now: now)
     }
 
     func spending(of keyState: KeyState, now: Int64) -> Spending {
@@ -116,7 +131,7 @@ package struct PriorityAllowance {
         guard Int(app) < apps.count else { return PriorityUse() }
         var use = apps[Int(app)].use
         let busiest = apps[Int(app)].busiest
-        if busiest.end > now { use.busiestCount = Int(busiest.count) } else { use.busiestName = "" }
+        if busiest.end > now { use.busiestCount = busiest.pushes } else { use.busiestName = "" }
         return use
     }
 }

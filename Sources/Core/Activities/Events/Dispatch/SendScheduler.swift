@@ -1,4 +1,4 @@
-import CarillonActivityTypes
+package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
 package import CarillonKeys
@@ -119,6 +119,12 @@ package final class SendScheduler {
     func requestRepeat(_ keyState: KeyState) {
         priorities.chargeRepeat(of: keyState, now: now.bootMilliseconds)
         requestTurn(keyState)
+    }
+
+    /// Counts a state that is sent to its subscribers once more, if that is at priority 10. No event is demoted for it.
+    package func countResend(of state: EventRecord, _ keyState: KeyState) {
+        guard state.priority == 10, keyState.subscribers.count(of: state.instance, at: .apns) > 0 else { return }
+        priorities.countResend(of: keyState, now: now.bootMilliseconds)
     }
 
     func remove(_ keyState: KeyState) {

@@ -88,6 +88,7 @@ package final class KeyRecovery {
         if keyState.resumeEvents(mutant: context.mutant) { keys.writer.touchSettlement(keyState) }
         let reasserts = adoption.isReassertion && context.mutant != .noReassertion && mayBeOvertaken(keyState)
         let sendsAgain = reasserts || mayHaveMissedChannel(keyState)
+        if sendsAgain, let state = keyState.current { scheduler.countResend(of: state.record, keyState) }
         let behindCount: Int = keyState.resumeSubscribers(sendsAgain: sendsAgain, now: now)
         summary.tokensBehind += behindCount
         if adoption.isReassertion, behindCount == 0, onlyResends(newest, of: keyState) {
@@ -121,7 +122,8 @@ package final class KeyRecovery {
         guard let current = keyState.current, current.isSettled, !current.isStart, !current.isExpired(now: now)
         else { return false }
         let wasResent: Bool = current.sequence != current.originalSequence && !sentLate.contains(keyState)
-        let sentAt: Int64 = max(current.record.dueAtMilliseconds, wasResent ? 0 : current.record.timestampSeconds * 1000)
+        let sentAt: Int64 = max(
+            current.record.dueAtMilliseconds, wasResent ? 0 : current.record.timestampSeconds * 1000)
         return current.stands || sentAt + context.settings.reassertMilliseconds >= now.wallMilliseconds
     }
 

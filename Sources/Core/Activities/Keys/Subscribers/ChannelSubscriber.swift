@@ -6,6 +6,8 @@ package final class ChannelSubscriber: Subscriber {
     /// The channel's name in the catalog.
     package let key: Key
     package let account: Account
+    /// The `originalSequence` of an event that the channel gets at priority 5, as a repeat for late followers.
+    package var demotedEvent: UInt64?
     /// Whether this is the instance's second channel, for muted devices, which gets the events without their alerts.
     package var isMuted: Bool { key.isOfMutedChannel }
 
