@@ -45,6 +45,32 @@ import Wire
         return reading
     }
 
+    @Test(arguments: [("apns_env", "sandbox"), ("push_environment", "dev"), ("is_sandbox", "t"), ("production", "0")])
+    func anEnvironmentIsFoundByItsCells(header: String, cell: String) throws {
+        #expect(try read("user,start_token,\(header)\nann,@,\(cell)").devices.map(\.environment) == [.sandbox])
+    }
+
+    @Test func theCertainColumnWinsAndSurvivesATypo() throws {
+        let rows = ["prod", "dev", "sandbx"].enumerated().map {
+            "u\($0),\(String(repeating: "a\($0)", count: 32)),dev,\($1)"
+        }
+        let file = try read("user,start_token,app_env,apns_env\n" + rows.joined(separator: "\n"))
+        #expect(file.warning == nil && file.devices.map(\.environment) == [.production, .sandbox])
+    }
+
+    @Test func aPrefixedStartTokenIsReadAsOne() throws {
+        let expected = try read("user_id,push_token,start_token\nann,%,@").devices
+        #expect(
+            try read("user_id,push_token,la_push_to_start_token\nann,%,@").devices == expected && expected.count == 1)
+    }
+
+    @Test(arguments: [("app_env", "dev", "environment"), ("is_revoked", "1", "inactive"), ("g", "$", "fcm_token")])
+    func aDoubtfulColumnIsNamedWithItsOption(header: String, cell: String, field: String) throws {
+        let text = "user,start_token,\(header)\nann,@,\(cell)"
+        #expect(try read(text).warning?.contains("--column \(field)=\(header)") == true)
+        #expect(try read(text, ["\(field)="]).warning == nil)
+    }
+
     @Test(arguments: [
         "user,device,start_token,os_version\n007,d,@,18.2",
         "\u{FEFF}\"User ID\";\"Device ID\";\"Push-to-Start Token\";iOS Version\r\n\"007\";d;\"@\";18,2\r\n;;;\r\n",

@@ -50,6 +50,9 @@ package struct CSVColumns {
     /// The fields that `--column` names. The others are guessed from the header.
     let mapped: Set<Field>
 
+    /// Warnings about columns that are not read, but may decide delivery.
+    private var doubts: [(field: Field, text: String)] = []
+
     private var tokenPositions: [Int] {
         [Field.token, .startToken, .ordinaryToken, .fcmToken].compactMap { positions[$0] }
     }
@@ -81,9 +84,32 @@ package struct CSVColumns {
             if isDispensable, free.firstIndex(of: name) != free.lastIndex(of: name) { continue }
             positions[field] = find(name, in: free, for: field)
         }
+        if !hasToken, mapping[.startToken] == nil {
+            positions[.startToken] = free.firstIndex(where: UnnamedColumn.namesStartTokens)
+        }
         // Beside another token column, this is the ID of the row.
         if !hasToken, mapping[.token] == nil { positions[.token] = find("registrationid", in: free, for: .token) }
         takeInstallationID(among: free)
+    }
+
+    /// Reads or warns of the other columns that decide delivery. `hasKind` says that the user has named the tokens'
+    /// kind.
+    mutating func judgeUnnamed(in sample: [[String]], hasKind: Bool) {
+        for position in header.indices where !positions.values.contains(position) {
+            let cells: [String] = sample.compactMap { $0.dropFirst(position).first }
+            guard let (field, isCertain) = UnnamedColumn(header: header[position], cells: cells).field,
+                !mapped.contains(field), positions[field] == nil
+            else { continue }
+            if isCertain, !(hasKind && field == .startToken) {
+                positions[field] = position
+            } else {
+                let text: String =
+                    "Warning: the column '\(header[position])' is ignored, but may decide delivery. Read it with "
+                    + "\(option(reading: position, as: field)), or confirm with --column \(field.rawValue)=."
+                doubts.append((field, text))
+            }
+        }
+        doubts = doubts.filter { positions[$0.field] == nil }
     }
 
     /// Looks for the platforms in the first rows, if no header names them.
@@ -134,6 +160,11 @@ package struct CSVColumns {
     }
 
     package var warning: String? {
+        let lines: [String] = [userWarning].compactMap(\.self) + doubts.map(\.text)
+        return lines.isEmpty ? nil : lines.joined(separator: " ")
+    }
+
+    private var userWarning: String? {
         guard !mapped.contains(.user), positions[.user] == nil else { return nil }
         return "Warning: found no user column, so starts by user will not reach these devices. "
             + "Name it with --column user=HEADER, or confirm with --column user=."

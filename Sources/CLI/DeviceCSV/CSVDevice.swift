@@ -197,7 +197,8 @@ struct CSVDevice {
         guard let word = try text(.environment) else {
             return try text(.platform)?.lowercased().hasSuffix("sandbox") == true ? .sandbox : nil
         }
-        guard let environment = TokenEnvironment(word: word.lowercased()) else {
+        let header: String = columns.positions[.environment].flatMap { columns.header.dropFirst($0).first } ?? ""
+        guard let environment = UnnamedColumn.environment(word, header: header) else {
             throw fault(.environment, TokenEnvironment.rule + "; to ignore the column, add --column environment=")
         }
         return environment

@@ -32,7 +32,9 @@ package final class CSVDeviceReader {
     package init(_ lines: CSVLines, mapping: CSVColumns.Mapping, kind: String?) throws(Fault) {
         var (columns, delimiter): (CSVColumns, UInt8) = try Self.readHeader(lines, mapping)
         if let problem = columns.problem { throw Fault(.badCSV, problem) }
-        columns.findPlatform(in: try Self.sample(lines, delimiter: delimiter))
+        let sample: [[String]] = try Self.sample(lines, delimiter: delimiter)
+        columns.judgeUnnamed(in: sample, hasKind: kind != nil)
+        columns.findPlatform(in: sample)
         // Beside a column of push-to-start tokens, a plain token is the one for notifications.
         let kind = kind ?? (columns.positions[.startToken] == nil ? nil : "ordinary")
         if let position = columns.positions[.token], columns.positions[.kind] == nil, kind == nil {

@@ -155,6 +155,9 @@ struct EventReview {
         if isStart, let linkAttribute, !hasLink(in: linkAttribute) {
             warnings.append(WireFinding(warning: .startWithoutLink, at: "aps.attributes.\(linkAttribute)"))
         }
+        if !isStart, report.layout?.hasAlert == true, FCMMessage.hasBlankAlert(publish.payload, event: .update) {
+            warnings.append(WireFinding(warning: .alertBlank, at: "aps.alert"))
+        }
         if report.hasRootTimeline { warnings.append(WireFinding(warning: .timelineInPayload, at: "timeline")) }
         var findings = report.findings
         if let second { findings += second.findings.filter { !report.findings.contains($0) } }

@@ -166,14 +166,13 @@ extension Gateway {
     private mutating func welcome(_ session: Session, _ hello: Hello) {
         let lacking: [String] = session.connection.isLockstep ? Self.dealerCapabilities : []
         effects.append(.session(session.who, client: hello.client, refusal: nil))
-        respond(
-            .ready(
-                Ready(
-                    sequence: hello.sequence, node: settings.node, software: settings.software,
-                    cluster: settings.cluster, producer: session.user, role: session.role?.rawValue ?? "",
-                    credit: backpressure.credit,
-                    capabilities: Self.capabilities.filter { !lacking.contains($0) })),
-            to: session.connection)
+        var ready: Ready = Ready(
+            sequence: hello.sequence, node: settings.node, software: settings.software,
+            cluster: settings.cluster, producer: session.user, role: session.role?.rawValue ?? "",
+            credit: backpressure.credit,
+            capabilities: Self.capabilities.filter { !lacking.contains($0) })
+        ready.frameBytesMax = settings.loweredFrameBytes
+        respond(.ready(ready), to: session.connection)
     }
 
     /// Whether the caller's credential is still valid; closes the session if not. Revoking a credential does not close
@@ -281,7 +280,8 @@ extension Gateway {
             if review.isStart, let warning = warning(ofStart: publish, app, core) {
                 warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
             }
-            let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
+            let call = Call(
+                caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
             func route(_ event: Publish) {
                 guard !waitsForNewChannel(event, inspection, call, session, app: app, core, now: now) else { return }
                 accept(event, inspection, call, app: app, core, now: now)

@@ -36,6 +36,8 @@ package struct GatewaySettings: Sendable {
     package var waitingMax = 65_536
     /// How long a listener under steady load may leave messages unread, to read more at once; 0 turns that off.
     package var gatherMilliseconds: Int64 = 0
+    /// `Ready.frameBytesMax`.
+    package var loweredFrameBytes: Int?
     /// A deliberate bug to switch on, to test that the simulation detects it; nil in production.
     package var mutant: Mutant?
 

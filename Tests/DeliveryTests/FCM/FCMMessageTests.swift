@@ -27,6 +27,15 @@ func fcmItem(_ payload: String, start: String = "", event: EventKind = .update, 
         return (try? JSONValue(parsing: body.span))?["message"]
     }
 
+    @Test(arguments: [
+        (#"{"title":"","body":""}"#, false), (#"{"title":" ","sound":""}"#, false), ("{}", false), ("\"\"", false),
+        (#"{"title":{"loc-key":"","loc-args":["a"]}}"#, false), (#"{"title":"","sound":"default"}"#, true),
+        (#"{"title":{"loc-key":"GOAL"}}"#, true), (#"{"title":"","body":"Goal"}"#, true), (#""Goal""#, true),
+    ]) func anAlertRingsOnlyWithTextOrSound(alert: String, rings: Bool) {
+        let message = FCMMessage(fcmItem(#"{"aps":{"alert":\#(alert)}}"#), nowSeconds: 1_000)
+        #expect(message?.data.contains { $0.key == "alert" } == rings && message?.isHighPriority == rings)
+    }
+
     @Test func anUpdateCarriesTheWholeCard() {
         let item = fcmItem(#"{"aps":{"content-state":{"note":"a\n\"b"},"stale-date":2000}}"#, start: start)
         let data: JSONValue = [

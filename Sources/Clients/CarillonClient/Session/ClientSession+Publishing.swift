@@ -89,6 +89,13 @@ extension ClientSession {
             settlePending(submission.publish.sequence, .failure(Refusal(Fault(.unsupportedVersion, detail))))
             return
         }
+        if let most = frameBytesMax, let size = ProducerMessage.publish(submission.publish).frames().map(\.count).max(),
+            size > most
+        {
+            let detail: String = "the request has a frame of \(size) bytes, and `limits.frame_bytes` allows \(most)"
+            settlePending(submission.publish.sequence, .failure(Refusal(Fault(.badField, detail, at: "audience"))))
+            return
+        }
         credit.send()
         statistics.sent += 1
         effects.append(.send(.publish(submission.publish)))

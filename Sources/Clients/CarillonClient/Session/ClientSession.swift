@@ -97,6 +97,7 @@ final class ClientSession {
     var credit = ProducerCredit()
     /// The capabilities of this session's node.
     var nodeCapabilities: [String] = []
+    var frameBytesMax: Int?
     var statistics = ProducerStatistics()
 
     /// Handed over, not yet sent.
@@ -275,7 +276,7 @@ final class ClientSession {
         failuresInARow = 0
         statistics.sessions += 1
         credit.begin(credit: ready.credit)
-        nodeCapabilities = ready.capabilities
+        (nodeCapabilities, frameBytesMax) = (ready.capabilities, ready.frameBytesMax)
         effects.append(.opened(ready))
     }
 

@@ -71,6 +71,7 @@ class Session:
         self._others: _Window = _Window()
         self._is_ready: bool = False
         self._capabilities: list[str] = []
+        self._frame_bytes: int = _FRAME_BYTES_MAX
         self._is_draining: bool = False
         self._heard_at: float = 0
         self._socket: zmq.asyncio.Socket = _dealer(context, keys)
@@ -121,8 +122,8 @@ class Session:
         parts = [body] if is_publish else [body[start : start + _SMALL_FRAME_BYTES] for start in cuts]
         frames = [_TAG, encode(header), *parts, *request.entry_payloads]
         call = _Call(seq, frames, [name for name in _CAPABILITIES if name in header], self._loop.create_future())
-        if max(map(len, call.frames)) > _FRAME_BYTES_MAX:  # The node would disconnect without a response.
-            _resolve(call, RefusedError(f"The request exceeds {_FRAME_BYTES_MAX:,} bytes", "too-large"))
+        if error := self._too_large(call):
+            _resolve(call, error)
         elif self._is_draining:
             _resolve(call, UnavailableError(f"{self._endpoint} is stopping", "draining"))
         else:
@@ -133,11 +134,19 @@ class Session:
         for window in (self._publishes, self._others):
             while window.queued and len(window.sent) < window.size and not self.is_closed:
                 call = window.queued.popleft()
-                if error := self._unsupported(call):
+                if error := self._unsupported(call) or self._too_large(call):
                     _resolve(call, error)
                 if not call.response.done():
                     window.sent[call.seq] = call
                     self._write(_pack(call.frames) if "packed" in self._capabilities else call.frames)
+
+    def _too_large(self, call: _Call) -> RefusedError | None:
+        """The node would disconnect without a response."""
+        if (size := max(map(len, call.frames))) <= self._frame_bytes:
+            return None
+        cause = "" if self._frame_bytes == _FRAME_BYTES_MAX else ", or raise `limits.frame_bytes`"
+        message = f"The request exceeds {self._frame_bytes:,} bytes: it has {size:,}. Split it{cause}."
+        return RefusedError(message, "too-large")
 
     def _unsupported(self, call: _Call) -> RefusedError | None:
         for name in call.new_fields:
@@ -197,6 +206,7 @@ class Session:
                 self.close(RefusedError(f"{self._endpoint} must run Carillon 0.3 or later", "unsupported-version"))
             case "ready" | "credit":
                 self._is_ready, self._capabilities = True, header.get("capabilities", self._capabilities)
+                self._frame_bytes = header.get("frame_bytes", self._frame_bytes)
                 self._publishes.size, self._others.size = header.get("credit", 0), _OTHER_REQUESTS_MAX
             case "receipt" if self._on_receipt:
                 self._loop.call_soon(self._on_receipt, read_outcome(header))

@@ -31,7 +31,7 @@ package struct FCMMessage {
     package init?(_ item: PushItem, nowSeconds: Int64) {
         guard let card = item.envelope?.content else { return nil }
         let aps: RawObject? = Self.aps(of: item.payload)
-        let alert: [UInt8]? = item.quiet ? nil : aps?["alert"]
+        let alert: [UInt8]? = item.quiet || Self.hasBlankAlert(aps, event: item.event) ? nil : aps?["alert"]
         isHighPriority = item.priority == 10 || item.event != .update || alert != nil
         ttlSeconds = Self.ttl(of: item, isFleeting: card.isFleeting, nowSeconds)
         let isRemoval: Bool = item.offer.subject == .dismissal
@@ -74,6 +74,24 @@ package struct FCMMessage {
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace))
         item.envelope = CardEnvelope(card)
         return FCMMessage(item, nowSeconds: item.timestampSeconds)?.isWhole == true
+    }
+
+    /// Whether the payload's alert has no text, localization key or sound. That is how a backend starts a card quietly.
+    package static func hasBlankAlert(_ payload: [UInt8], event: EventKind) -> Bool {
+        hasBlankAlert(aps(of: payload), event: event)
+    }
+
+    private static func hasBlankAlert(_ aps: RawObject?, event: EventKind) -> Bool {
+        guard let alert = aps?["alert"] else { return false }
+        // iOS plays a sound outside the alert only for a start.
+        return [alert, event == .start ? aps?["sound"] : nil].compactMap(\.self).allSatisfy { bytes in
+            (try? JSONValue(parsing: bytes.span)).map(isBlank) ?? false
+        }
+    }
+
+    private static func isBlank(_ value: JSONValue) -> Bool {
+        if let fields = value.object { return fields.allSatisfy { isBlank($0.value) } }
+        return value.string?.allSatisfy(\.isWhitespace) ?? true
     }
 
     /// The request's JSON, beginning with the quote that closes the token or installation ID.

@@ -18,6 +18,9 @@ public struct Ready: Hashable, Sendable, HeaderCoded {
     public var credit: Int
     /// The optional protocol features that the node supports, such as `timelines`.
     public var capabilities: [String]
+    /// The largest frame that the node takes, if `limits.frame_bytes` is below its default. A larger one closes the
+    /// connection without a response.
+    public var frameBytesMax: Int?
 
     /// Makes the message.
     public init(
@@ -43,6 +46,7 @@ public struct Ready: Hashable, Sendable, HeaderCoded {
         role = try header.text("role")
         credit = Int(try header.require("credit", in: 0...Int64(ProducerProtocol.creditMax)))
         capabilities = try header.strings("capabilities")
+        frameBytesMax = try header.integer("frame_bytes", in: 0...Int64(Int32.max)).map { Int($0) }
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -54,5 +58,6 @@ public struct Ready: Hashable, Sendable, HeaderCoded {
         header.text("role", role)
         header.integer("credit", Int64(credit))
         header.strings("capabilities", capabilities)
+        header.integer("frame_bytes", frameBytesMax.map { Int64($0) })
     }
 }

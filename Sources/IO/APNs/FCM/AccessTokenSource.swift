@@ -36,7 +36,8 @@ final class AccessTokenSource: Sendable {
     func start(onFault: @escaping @Sendable (Fault) -> Void) {
         let hasStarted: Bool = LoopThread(name: "fcm-auth").startIfPossible { [self] in
             while let due = state.withLock({ $0.isStopped ? nil : $0.refreshAt }) {
-                let wait: Int64 = due - Clock.bootMilliseconds()
+                // A wait does not count the time in which the machine is suspended.
+                let wait: Int64 = min(due - Clock.bootMilliseconds(), 1_000)
                 if wait > 0 { _ = wakeup.wait(milliseconds: wait) } else if let fault = refresh() { onFault(fault) }
                 wakeup.clear()
             }

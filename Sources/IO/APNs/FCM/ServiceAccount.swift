@@ -28,6 +28,9 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
         guard json["project_info"] == nil else {
             throw invalid("this is the app's google-services.json, not a service account's key")
         }
+        if json["private_key"] == nil, let kind = Self.otherCredentials(json) {
+            throw invalid("this is \(kind), not a service account's key, and no other credentials work")
+        }
         func field(_ name: String) throws(Fault) -> String {
             guard let text = json[name]?.string, !text.isEmpty else { throw invalid("the key has no `\(name)`") }
             return text
@@ -50,6 +53,15 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
         }
         (self.project, self.email, self.pem, self.key, self.exposure) = (project, email, pem, key, exposure)
         keyID = json["private_key_id"]?.string ?? ""
+    }
+
+    private static func otherCredentials(_ json: JSONValue) -> String? {
+        switch json["type"]?.string {
+        case "external_account", "external_account_authorized_user": "a configuration for identity federation"
+        case "authorized_user": "a user's gcloud login"
+        case "impersonated_service_account": "a configuration for impersonation"
+        default: (json["installed"] ?? json["web"]).map { _ in "an OAuth client's secret" }
+        }
     }
 
     deinit { EVP_PKEY_free(key) }

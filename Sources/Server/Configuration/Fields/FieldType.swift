@@ -71,13 +71,14 @@ enum FieldType: Sendable {
     /// Checks the text of an environment variable. A list is separated by commas, or written as in the file.
     func check(variable text: String) -> Result<FieldValue, Fault> {
         let wrong = Result<FieldValue, Fault>.failure(Fault(.wrongType, "expected \(description)"))
+        let bare: String = Quotes.removed(from: trimmed(text[...]))
         switch self {
         case .integer where text.contains("."):
             return .failure(Fault(.wrongType, "expected \(description), without a decimal point"))
-        case .integer: return Int64(text.filter { $0 != "_" }).map { check(.integer($0)) } ?? wrong
-        case .number: return Double(text).map { check(.number($0)) } ?? wrong
+        case .integer: return Int64(bare.filter { $0 != "_" }).map { check(.integer($0)) } ?? wrong
+        case .number: return Double(bare).map { check(.number($0)) } ?? wrong
         case .boolean:
-            switch text.lowercased() {
+            switch bare.lowercased() {
             case "true", "1": return .success(.boolean(true))
             case "false", "0": return .success(.boolean(false))
             default: return wrong

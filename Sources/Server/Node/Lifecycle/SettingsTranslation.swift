@@ -165,6 +165,10 @@ extension GatewaySettings {
         androidApps = OwnerSettings(settings).androidApps
         linkAttributes = OwnerSettings(settings).cardPolicies.compactMapValues(\.attribute)
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
+        if settings.limits.frameBytes < LimitSettings().frameBytes {
+            let curveBytes: Int = settings.cluster.insecure ? 0 : 33
+            loweredFrameBytes = settings.limits.frameBytes - curveBytes
+        }
         sessionsMax = settings.limits.producers
         waitingMax = OwnerSettings(settings).pendingRepliesMax
     }
