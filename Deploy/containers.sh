@@ -7,8 +7,9 @@
 # built, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container.
 # `--monitoring` also starts Prometheus and checks what it sees. `--image-only` stops after printing the size of the
 # image. A single container, Deploy/start.sh and the tutorials come before the cluster; `--one-container` stops there.
-# The tutorials run on the cluster of Docs/Guides/Cluster.md, and three hosts and compose.yaml follow. `--all` plays
-# them on a single container too. `--run COMMAND...` only runs that beside the image, with the engine in ENGINE.
+# One tutorial runs on the cluster of Docs/Guides/Cluster.md. `--all` plays them all, there and on a single container,
+# and adds three hosts and the root compose.yaml.
+# `--run COMMAND...` only runs that beside the image, with the engine in ENGINE.
 # Other arguments go to `carillon demo`.
 #
 # Everything runs in a network namespace without a way out, and podman's state lies in a mount namespace, so that
@@ -307,14 +308,17 @@ COPY packages /packages
 ENV PYTHONPATH=/packages
 EOF
 build_image localhost/reader:latest "$work/reader/Dockerfile" "$work/reader"
-tutorials=(timeout 900 python3 Tests/System/Guides/play.py tutorials --engine "$work/podman"
+play=(timeout 900 python3 Tests/System/Guides/play.py --engine "$work/podman"
     --image localhost/carillon:latest --reader localhost/reader:latest)
-if [ "$one_container" -eq 1 ] || [ "$all" -eq 1 ]; then beside "${tutorials[@]}"; fi
+if [ "$one_container" -eq 1 ] || [ "$all" -eq 1 ]; then beside "${play[@]}" tutorials; fi
 if [ "$one_container" -eq 1 ]; then exit; fi
-beside "${tutorials[@]}" --cluster
-
-stage "one container on each host, and compose.yaml"
-beside timeout 900 python3 Tests/System/Deploy/clusters.py
+if [ "$all" -eq 1 ]; then
+    beside "${play[@]}" --cluster tutorials
+    stage "one container on each host, and compose.yaml"
+    beside timeout 900 python3 Tests/System/Deploy/clusters.py
+else
+    beside "${play[@]}" --cluster Docs/Guides/Delivery.md
+fi
 
 # MARK: The cluster
 
