@@ -65,7 +65,10 @@ import Wire
     }
 
     @Test func aQuotedKeyIsTheSameKey() throws {
-        guard case .publish(let publish) = try message("POST", channel + "/events", key: "\"a\"", "{}") else { return }
+        guard case .publish(let publish) = try message("POST", channel + "/events", key: "\"a\"", "{}") else {
+            Issue.record("unexpected case")
+            return
+        }
         #expect(publish.id.description == "a")
     }
 
@@ -125,9 +128,15 @@ import Wire
             {"activity":"ride","id":"c","payload":{},"recepits":true}
             nonsense
             """
-        guard case .ask(let items) = try order("POST", "/v1/apps/cricket/events", body).get() else { return }
+        guard case .ask(let items) = try order("POST", "/v1/apps/cricket/events", body).get() else {
+            Issue.record("unexpected case")
+            return
+        }
         #expect(items.count == 4)
-        guard case .publish(let first) = try items[0].get() else { return }
+        guard case .publish(let first) = try items[0].get() else {
+            Issue.record("unexpected case")
+            return
+        }
         #expect(first.payload == Array(#"{"aps":{"event":"update", "x":1}}"#.utf8) && first.important)
         #expect(first.sequence == 7)
         for item in items.dropFirst() { #expect(throws: APIRequest.Refused.self) { try item.get() } }
@@ -135,7 +144,10 @@ import Wire
 
     @Test func aPayloadIsLintedWithoutBeingSent() throws {
         let body = #"{"aps":{"event":"update"}}"#
-        guard case .response(let response) = try order("POST", "/v1/lint?kind=device", body).get() else { return }
+        guard case .response(let response) = try order("POST", "/v1/lint?kind=device", body).get() else {
+            Issue.record("unexpected case")
+            return
+        }
         let json = try JSONValue(parsing: response.body.span)
         #expect(json["verdict"] == "reject" && json["findings"]?[0]?["line"] == 1)
         #expect(try refusal("POST", "/v1/lint?kind=x", body)["field"] == "kind")

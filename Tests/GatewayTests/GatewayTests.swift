@@ -31,10 +31,25 @@ import Wire
         #expect(node.gateway.requestCount == 0)
     }
 
+    @Test(arguments: [(0, "event-1"), (2_501, nil)] as [(Int, String?)])
+    func theTimeOnEarlierNodesCountsTowardsARequestsLimit(held: Int, stored: String?) throws {
+        let node = LoneNode()
+        let target = try #require(Target(app: "shop", kind: .activity, name: "match/1"))
+        let payload = Array(#"{"aps":{"event":"update","content-state":{}}}"#.utf8)
+        let publish = Publish(sequence: 1, target: target, id: try #require(EventID("event-1")), payload: payload)
+        let report = PayloadLinter(inspector: PayloadInspector()).lint(payload.span, as: .device, nowMilliseconds: 0)
+        let inspection = Inspection(event: .update, layout: try #require(report.layout))
+        node.hand(content: .event(publish, inspection), of: "scores", heldMilliseconds: held)
+        #expect(node.newestEventID(of: target.name) == stored)
+    }
+
     @Test func anEventWhoseKeyMovesGetsOneFinalReceipt() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
-        guard case .publish(var publish) = try event(2) else { return }
+        guard case .publish(var publish) = try event(2) else {
+            Issue.record("unexpected case")
+            return
+        }
         publish.receipts = true
         #expect(node.take(.publish(publish)) == ["1/2 ack"])
         node.move(publish.target.name)
@@ -50,7 +65,10 @@ import Wire
     @Test func aMovedEventThatMayHaveArrivedIsNotCalledUnsent() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
-        guard case .publish(let publish) = try event(2) else { return }
+        guard case .publish(let publish) = try event(2) else {
+            Issue.record("unexpected case")
+            return
+        }
         #expect(node.take(.publish(publish)) + node.take(try event(3)) == ["1/2 ack", "1/3 ack"])
         var moved = EventReport(key: publish.target.name, id: publish.id, outcome: .accepted, reason: "moved")
         moved.mayHaveArrived = true
@@ -65,7 +83,10 @@ import Wire
     func aMovedEventThatMayHaveArrivedFailsOnlyByARefusal(reason: String, told: Outcome) throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
-        guard case .publish(let publish) = try event(2) else { return }
+        guard case .publish(let publish) = try event(2) else {
+            Issue.record("unexpected case")
+            return
+        }
         var moved = EventReport(key: publish.target.name, id: publish.id, outcome: .accepted, reason: "moved")
         moved.mayHaveArrived = true
         let failed = EventReport(key: moved.key, id: moved.id, outcome: .failed, reason: reason)
@@ -271,7 +292,10 @@ import Wire
         let node = nodeThatWaitsForChannels()
         node.makesChannels = true
         guard case .publish(var both) = try event(2, kind: .channel), case .publish(let later) = try event(3)
-        else { return }
+        else {
+            Issue.record("unexpected case")
+            return
+        }
         both.activity = later.target
         var responses = node.take(together: [.publish(both), .publish(later)])
         for _ in 0..<20 where responses.count < 2 { responses += node.responses() }
@@ -283,7 +307,10 @@ import Wire
     func anEventThatWaitedLongForItsChannelGoesOnOnlyIfNothingCanOvertakeIt(hasPeer: Bool) throws {
         let node = nodeThatWaitsForChannels()
         node.hasPeer = hasPeer
-        guard case .publish(var numbered) = try event(3, "match/2", kind: .channel) else { return }
+        guard case .publish(var numbered) = try event(3, "match/2", kind: .channel) else {
+            Issue.record("unexpected case")
+            return
+        }
         numbered.revision = 1
         #expect(node.take(together: [try event(2, kind: .channel), .publish(numbered)]).isEmpty)
         for _ in 0..<Gateway.waitMillisecondsMax / 50 { node.turn() }
@@ -319,7 +346,10 @@ import Wire
         let node = LoneNode()
         _ = node.take(hello(), scores)
         guard case .publish(var both) = try event(2, kind: .channel), case .publish(let later) = try event(3)
-        else { return }
+        else {
+            Issue.record("unexpected case")
+            return
+        }
         both.activity = later.target
         node.sendOnDetour(both)
         #expect(node.take(.publish(later)) == ["1/3 shard-moves"])

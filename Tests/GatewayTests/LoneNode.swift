@@ -159,13 +159,14 @@ final class LoneNode {
     /// A node of the cluster hands on what a caller of its own wants.
     func hand(_ message: ProducerMessage, of user: String) { hand(content: .frames(message.frames()), of: user) }
 
-    func hand(content: Forward.Content, of user: String) {
+    func hand(content: Forward.Content, of user: String, heldMilliseconds: Int = 0) {
         guard let record = core.identity, let bootstrapConfig = core.bootstrapConfig else { return }
         let header = MeshHeader(
             cluster: bootstrapConfig.cluster, sender: record.id, generation: record.generation, target: record.id,
             targetGeneration: record.generation)
-        let forward = Forward(
+        var forward = Forward(
             request: 1, hops: 0, user: Array(user.utf8), session: 1, content: content)
+        forward.heldMilliseconds = .init(heldMilliseconds)
         gateway.take(forward, header, core, now: now)
         _ = responses()
     }

@@ -29,6 +29,7 @@ import Testing
         let failed = loop.clientEvents.firstIndex { if case .streamFailed = $0 { true } else { false } }
         #expect(try #require(goAway) < #require(failed), "GOAWAY is reported before what it takes away")
         guard case .goAway(let lastStream, let code, let debugData) = loop.clientEvents[try #require(goAway)] else {
+            Issue.record("unexpected case")
             return
         }
         #expect(lastStream == last)

@@ -35,7 +35,10 @@ import Testing
     @Test func expiryUnderLoadSignsOnce() throws {
         let source = try source()
         var now = Moment(wallMilliseconds: 1_790_000_000_000, bootMilliseconds: 5000)
-        guard case .token(let first) = source.current(now) else { return }
+        guard case .token(let first) = source.current(now) else {
+            Issue.record("unexpected case")
+            return
+        }
         now.bootMilliseconds += 25 * 60_000
         now.wallMilliseconds += 25 * 60_000
         for _ in 0..<10_000 {

@@ -173,7 +173,10 @@ import Testing
         world.apns.flushGoAway(connection: 1, into: &world.effects)
         world.apns.flushGoAway(connection: 1, into: &world.effects)
         #expect(goAways(world).count == 1)
-        guard case .goAway(_, _, let text)? = goAways(world).first else { return }
+        guard case .goAway(_, _, let text)? = goAways(world).first else {
+            Issue.record("unexpected case")
+            return
+        }
         #expect(text == "{\"reason\":\"BadCertificateEnvironment\"}")
     }
 
