@@ -2,6 +2,7 @@
 
 import json
 import re
+import struct
 import time
 import unittest
 from typing import Any
@@ -57,6 +58,30 @@ class AndroidNodes(Nodes):
 
 def parsed(value: Any) -> Any:
     return json.loads(value) if isinstance(value, str) else value
+
+
+class MachineTests(unittest.TestCase):
+    def test_messages_go_on_after_a_suspend(self) -> None:
+        with AndroidNodes() as nodes:
+            nodes.set_clock(int(time.time()))
+            nodes.start()
+            token = nodes.android("ann", "red")
+            nodes.begin("red", "red")
+            nodes.score("red", 1)
+            nodes.expect(token, {"red": 1})
+            with (nodes.directory / "machine").open("ab") as file:
+                file.write(struct.pack("q", 2 * 3600))
+            nodes.wait_until_healthy()
+            nodes.score("red", 2)
+            nodes.expect(token, {"red": 2})
+
+    def test_keyless_credentials_are_named(self) -> None:
+        with AndroidNodes() as nodes:
+            nodes.create_keys()
+            nodes.start_simulator([])
+            (nodes.directory / "data/simulator/service-account.json").write_text('{"type": "external_account"}')
+            with self.assertRaisesRegex(AssertionError, "identity federation"):
+                nodes.run("node --name n1 --check")
 
 
 class OneNodeTests(unittest.TestCase):

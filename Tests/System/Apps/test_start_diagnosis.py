@@ -82,6 +82,16 @@ class StartDiagnosisTests(unittest.TestCase):
         for text in ("on", "mixed"):
             self.expect(text, 1, "The channel of mixed was lost")
 
+    def test_an_id_of_an_earlier_run_is_named(self):
+        self.begin("identify_cards = true")
+        self.follow("ann", [], self.tokens(1)[0])
+        path, update = f"POST {APP}/activities/order/events", {"aps": {"event": "update", "content-state": {"n": 1}}}
+        for run in ("first", "second"):
+            self.cluster.call(f"{path}?user=ann&replace=true", START, run)
+            self.cluster.call(path, update, "picked-up")
+        self.expect("order", 1, "'picked-up' .* an earlier run had its ID")
+        wait_for("the log", lambda: "reuse_event_ids" in self.cluster.log())
+
     def publish(self, name, query, **aps):
         self.cluster.call(f"POST {APP}/activities/{name}/events?{query}", {"aps": START["aps"] | aps}, name)
 

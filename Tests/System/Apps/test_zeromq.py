@@ -25,28 +25,29 @@ def publish(socket, number, **fields):
     return ask(socket, "publish", payload(number), **event | fields)
 
 
-class ZeroMQTests(unittest.TestCase):
-    def connect(self, access, **options):
-        socket, [node] = self.enterContext(zmq.Context.instance().socket(zmq.REQ)), access["nodes"]
-        keys = {"publickey": access["public_key"], "secretkey": access["secret_key"], "serverkey": node["server_key"]}
-        options |= {f"curve_{name}": key.encode() for name, key in keys.items()} | {"rcvtimeo": 60_000, "linger": 0}
-        for name, value in options.items():
-            setattr(socket, name, value)
-        socket.connect(node["endpoint"])
-        return socket
+def connect(test, access, **options):
+    socket, [node] = test.enterContext(zmq.Context.instance().socket(zmq.REQ)), access["nodes"]
+    keys = {"publickey": access["public_key"], "secretkey": access["secret_key"], "serverkey": node["server_key"]}
+    options |= {f"curve_{name}": key.encode() for name, key in keys.items()} | {"rcvtimeo": 60_000, "linger": 0}
+    for name, value in options.items():
+        setattr(socket, name, value)
+    socket.connect(node["endpoint"])
+    return socket
 
+
+class ZeroMQTests(unittest.TestCase):
     def test_a_req_socket_gets_one_response_to_each_request(self):
         with PhoneBench(BINARY) as bench:
             bench.set(CARILLON_PRODUCER_SERVER_PREFIXES="match/", CARILLON_PRODUCER_SERVER_CONNECTIONS="2")
             bench.start()
             access = json.loads(bench.run("keys export"))
             self.assertEqual(json.loads(bench.run("keys export server")), access)
-            plain, correlated = self.connect(access), self.connect(access, req_correlate=1, req_relaxed=1)
+            plain, correlated = connect(self, access), connect(self, access, req_correlate=1, req_relaxed=1)
             self.assertNotIn("receipts", ask(correlated, "hello")["capabilities"])
             for number in range(100):
                 response = publish([plain, correlated][number % 2], number)
                 self.assertEqual((response["command"], response["seq"]), ("ack", number), response)
-            self.assertEqual(publish(self.connect(access), 100)["field"], "connections")
+            self.assertEqual(publish(connect(self, access), 100)["field"], "connections")
             self.assertEqual(publish(plain, 101, activity="order/1")["slug"], "not-allowed")
             self.assertIn("DEALER", publish(plain, 102, receipts=True)["text"])
             for junk in (b"", b'{"command":"ping"}'):

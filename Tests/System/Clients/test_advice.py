@@ -59,6 +59,18 @@ class Advice(Case):
         wait_for("the entry", lambda: nodes.card(phone).get("state") == {"step": 2})
 
     @each()
+    def test_a_step_of_an_earlier_run_and_a_blank_alert(self, variant):
+        client, name = variant.connect(), f"steps/{variant.name}"
+        _, start = self.rider(client, name)
+        for _ in range(2):
+            client.start(name, {"step": 0}, **start, replace=True)
+            ack = client.update(name, {"step": 1}, id="picked-up")
+        self.warned("id-of-earlier-run", "put the run into", ack)
+        self.assertFalse(client.update(name, {"step": 1}, id="2-picked-up").repeated)
+        ack = client.update(name, {"step": 2}, alert={"title": "", "body": ""})
+        self.warned("alert-blank", "Leave out `alert`", ack)
+
+    @each()
     def test_a_second_trip_under_one_name(self, variant):
         client, name = variant.connect(), f"rider/{variant.name}"
         phone, start = self.rider(client, name)

@@ -13,7 +13,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 
-from carillon import AsyncCarillon, BatchError, Channel, RefusedError, UnavailableError, WebhookError
+from carillon import AsyncCarillon, BatchError, Carillon, Channel, RefusedError, UnavailableError, WebhookError
 from carillon.zeromq import ZeroMQ
 from cases import ALERT, BAD_INPUT, HTTP, START, Case, Log, each, nodes, stored
 from nodes import APP, CREDIT, Nodes, Server, wait_for
@@ -434,3 +434,16 @@ class Failover(Case):
 def load_tests(loader, *_):
     """Failovers come last, so that the other tests have a settled cluster."""
     return unittest.TestSuite(map(loader.loadTestsFromTestCase, [Events, Cards, Devices, Retries, Sessions, Failover]))
+
+
+class LoweredFrames(Case):
+    def test_a_request_above_the_nodes_limit_names_its_size(self):
+        with Nodes(1) as node:
+            node.override("LIMITS_FRAME_BYTES", "8192")
+            node.start()
+            keys = ZeroMQ(node.endpoints, key_file=node.key("producer/backend.key_secret"))
+            with Carillon(keys, app="cricket") as client:
+                users = [f"user-{number:020}" for number in range(500)]
+                error = self.refused("too-large", client.start, "a", {"step": 0}, **START | {"users": users})
+                self.assertRegex(str(error), r"exceeds 8,159 bytes: it has \d\d,\d+.*frame_bytes")
+                self.assertFalse(client.update("b", {"step": 1}).repeated)
