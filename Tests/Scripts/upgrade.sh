@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Upgrades three nodes from a 0.5 binary during a match, and rolls one back on the way.
+# Upgrades three nodes from a binary of 0.5 or 0.6 during a match, and rolls one back on the way.
 # CARILLON_BINARY names the new program, otherwise a release build is made.
-old="$(realpath -e "${1:?usage: upgrade.sh BINARY_OF_0.5}")" || exit 2
+old="$(realpath -e "${1:?usage: upgrade.sh OLD_BINARY}")" || exit 2
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 need_packages "${build_packages[@]}" gcc openssl python3

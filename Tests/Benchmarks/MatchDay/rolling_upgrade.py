@@ -1,4 +1,4 @@
-"""Upgrades three nodes of 0.5 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
+"""Upgrades three nodes of 0.5 or 0.6 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
 import itertools
@@ -104,10 +104,11 @@ def replace(nodes: Nodes, name: str, binary: Path) -> None:
     nodes.start_node(name)
 
 
-def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
+def upgrade(nodes: Nodes, match: Match, old: Path, new: Path, raises_level: bool) -> None:
     """The first node is rolled back once, with its data."""
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        check(accepted_long_ids(match) == 0, "IDs of 255 bytes are refused while a node runs 0.5")
+        if raises_level:
+            check(accepted_long_ids(match) == 0, "IDs of 255 bytes are refused while a node runs 0.5")
         replace(nodes, name, binary)
         print(f"{name} runs {binary}", flush=True)
         match.score()
@@ -123,13 +124,14 @@ def main(old: Path, new: Path) -> None:
         providers = MockFCM(stack)
         android = {"CARILLON_APP_FOOTBALL_FCM_KEY_FILE": str(providers.key_file)}
         nodes = Nodes(stack, old, providers, android, phones="plain")
+        raises_level = " 0.5." in nodes.run("version")
         record, stop = providers.record, threading.Event()
         producer = Producer(stack, nodes)
         match = Match(producer, record)
         with Singles(producer, record).running() as latencies, ThreadPoolExecutor(1) as thread:
             starts = thread.submit(start_riders, producer, stop)
             try:
-                upgrade(nodes, match, old, new)
+                upgrade(nodes, match, old, new, raises_level)
             finally:
                 stop.set()
         print(f"ok: {len(latencies)} updates delivered, the slowest in {max(latencies):.1f} s")
@@ -139,6 +141,10 @@ def main(old: Path, new: Path) -> None:
         check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
         replace(nodes, "n3", old)
+        if not raises_level:
+            nodes.wait_until_healthy()
+            match.score()
+            return
         wait_for("0.5 to exit", lambda: "n3" not in nodes.pids)
         match.score()
         print("ok: 0.5 refuses to start on the upgraded node, and the cluster still delivers")
