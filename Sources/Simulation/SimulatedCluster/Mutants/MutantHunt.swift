@@ -72,7 +72,7 @@ package struct MutantHunt: Sendable {
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 36)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 38)
     ]
 
     private static let coordinator = [
@@ -137,7 +137,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 2),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 12),
         MutantHunt(.importantNotHeld, .followers, [.subscribersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .subscribersAreServed], hint: 1),
         MutantHunt(.newChannelLacksNothing, .none, faults: [.lostChannels], [.lastStateArrives], hint: 1),
@@ -162,6 +162,6 @@ package struct MutantHunt: Sendable {
         MutantHunt(.receiptToldTwice, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(
             .outdatedRequestTaken, .echoes, [.acknowledgedIsReplicated, .deviceNeverGoesBack, .responsesAreTrue],
-            hint: 22),
+            hint: 33),
     ]
 }
