@@ -184,7 +184,7 @@ extension AppSettings: NamedSection {
         .boolean(
             "reuse_event_ids", \.reusesEventIDs,
             """
-            Let every run of a name use the same event IDs and payloads, as release 0.5 did. A retry that comes over a \
+            Let every run of a name use the same event IDs and payloads. A retry that comes over a \
             minute after its run's end is then sent to the next run, unless it has `instance`.
             """),
         .boolean(
