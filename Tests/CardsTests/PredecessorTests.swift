@@ -58,9 +58,9 @@ import Wire
             card = Card(sentAt: now + delay, generation: card.generation + 1).following(card, for: purpose)
             let listed = RunningCard(generation: 3, listedAt: card.sentAt + second, hasSuccessor: false)
             let stopped = [0, minute].map {
-                CardRules.hasStopped(
-                    listed, CardRecord(.showing(.token), card: card), beganAt: now - 20 * hour, now: now + 8 * hour + $0
-                )
+                listed.fate(
+                    by: CardRecord(.showing(.token), card: card), beganAt: now - 20 * hour, now: now + 8 * hour + $0)
+                    == .stopped
             }
             #expect(stopped == [false, true])
         }

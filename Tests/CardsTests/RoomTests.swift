@@ -11,7 +11,7 @@ import Wire
     private func full(_ usual: CardRules, _ cards: KeyValuePairs<UInt16, ReportedCard.Status?> = [:]) -> CardRules {
         usual.with {
             $0.list(cards)
-            $0.seen.isFull = true
+            $0.seen.room = .full
         }
     }
 
@@ -29,17 +29,17 @@ import Wire
         let waiting = decisions(full(.withoutCard).with { ($0.phase, $0.since) = (.failed(.phoneFull), now) })
         waiting("still full", waits)
         waiting("a listed card has stopped", CardDecision(.start(.first, isQuiet: false), .starting)) {
-            $0.seen.isFull = false
+            $0.seen.room = .ample
         }
         waiting("a successor goes first", .wait(.phoneFull, until: now + 4 * second)) {
-            ($0.seen.isFull, $0.seen.reportedAt) = (false, now - second)
+            ($0.seen.room, $0.seen.reportedAt) = (.ample, now - second)
         }
         waiting("room, but switched off", .wait(.activitiesOff)) {
-            ($0.seen.isFull, $0.seen.reportedAt, $0.wanted.activitiesEnabled) = (false, now - second, false)
+            ($0.seen.room, $0.seen.reportedAt, $0.wanted.activitiesEnabled) = (.ample, now - second, false)
             $0.card = Card(generation: 1).retired(as: .withdrawn)
         }
         waiting("room, but over the hourly limit", .wait(.limited, until: now + 5 * minute)) {
-            ($0.seen.isFull, $0.wanted.isLimited) = (false, true)
+            ($0.seen.room, $0.wanted.isLimited) = (.ample, true)
         }
         waiting("expired meanwhile", .wait(.tooLate)) { $0.wanted.isClosed = true }
         #expect(StoredStatus(state: .refused, reason: "phone-full").phase == .failed(.phoneFull))
@@ -55,14 +55,14 @@ import Wire
         row("recorded", waits) { $0.apply(.dropped) }
         row("room, hours later", .start(.first, .starting)) {
             $0.apply(.dropped)
-            ($0.seen.isFull, $0.now) = (false, now + 3 * hour)
+            ($0.seen.room, $0.now) = (.ample, now + 3 * hour)
         }
     }
 
     @Test func alertsFallBackOnlyWithoutACard() {
         let row = Table(usual: full(.withoutCard)) { $0.getsFallback }
         row("room, but over the hourly limit", true) {
-            ($0.phase, $0.seen.isFull, $0.wanted.isLimited) = (.failed(.phoneFull), false, true)
+            ($0.phase, $0.seen.room, $0.wanted.isLimited) = (.failed(.phoneFull), .ample, true)
         }
         row("waiting", true)
         row("muted", false) { $0.wanted.isMuted = true }
@@ -91,7 +91,7 @@ import Wire
         }
         row("the time limit has made room", .start(.renewal(attempt: 1), .renewing)) {
             $0.list([1: nil])
-            ($0.seen.isFull, $0.seen.tokenSince, $0.now) = (false, nil, now + 2 * hour + minute)
+            ($0.seen.room, $0.seen.tokenSince, $0.now) = (.ample, nil, now + 2 * hour + minute)
         }
         for usual in [CardRules.showing, .onChannel] {
             #expect(old(usual).decideRemoval(ofCard: 1, isForeign: false) == nil && !old(usual).getsFallback)
@@ -133,13 +133,13 @@ import Wire
         }
         row("removed", .start(.replacement, .replacing)) {
             $0.list([1: .removed])
-            $0.seen.isFull = false
+            $0.seen.room = .ample
         }
         #expect(restarted.getsFallback)
         #expect(restarted.decideRemoval(ofCard: 1, isForeign: false) == .replaced)
         let ended = restarted.with { $0.apply(.revoked(.device)) }
         let listed = RunningCard(generation: 1, listedAt: ended.since, hasSuccessor: false)
-        #expect(!CardRules.hasStopped(listed, ended.sent, beganAt: now - hour, now: now))
+        #expect(listed.fate(by: ended.sent, beganAt: now - hour, now: now) == .running)
     }
 
     @Test func onlyTheAppRemovesAChannelCard() {
@@ -150,7 +150,7 @@ import Wire
         row("to be muted", .replaced) {
             $0 = old(.onChannel).with { ($0.wanted.isMuted, $0.wanted.choosesChannel) = (true, true) }
         }
-        row("with room", nil) { $0.seen.isFull = false }
+        row("with room", nil) { $0.seen.room = .ample }
         row("over the hourly limit", nil) { $0.wanted.isLimited = true }
         row("no successor can be sent", nil) { $0.wanted.mayStartAgain = false }
         row("after the end", nil) { $0.wanted.stage = .ended }
@@ -165,7 +165,7 @@ import Wire
         row("right after the start", .replaced)
         row("right after a later list", .replaced) { $0.card.sentAt = now - 20 * minute }
         row("the list is older than the start", nil) { $0.seen.reportedAt = now - minute }
-        row("with room", nil) { $0.seen.isFull = false }
+        row("with room", nil) { $0.seen.room = .ample }
         row("over the hourly limit", nil) { $0.wanted.isLimited = true }
         row("the successor was a renewal", nil) { ($0.wanted.policy, $0.wanted.dueAt) = (.renewing, now - 6 * hour) }
         row("the repeat has to pause", nil) { ($0.card.generation, $0.card.repeats) = (5, 3) }
@@ -184,7 +184,7 @@ import Wire
     @Test func aListedCardStopsCounting() {
         let row = Table(usual: .showing) {
             let listed = RunningCard(generation: 1, listedAt: $0.seen.reportedAt, hasSuccessor: $0.seen.cards.count > 1)
-            return CardRules.hasStopped(listed, $0.sent, beganAt: now - hour, now: $0.now)
+            return listed.fate(by: $0.sent, beganAt: now - hour, now: $0.now) == .stopped
         }
         row("running", false)
         row("at eight hours", false) { $0.now += 7 * hour }

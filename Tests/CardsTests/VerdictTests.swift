@@ -139,9 +139,9 @@ import Wire
         heir(of: none)("a new record takes any", .inherited(none, keepsCard: false))
 
         let worthy = [live, gone, plain, CardRecord(.closed(.dismissed)), CardRecord(.closed(.ended), card: Card())]
-        #expect(worthy.allSatisfy(CardRules.isWorthInheriting))
+        #expect(worthy.allSatisfy { $0.isWorthInheriting })
         for phase: CardPhase in [.waiting, .signedOut, .failed(.limited), .closed(.ended)] {
-            #expect(!CardRules.isWorthInheriting(CardRecord(phase)), "\(phase)")
+            #expect(!CardRecord(phase).isWorthInheriting, "\(phase)")
         }
     }
 }

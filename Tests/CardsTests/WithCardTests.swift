@@ -109,7 +109,7 @@ import Wire
 
     @Test func aFullPhoneIsTheReasonForAMissingCard() {
         let raced = CardRules.started.with {
-            ($0.card.sentAt, $0.seen.isFull) = (now - 10 * second, true)
+            ($0.card.sentAt, $0.seen.room) = (now - 10 * second, .full)
             $0.list([:], ago: 9 * second)
         }
         decisions(raced)("while the start may still arrive", .wait(.phoneFull, until: now + 5 * second))

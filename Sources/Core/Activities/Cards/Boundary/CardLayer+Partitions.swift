@@ -12,12 +12,12 @@ extension CardLayer {
     /// Returns and clears the list of activities that have just sent starts, and have enough devices to be split.
     package func takeGrown() -> [KeyState] { reconciler.takeGrown() }
 
-    /// The instance's starts, as changes to send to a new partition. Those that take no more devices are marked
-    /// expired, so that they start nobody there.
+    /// The instance's starts, as changes to send to a new partition. Those that take no more devices are
+    /// retired, so that they start nobody there.
     package func changes(startsOf keyState: KeyState) -> [ActivityChange] {
         (records[keyState]?.requests.all.map(\.value) ?? []).filter { !$0.isCancelled }.map { request in
             var record: EventRecord = request.storedEvent.record
-            if request.closure != nil { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds }
+            if request.closure != nil { record.apply(.closed, isSettled: true) }
             return ActivityChange(
                 .event, record, targets: request.targets, channelsMax: request.channelsMax,
                 startsMax: request.storedEvent.startsMax ?? .max)

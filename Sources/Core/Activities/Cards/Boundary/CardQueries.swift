@@ -67,7 +67,7 @@ package struct CardQueries {
         result.limit = limit
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
         (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)
-        result.isOnChannel = facts.sent.card?.isOnChannel ?? facts.sent.marks.contains(.onChannel)
+        result.isOnChannel = facts.sent.isOnChannel
         if facts.seen.listsCards { result.reportedAt = facts.seen.reportedAt }
         return result
     }
@@ -79,8 +79,12 @@ package struct CardQueries {
             let own = plan.ledger.ordinal(of: device) ?? plan.ledger.ordinal(of: device.asGuest)
         else { return false }
         let (began, loaded): (Int64, Int64) = (plan.anchor?.dueAt ?? 0, plan.anchor?.loadedAt ?? 0)
-        return CardRules.hasStopped(card, plan.ledger.record(at: own), beganAt: began, loadedAt: loaded, now: now) {
-            collector.facts(of: device, in: plan).rules.decideRemoval(ofCard: card.generation, isForeign: false) != nil
+        switch card.fate(by: plan.ledger.record(at: own), beganAt: began, loadedAt: loaded, now: now) {
+        case .running: return false
+        case .stopped: return true
+        case .checked:
+            let rules: CardRules = collector.facts(of: device, in: plan).rules
+            return rules.decideRemoval(ofCard: card.generation, isForeign: false) != nil
         }
     }
 

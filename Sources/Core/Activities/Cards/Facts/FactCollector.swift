@@ -20,15 +20,6 @@ final class FactCollector {
         var token: Destination?
     }
 
-    /// An update token that was registered less than this many milliseconds before a start shows that the device has
-    /// the card already. An older one does not, because few apps report that a user has closed a card.
-    private static let runningMilliseconds: Int64 = 600_000
-    /// The tolerance when the time of a sign-out, unfollow or list is compared with that of a start. The start may have
-    /// left before this node heard of the change, and nodes' clocks differ.
-    private static let lagMilliseconds: Int64 = 60_000
-    /// For how long a change that a failover has taken back is expected to be requested again.
-    private static let retryMilliseconds: Int64 = 120_000
-
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let tokens: UpdateTokens
@@ -149,11 +140,11 @@ final class FactCollector {
         guard draft.device == nil, let time = registry.signOuts.covering(name)?.endsUpTo, time > 0 else { return false }
         // A guest also leaves the registry by signing in.
         if let card = sent.card, card.notes.contains(.afterSignOut) { return time >= card.sentAt }
-        return time >= (sent.card?.sentAt ?? draft.wanted.dueAt) - Self.lagMilliseconds
+        return time >= (sent.card?.sentAt ?? draft.wanted.dueAt) - Tolerance.registryLag
     }
 
     func isReturningGuest(_ name: DeviceName) -> Bool {
-        name.user.isEmpty && registry.signOuts.covering(name)?.endsUpTo ?? .min >= now - Self.lagMilliseconds
+        name.user.isEmpty && registry.signOuts.covering(name)?.endsUpTo ?? .min >= now - Tolerance.registryLag
     }
 
     /// Adds the device's own facts to `common`, from the registry and the update tokens.
@@ -165,32 +156,36 @@ final class FactCollector {
             name, attributesType: (request ?? plan.anchor)?.options.attributesType ?? [])
         var (wanted, seen): (Wanted, Seen) = (common, Seen())
         wanted.activitiesEnabled = device?.activitiesEnabled
+        if wanted.isFirstPass, let time = request?.lateSplitAt, let profile = table.profileWithoutTopics(of: name) {
+            wanted.joinedDuringSplit = profile.updatedAtMilliseconds > time - Tolerance.splitLag
+        }
         var provider: PushProvider = sent.marks.contains(.subscribedByStart) ? .fcm : .apns
         if let token = device?.token {
             provider = token.destination.provider
             wanted.startToken = .init(registeredAt: token.registeredAtMilliseconds, fault: token.fault)
             if wanted.mayTryToken, token.fault != nil { wanted.mayTryToken = registry.isWorthATrial(token) }
         }
-        if wanted.stage == .running, !wanted.isFirstPass, let time = wanted.startToken?.registeredAt,
+        if wanted.stage == .running, !wanted.isOriginalMember, let time = wanted.startToken?.registeredAt,
             isBeingMoved(name, sent, registeredAt: time, in: plan)
         {
             wanted.stage = .paused
         }
         wanted.isUserRevoked = !plan.ledger.revokedUsers.isEmpty && plan.ledger.revokedUsers[name.user] != nil
         if sent.phase.isVacant, let card = sent.card {
-            wanted.hasSignedOut = registry.hasEndedCards(of: name, since: card.sentAt - Self.lagMilliseconds)
+            wanted.hasSignedOut = registry.hasEndedCards(of: name, since: card.sentAt - Tolerance.registryLag)
         }
         let profile: CardFields? = device.flatMap(table.cardFields)
         if let profile {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
-            seen.isFull = table.isFull(name) && seen.listsCards && context.featureLevel.supports(.fullPhones)
+            if table.isFull(name), seen.listsCards, context.featureLevel.supports(.fullPhones) { seen.room = .full }
             seen.mayLackLaterList =
-                seen.reportedAt < plan.anchor?.loadedAt ?? 0 && !seen.isFull && profile.cards.allSatisfy(\.isCurrent)
+                seen.reportedAt < plan.anchor?.loadedAt ?? 0 && seen.room != .full
+                && profile.cards.allSatisfy(\.isCurrent)
             seen.hadFallbackBefore =
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }
-        if seen.isFull, let request {
+        if seen.room == .full, let request {
             wanted.isLimited = limits.isLimited(name, request.producer)
             wanted.mayStartAgain = sent.card == nil || conditions.mayStartAgain(request)
         }
@@ -207,7 +202,7 @@ final class FactCollector {
 
     /// Whether a failover has just taken back the phone's move to another name, which may have had a start already.
     private func isBeingMoved(_ name: DeviceName, _ sent: CardRecord, registeredAt: Int64, in plan: StartPlan) -> Bool {
-        guard sent.phase == .withdrawn, now - sent.since < Self.retryMilliseconds else { return false }
+        guard sent.phase == .withdrawn, now - sent.since < Tolerance.requestRetry else { return false }
         return registeredAt <= plan.ledger.ordinal(of: name).flatMap { plan.moves[$0]?.at } ?? .min
     }
 
@@ -242,7 +237,7 @@ final class FactCollector {
                 draft.seen.hasTokenBeforeList = since < time && time < draft.seen.reportedAt
             }
             if let request, draft.seen.hasToken, sent.phase.isVacant {
-                draft.seen.startedItself = runsAlready(on: name, request, draft.wanted.isFirstPass)
+                draft.seen.startedItself = runsAlready(on: name, request, draft.wanted.isOriginalMember)
             }
         }
         if !draft.seen.hasToken, let token = tokens.suspendedToken(of: name, instance: plan.instance, keyState) {
@@ -303,7 +298,7 @@ final class FactCollector {
             let isOnlyRestart: Bool = sent.phase == .withdrawn && sent.card?.generation == 0 && sent.card?.request == 0
             return isOnlyRestart && context.settings.cardPolicies[name.app] != nil ? .never : .member
         }
-        let since: Int64 = (sent.card?.sentAt ?? plan.anchor?.dueAt ?? 0) - Self.lagMilliseconds
+        let since: Int64 = (sent.card?.sentAt ?? plan.anchor?.dueAt ?? 0) - Tolerance.registryLag
         let ended: [DeviceProfile.EndedTopic] = registry.table.profileWithoutTopics(of: name)?.endedTopics ?? []
         return ended.contains { $0.atMilliseconds >= since && plan.topics.contains($0.name) } ? .dropped : .left
     }
@@ -312,7 +307,7 @@ final class FactCollector {
         // A list from before the first start may refer to an earlier activity of the same name.
         let isCurrent: Bool =
             profile.cardsReportedAt >= (plan.anchor?.storedEvent.record.acceptedAtMilliseconds ?? 0)
-            - Self.lagMilliseconds
+            - Tolerance.registryLag
         let cards: [ReportedCard] = profile.cards.filter { card in
             // A card that the app has started itself need not know its instance.
             card.activity[...] == plan.keyState.stem.ownNameBytes
@@ -324,12 +319,11 @@ final class FactCollector {
             cards: isCurrent ? cards : cards.filter { $0.generation == 0 },
             highestGeneration: cards.reduce(0) { max($0, $1.generation) },
             isComplete: profile.cards.count < ReportedCard.countMax,
-            isCrowded: profile.cards.count >= 3 && Set(profile.cards.filter(\.isCurrent).map(\.activity)).count >= 3,
-            mayHaveBeenFull: profile.cards.count >= PushProvider.apns.runningCardsMax)
+            room: Room(beside: profile.cards))
     }
 
     /// Whether an update token shows that the app has started this instance on the device itself.
-    private func runsAlready(on device: DeviceName, _ request: StartRequest, _ isFirstPass: Bool) -> Bool {
+    private func runsAlready(on device: DeviceName, _ request: StartRequest, _ isOriginalMember: Bool) -> Bool {
         guard request.keyState.tokenCount > 0 else { return false }
         guard request.isSingle, request === request.plan.anchor else {
             return updateToken(of: device, user: device.user, request.keyState) != nil
@@ -338,10 +332,10 @@ final class FactCollector {
         // While an activity has one user, its app may register a token without naming the user.
         return [device.user, []].contains { user in
             guard let token = updateToken(of: device, user: user, request.keyState),
-                accepted - token.registeredAtMilliseconds < Self.runningMilliseconds
+                accepted - token.registeredAtMilliseconds < Tolerance.ownCardAge
             else { return false }
             // A token that came right after the start without naming its instance may be one of the instance before.
-            return request.plan.instance == 1 || !isFirstPass || token.forestallsStart
+            return request.plan.instance == 1 || !isOriginalMember || token.forestallsStart
                 || token.followsSinceMilliseconds < accepted
         }
     }
@@ -365,7 +359,7 @@ final class FactCollector {
             // what it had without a user.
             let isOver: Bool = record.phase.mayHaveCard || former.user.isEmpty && !stored.contains(guest)
             if isOver, registry.hasEndedCards(of: former, since: record.lastSignAt) { continue }
-            if CardRules.isWorthInheriting(record) { return ordinal }
+            if record.isWorthInheriting { return ordinal }
         }
         return nil
     }

@@ -26,6 +26,9 @@ struct Card: Hashable, Sendable {
         static let tokenLeft: Notes = Notes(rawValue: 64)
     }
 
+    /// The precision of `predecessorAge`, in milliseconds.
+    static let predecessorAgeUnit: Int64 = 1_000
+
     /// The hash of the start's event ID (`EventID.mark`). It identifies the `StartRequest` that has the card's
     /// attributes.
     var request: UInt64 = 0
@@ -66,18 +69,34 @@ struct Card: Hashable, Sendable {
     var wasSent: Bool { generation > 0 && request != 0 }
     var isRenewing: Bool { attempts > 0 }
     var isReplacing: Bool { isRenewing || hasPredecessor }
+    /// Whether the start is sent again unless the phone confirms it.
+    var isRetried: Bool { isRenewing || repeats > 0 }
+    /// A renewal on a channel counts no attempts once APNs has accepted it.
+    var mayBeRenewal: Bool { isRenewing || isOnChannel }
+    var isStartedByApp: Bool { generation == 0 }
+    var isConfirmed: Bool { confirmed == generation }
+    var isFirstOrItsRepeat: Bool { generation <= UInt16(repeats) + 1 }
+    var hasGenerationsLeft: Bool { generation < .max - 1 }
+    /// Whether updates go to the card's predecessor until its own update token arrives.
+    var awaitsOwnToken: Bool { isReplacing && !isOnChannel }
     /// Whether this generation is confirmed to have reached the phone, or is the first attempt to replace an earlier
     /// card outside of a renewal.
-    var wasSeen: Bool { confirmed == generation || hasPredecessor && attempts == 0 && repeats == 0 }
+    var wasSeen: Bool { isConfirmed || hasPredecessor && !isRetried }
 
     var predecessor: (generation: Int, sentAt: Int64)? {
         guard predecessorDistance > 0 else { return nil }
-        return (Int(generation) - Int(predecessorDistance), sentAt - Int64(predecessorAge) * 1_000)
+        return (Int(generation) - Int(predecessorDistance), sentAt - Int64(predecessorAge) * Self.predecessorAgeUnit)
     }
+
+    /// When iOS has surely ended the card of a start that found the phone online.
+    static func latestEnd(ifSentAt time: Int64) -> Int64 { time + Tolerance.lifetime + Tolerance.lateArrival }
 
     /// Whether generation `other` is below `floor`, and so no longer valid. Never true for 0, a card that the app
     /// started.
     func hasRetired(_ other: UInt16) -> Bool { other > 0 && other < floor }
+
+    /// Whether a later card than that of generation `other` has reached the phone. Never true for 0 either.
+    func hasReplaced(_ other: UInt16) -> Bool { other > 0 && other < confirmed }
 
     /// Returns the card with its own generation and all lower ones retired.
     func retired(as new: Fate) -> Card {
@@ -90,13 +109,8 @@ struct Card: Hashable, Sendable {
     /// Returns this new card with `floor`, `confirmed` and the counters carried over from `former`, the device's
     /// previous card.
     func following(_ former: Card?, for purpose: StartPurpose) -> Card {
+        guard let former, purpose != .first else { return beginning(after: former ?? Card()) }
         var card: Card = self
-        guard let former, purpose != .first else {
-            // If generations were skipped, the phone has them from an earlier activity of this name, so retire them.
-            let skipsGenerations: Bool = Int(generation) > Int(former?.generation ?? 0) + 1
-            card.floor = skipsGenerations || former?.floor ?? 0 > 0 ? generation : 0
-            return card
-        }
         (card.floor, card.confirmed) = (former.floor, former.isReplacing ? former.confirmed : former.generation)
         if case .renewal(let attempt) = purpose { card.attempts = attempt } else { card.hasPredecessor = true }
         if purpose == .repeated {
@@ -105,8 +119,16 @@ struct Card: Hashable, Sendable {
         let triesAgain: Bool = purpose == .repeated || card.attempts > 1
         if let old = triesAgain ? former.predecessor : (Int(former.generation), former.sentAt) {
             card.predecessorDistance = UInt8(clamping: Int(generation) - old.generation)
-            card.predecessorAge = UInt16(clamping: (sentAt - old.sentAt) / 1_000)
+            card.predecessorAge = UInt16(clamping: (sentAt - old.sentAt) / Self.predecessorAgeUnit)
         }
+        return card
+    }
+
+    /// If generations were skipped, the phone has them from an earlier activity of this name, so they are retired.
+    private func beginning(after former: Card) -> Card {
+        var card: Card = self
+        let retiresEarlier: Bool = former.floor > 0 || Int(generation) > Int(former.generation) + 1
+        card.floor = retiresEarlier ? generation : 0
         return card
     }
 

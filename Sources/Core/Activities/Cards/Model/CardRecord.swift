@@ -23,14 +23,6 @@ struct CardRecord: Hashable {
         withdrawIfRetired()
     }
 
-    var isRetired: Bool { card?.isRetired == true }
-
-    /// A sign-out after this time has taken the card away. A token that becomes overdue is no sign of the card.
-    var lastSignAt: Int64 { phase == .sent(.overdue) && marks.contains(.sent) ? card?.sentAt ?? since : since }
-
-    /// Whether the device may have been sent a start with this generation.
-    func mayHaveSent(_ generation: UInt16) -> Bool { card.map { generation <= $0.generation } ?? marks.contains(.sent) }
-
     /// Applies an event and returns the effects to carry out. An event that does not fit the phase changes nothing.
     mutating func apply(_ event: CardEvent, now: Int64) -> CardEffects {
         let wasRevoked: Bool = phase.isRevoked
@@ -259,29 +251,42 @@ struct CardRecord: Hashable {
     // MARK: Another name
 
     private mutating func retire(upTo former: CardRecord, _ now: Int64) -> CardEffects {
-        guard let highest = former.card?.generation, highest > card?.generation ?? 0 else { return [] }
+        guard let highest = former.card?.generation, highest > generation else { return [] }
         card?.generation = highest
         return retire(as: .withdrawn, now)
     }
 
     private mutating func inherit(_ former: CardRecord, _ keepsCard: Bool, _ now: Int64) -> CardEffects {
-        var (next, inherited): (CardPhase, Card?) = (former.phase, former.card)
-        let isLive: Bool = next == .sending || next.mayHaveCard
-        let wasRestarted: Bool = next.isClosed && card?.fate == .restarted && since >= former.since
-        if next.isVacant || isLive && !keepsCard || wasRestarted {
-            // The next start must exceed the generations of both names.
-            inherited?.generation = max(former.card?.generation ?? 0, card?.generation ?? 0)
-            (next, inherited) = (.closed(.ended), inherited?.retired(as: .withdrawn))
-        } else if isLive, card?.fate == .restarted, let kept = inherited, kept.sentAt <= max(since, card?.sentAt ?? 0) {
-            (next, inherited) = (next == .sending ? .sent(.unknown) : next, kept.retired(as: .restarted))
-        } else if isLive, inherited == nil, next != .showing(.channel) {
-            next = .showing(.token)
-        } else if next == .sending {
-            next = .sent(.unknown)
-        }
+        var (next, inherited): (CardPhase, Card?) = inheritance(from: former, keepsCard)
         // Without its marks, a confirmed first card counts as having no token.
         if former.marks.contains(.tokenReported), inherited?.generation == 1 { inherited?.confirmed = 0 }
         marks = former.marks.intersection([.ofTopic, .onChannel])
         return [enter(next, now), setCard(inherited), .awaitToken, .review.when(inherited != nil)]
+    }
+
+    private func inheritance(from former: CardRecord, _ keepsCard: Bool) -> (CardPhase, Card?) {
+        switch former.phase {
+        case .waiting, .failed, .withdrawn, .signedOut: withdrawal(of: former)
+        case .closed where card?.fate == .restarted && since >= former.since: withdrawal(of: former)
+        case .closed, .revoked: (former.phase, former.card)
+        case .sending, .sent, .showing: keepsCard ? continuation(of: former) : withdrawal(of: former)
+        }
+    }
+
+    /// The next start must exceed the generations of both names.
+    private func withdrawal(of former: CardRecord) -> (CardPhase, Card?) {
+        var retired: Card? = former.card
+        retired?.generation = max(former.generation, generation)
+        return (.closed(.ended), retired?.retired(as: .withdrawn))
+    }
+
+    /// The former name's card stays on the screen. A restart under this name since its start applies to it.
+    private func continuation(of former: CardRecord) -> (CardPhase, Card?) {
+        guard let kept = former.card else {
+            return (former.phase == .showing(.channel) ? .showing(.channel) : .showing(.token), nil)
+        }
+        let next: CardPhase = former.phase == .sending ? .sent(.unknown) : former.phase
+        guard let card, card.fate == .restarted, kept.sentAt <= max(since, card.sentAt) else { return (next, kept) }
+        return (next, kept.retired(as: .restarted))
     }
 }

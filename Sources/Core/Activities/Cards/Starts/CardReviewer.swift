@@ -203,7 +203,7 @@ final class CardReviewer {
             switch decision.action {
             case .wait(let time):
                 if let time { records.schedule.check(ordinal, in: plan, at: max(time, now + 1)) }
-                if decision.reason == .startLost, let time, time <= now + CardRules.arrivalMilliseconds {
+                if decision.reason == .startLost, let time, time <= now + Tolerance.startArrival {
                     lastRepeatAt[plan.keyState.shard] = max(time, lastRepeatAt[plan.keyState.shard] ?? 0)
                 }
                 return nil

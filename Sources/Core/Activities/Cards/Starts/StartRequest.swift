@@ -137,7 +137,7 @@ final class StartRequest {
     /// When its partition was created, in milliseconds since 1970; nil unless that was well after the start was due.
     var lateSplitAt: Int64? {
         guard keyState.stem.isOfPartition, let time = keyState.share?.split.id else { return nil }
-        return hasTopics && time > dueAt + 10_000 ? time : nil
+        return hasTopics && time > dueAt + Tolerance.lateSplit ? time : nil
     }
     /// Whether it names a single user or device. Its `EventRecord` then holds that name too.
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }

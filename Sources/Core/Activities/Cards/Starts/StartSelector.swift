@@ -92,9 +92,7 @@ struct StartSelector {
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)
-        let splitAt: Int64? = request.lateSplitAt
         for name in devices {
-            if let splitAt { common.isFirstPass = isFirstPass && !hasChanged(name, around: splitAt) }
             var known: Int? = plan.ledger.ordinal(of: name)
             var facts: CardFacts = collector.facts(
                 of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
@@ -122,12 +120,6 @@ struct StartSelector {
         return chosen
     }
 
-    /// Whether the device may have joined the audience just as its activity was split. It is a latecomer then, although
-    /// its new partition meets it in a first pass.
-    private func hasChanged(_ name: DeviceName, around splitAt: Int64) -> Bool {
-        registry.table.profileWithoutTopics(of: name)?.updatedAtMilliseconds ?? 0 > splitAt - 5_000
-    }
-
     /// Prepares a start that the rules have decided on: counts it against the hourly limit and, for a first start, sets
     /// the `CardRecord` to `sending`. Nil if the device cannot be sent one.
     func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?) -> StartChoice? {
@@ -142,7 +134,7 @@ struct StartSelector {
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
         // Exceed the generations that the phone lists too. The record may lack one, as after a restore, and the app
         // keeps only the card with the highest.
-        let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
+        let highest: UInt16 = max(facts.sent.generation, facts.seen.highestGeneration)
         var notes: Card.Notes = collector.isReturningGuest(facts.name) ? .afterSignOut : []
         if isQuiet, highest == 0, facts.wanted.hasFallback { notes.insert(.quiet) }
         return StartChoice(

@@ -37,7 +37,7 @@ final class StateResender {
     func note(_ list: CardList) {
         guard events.tokens.tokenCount > 0, list.cards.contains(where: { token(of: $0, on: list.device) != nil })
         else { return }
-        waiting.append((context.now.bootMilliseconds + CardRules.graceMilliseconds, list))
+        waiting.append((context.now.bootMilliseconds + Tolerance.listGrace, list))
     }
 
     func takeTurn() {

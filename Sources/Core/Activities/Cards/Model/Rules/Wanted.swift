@@ -17,6 +17,7 @@ struct Wanted {
         case never
 
         var isMember: Bool { self == .member || self == .cancelled }
+        var keepsCard: Bool { isMember || self == .left }
 
         /// Why a device outside the audience gets no start.
         var reason: CardReason {
@@ -53,6 +54,9 @@ struct Wanted {
     var isByTopic: Bool = false
     /// Whether the start that includes the device is going through its audience for the first time.
     var isFirstPass: Bool = false
+    /// Whether the device may have joined the audience just as its activity was split, long after the start. Its new
+    /// partition then meets it in a first pass.
+    var joinedDuringSplit: Bool = false
     /// Whether the start that includes the device takes no further devices.
     var isClosed: Bool = false
     var hasFallback: Bool = false
@@ -78,4 +82,9 @@ struct Wanted {
     /// Whether the device's last start failed because its node had no Firebase service account, or one of another
     /// project, and this node may have the right one.
     var hasGainedKey: Bool = false
+
+    /// Whether the start has found the device in its audience when it was due.
+    var isOriginalMember: Bool { isFirstPass && !joinedDuringSplit }
+    /// The start token, unless the provider has refused it.
+    var usableToken: StartToken? { startToken?.fault == nil ? startToken : nil }
 }

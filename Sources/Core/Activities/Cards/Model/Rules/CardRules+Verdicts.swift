@@ -26,6 +26,8 @@ struct TokenRemoval {
     var token: Token
     var end: ActivityEnd?
     var generation: UInt16?
+
+    var isOfKnownToken: Bool { token == .current || token == .replaced }
 }
 
 /// What the owner knows about an activity instance when a phone asks whether its card is still current.
@@ -59,17 +61,25 @@ extension CardRules {
         if isRevoked { return reason }
         let isStartedByApp: Bool = generation == 0
         if isStartedByApp { return nil }
-        if wanted.audience == .never { return isForeign ? .notInAudience : nil }
-        if [.dropped, .signedOut, .elsewhere].contains(wanted.audience) { return reason }
         let wasSentToOtherUser: Bool = sent.isRetired && sent.phase.isVacant && !sent.mayHaveSent(generation)
-        if wasSentToOtherUser, !wanted.audience.isMember { return reason }
+        switch wanted.audience {
+        case .never: return isForeign ? .notInAudience : nil
+        case .dropped, .signedOut, .elsewhere: return reason
+        case .left where wasSentToOtherUser: return reason
+        case .left, .member, .cancelled: break
+        }
         if wasSentToOtherUser || isForeign, wanted.stage == .scheduled { return reason }
         if reason == .dismissed || reason == .endedByApp { return reason }
-        if givesWay(generation, reason) { return .replaced }
-        guard let card = sent.card else { return nil }
+        return givesWay(generation, reason) || isSuperseded(generation) ? .replaced : nil
+    }
+
+    /// Whether a card has a successor that gets the updates, or is retired without waiting for one.
+    private func isSuperseded(_ generation: UInt16) -> Bool {
+        guard let card = sent.card else { return false }
+        let isRemovedByPhone: Bool = card.isOnChannel || seen.phone.deduplicates
+        if card.hasReplaced(generation), !isRemovedByPhone { return true }
         let awaitsSuccessor: Bool = sent.phase.mayHaveCard && (card.fate == .restarted || card.isReplacing)
-        let isDuplicate: Bool = generation < card.confirmed && !card.isOnChannel && !seen.phone.deduplicates
-        return card.hasRetired(generation) && !awaitsSuccessor || isDuplicate ? .replaced : nil
+        return card.hasRetired(generation) && !awaitsSuccessor
     }
 
     /// Whether a card that a phone checks is kept, refreshed or removed, judging by its instance alone. It is asked
@@ -96,12 +106,12 @@ extension CardRules {
     /// facts.
     static func decideRole(ofToken named: UInt16?, _ sent: CardRecord, isForeign: Bool) -> TokenRole {
         guard let card = sent.card else {
+            guard let named, named > 0 else { return .ordinary }
             // A guest's swipe that is reported only after the sign-in leaves a record without a card.
-            return (isForeign || sent.phase == .closed(.dismissed)) && named ?? 0 > 0 ? .outdated : .ordinary
+            return isForeign || sent.phase == .closed(.dismissed) ? .outdated : .ordinary
         }
         let generation: UInt16 = named ?? card.generation
-        let isReplaced: Bool = generation > 0 && generation < card.confirmed
-        if sent.phase.isRevoked || isReplaced || card.hasRetired(generation) { return .outdated }
+        if sent.phase.isRevoked || card.hasReplaced(generation) || card.hasRetired(generation) { return .outdated }
         return card.isReplacing && generation > card.confirmed ? .successor : .ordinary
     }
 
@@ -116,9 +126,9 @@ extension CardRules {
     /// confirmed, a dismissal of the old card counts as the user's choice.
     func isOfOldCard(_ removal: TokenRemoval) -> Bool {
         guard let card = sent.card else { return false }
-        if card.isRetired || card.hasRetired(removal.generation ?? 0) { return true }
+        if card.isRetired || removal.generation.map(card.hasRetired) == true { return true }
         if removal.end == .ended, endsForSuccessor(removal, card) { return true }
-        if removal.token == .current || removal.token == .replaced { return removal.token == .replaced }
+        if removal.isOfKnownToken { return removal.token == .replaced }
         guard let generation = removal.generation else { return card.confirmed > 0 && removal.token == .other }
         // APNs may have accepted a channel's renewal that never arrived, and only the phone's list shows that.
         let isNewestListed: Bool = seen.listsCards && !seen.cards.contains { $0.generation > generation }
@@ -129,10 +139,11 @@ extension CardRules {
     /// Whether an end that the app reports is only a step in replacing the card: the app has ended an older generation
     /// for its successor, or iOS has ended a card whose renewal is overdue.
     private func endsForSuccessor(_ removal: TokenRemoval, _ card: Card) -> Bool {
-        let isKnown: Bool = removal.token == .current || removal.token == .replaced
-        let isOlder: Bool = removal.generation ?? (isKnown ? 0 : .max) < card.generation
-        let isRenewalLate: Bool = !card.isRenewing && wanted.policy?.renewalTime(of: card) ?? .max <= now
-        return card.isReplacing && isOlder || isRenewalLate
+        if !card.isRenewing, let time = wanted.policy?.renewalTime(of: card), time <= now { return true }
+        guard card.isReplacing else { return false }
+        // Until the successor is confirmed, a registered token is its predecessor's.
+        guard let generation = removal.generation else { return removal.isOfKnownToken && !card.isStartedByApp }
+        return generation < card.generation
     }
 
     // MARK: Former names
@@ -142,19 +153,11 @@ extension CardRules {
         end == .dismissed && user.phase.isVacant && guest?.phase.mayHaveCard == true
     }
 
-    /// Whether a phone that changes its user or device ID should inherit this `CardRecord`, because it tells of a card
-    /// that is running, withdrawn or closed.
-    static func isWorthInheriting(_ former: CardRecord) -> Bool {
-        let wasDropped: Bool = former.phase.failure != nil && former.isRetired
-        if former.phase.isVacant { return former.phase == .withdrawn || wasDropped }
-        return former.card != nil || former.phase != .closed(.ended)
-    }
-
     /// The `inherited` event by which a device without a card takes over `former`, the record that its phone had under
     /// another user or device ID; nil if it does not. A guest who signs in keeps the card. A new device ID may be a new
     /// installation, so it gets another card, without an alert, if the app can remove a duplicate.
     func decideInheritance(from former: CardRecord, hasSameDeviceID: Bool, hasRecord: Bool) -> CardEvent? {
-        let isFormerNewer: Bool = sent.card?.generation ?? 0 < former.card?.generation ?? 0
+        let isFormerNewer: Bool = sent.generation < former.generation
         if former.phase.isVacant, hasRecord, !isFormerNewer { return nil }
         let keepsCard: Bool = former.card == nil || hasSameDeviceID && isFormerNewer
         return .inherited(former, keepsCard: keepsCard && !isRevoked)

@@ -3,15 +3,16 @@ import CarillonActivityTypes
 /// Decides what one device needs for one activity (Docs/Internals/Starts.md). Starts, repeats, renewal, fallbacks, the
 /// phones' checks and `why` all ask here. It is pure. Times are in milliseconds since 1970.
 struct CardRules {
-    /// How long a start that cannot leave now waits at most before the rules decide again.
-    private static let retryMilliseconds: Int64 = 300_000
-
     var wanted: Wanted
     var sent: CardRecord
     var seen: Seen
     /// Whether a lane has a start for the device.
     var isStartInLane: Bool = false
     var now: Int64
+
+    /// What the phone shows. A rule derives it once, and passes it on.
+    var phone: PhoneState { PhoneState(sent, seen, renewalAge: renewalAge, now: now) }
+    var presenceWithoutRenewal: Presence { PhoneState(sent, seen, renewalAge: nil, now: now).presence }
 
     func decide() -> CardDecision {
         guard wanted.stage == .ended else { return decideApartFromEnd() }
@@ -23,10 +24,10 @@ struct CardRules {
         // Store the revocation in the record, because it may depend on a sign-out that the registry will forget.
         if isRevoked, !sent.phase.isRevoked, sent.card != nil { return .record(.revoked(.user), .endedByProducer) }
         if isRevoked { return .wait(.endedByProducer) }
-        if sent.phase == .sending || isStartInLane { return .wait(.starting, until: now + 1_000) }
+        if sent.phase == .sending || isStartInLane { return .wait(.starting, until: now + Tolerance.laneRetry) }
         return switch sent.phase {
-        case .sent, .showing: decideWithCard()
-        case .closed(let end): decideAfterClosing(end)
+        case .sent, .showing: decideWithCard(on: phone)
+        case .closed(let end): decideAfterClosing(end, presenceWithoutRenewal)
         default: decideWithoutCard()
         }
     }
@@ -36,13 +37,18 @@ struct CardRules {
     var revocation: CardPhase.Revocation? {
         if case .revoked(let scope) = sent.phase { return scope }
         guard wanted.isUserRevoked else { return nil }
-        let wasAway: Bool = (sent.phase == .signedOut || wanted.hasSignedOut) && sent.card?.fate != .restarted
-        return sent.card == nil || wasAway ? .user : nil
+        let wasAway: Bool = sent.phase == .signedOut || wanted.hasSignedOut
+        return switch sent.card?.fate {
+        case nil: .user
+        case .restarted: nil
+        case .unchanged, .withdrawn: wasAway ? .user : nil
+        }
     }
 
     var isRevoked: Bool { revocation != nil }
     var identifiesCards: Bool { wanted.policy != nil }
     var renews: Bool { wanted.policy?.renews == true }
+    var renewalAge: Int64? { renews ? wanted.policy?.renewAfterMilliseconds : nil }
     var hasActivitiesOff: Bool { wanted.activitiesEnabled == false }
 
     /// Decides to send a start if that is possible now. Otherwise decides to wait, or to make room on a full phone
@@ -50,7 +56,7 @@ struct CardRules {
     func start(_ purpose: StartPurpose, isQuiet: Bool = true, _ reason: CardReason) -> CardDecision {
         if let obstacle { return .wait(obstacle.reason, until: obstacle == .limited ? retryTime : nil) }
         guard wanted.stage == .running else { return .wait(reason, until: retryTime) }
-        if seen.isFull, let step = freeingOwnRoom(reason) { return step }
+        if seen.room == .full, let step = freeingOwnRoom(reason) { return step }
         return CardDecision(.start(purpose, isQuiet: isQuiet), reason)
     }
 
@@ -60,12 +66,12 @@ struct CardRules {
         guard let token = wanted.startToken else { return .noStartToken }
         if let fault = token.fault, !wanted.mayTryToken { return .refused(reason: fault.name) }
         if let limit = wanted.reachedLimit { return .refused(reason: limit.rawValue) }
-        if seen.isFull, seen.runningGenerations.isEmpty { return .phoneFull }
+        if seen.room == .full, !seen.listsRunningCard { return .phoneFull }
         return wanted.isLimited ? .limited : nil
     }
 
     var retryTime: Int64? {
         guard let policy = wanted.policy else { return nil }
-        return now + min(policy.renews ? policy.timeout(ofAttempt: 1) : .max, Self.retryMilliseconds)
+        return now + min(policy.renews ? policy.timeout(ofAttempt: 1) : .max, Tolerance.obstacleRetry)
     }
 }

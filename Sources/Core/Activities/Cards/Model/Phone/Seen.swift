@@ -7,6 +7,20 @@ struct Seen {
         var subscribesAtStart: Bool = false
         var deduplicates: Bool = false
         var limitsCardLifetime: Bool = true
+
+        /// Whether the system has ended a card at its time limit.
+        func hasEnded(cardStartedAt start: Int64, by time: Int64) -> Bool {
+            limitsCardLifetime && time >= start + Tolerance.lifetime
+        }
+    }
+
+    /// What carries updates to the device, apart from a channel.
+    enum Link: Equatable {
+        case absent
+        /// The app has registered it, which proves that it had a card then.
+        case updateToken(since: Int64)
+        /// A start has added it, which proves nothing about the phone.
+        case subscriber
     }
 
     var phone: Capabilities = Capabilities()
@@ -37,21 +51,28 @@ struct Seen {
     var highestGeneration: UInt16 = 0
     /// False if the list may have been cut short.
     var isComplete: Bool = true
-    /// Whether the list has as many running cards, of any activity, as the phone can show.
-    var isFull: Bool = false
-
-    /// Whether the list has cards of three or more activities that run, or have only just stopped.
-    var isCrowded: Bool = false
-    /// Whether the list would fill the phone if the cards that have recently stopped were still running.
-    var mayHaveBeenFull: Bool = false
+    var room: Room = .ample
     /// Whether the card is known only from a list that is not stored, while the stored one says that it is missing.
     var contradictsStoredList: Bool = false
 
-    /// After how many milliseconds the system ends a card.
-    var lifetime: Int64 { phone.limitsCardLifetime ? Sighting.lifetimeMilliseconds : .max / 4 }
+    var link: Link {
+        guard let tokenSince else { return .absent }
+        return phone.subscribesAtStart ? .subscriber : .updateToken(since: tokenSince)
+    }
+
+    /// Whether this is an Android phone that no start has subscribed.
+    var isUnsubscribed: Bool { phone.subscribesAtStart && !hasToken }
     var hasToken: Bool { tokenSince != nil }
     var listsCards: Bool { reportedAt > 0 }
     var runningGenerations: [UInt16] { cards.filter { $0.status == .running }.map(\.generation) }
+    var listsRunningCard: Bool { cards.contains { $0.status == .running } }
+    var listsCurrentCard: Bool { cards.contains(where: \.isCurrent) }
+    /// Whether no card runs, and one has lost its status, as a full phone's card does once it must have stopped.
+    var listsOnlyLapsedCard: Bool { listsCurrentCard && !listsRunningCard }
+    /// When the first of the lists came that lack the card.
+    var firstMissedAt: Int64 { missingSince ?? reportedAt }
+
+    func isOnline(at time: Int64) -> Bool { time < reportedAt + Tolerance.listFreshness }
 }
 
 extension ReportedCard {

@@ -1,0 +1,52 @@
+import CarillonActivityTypes
+
+/// An entry of a phone's list of cards that has the status `running`. Times are in milliseconds since 1970.
+package struct RunningCard {
+    /// What has become of the card since that list.
+    enum Fate {
+        case running
+        case stopped
+        /// The app has had time to check the card, and has removed it if the rules say so.
+        case checked
+    }
+
+    let generation: UInt16
+    let listedAt: Int64
+    /// Whether the list also has a later generation.
+    let hasSuccessor: Bool
+
+    package init(generation: UInt16, listedAt: Int64, hasSuccessor: Bool) {
+        (self.generation, self.listedAt, self.hasSuccessor) = (generation, listedAt, hasSuccessor)
+    }
+
+    /// `beganAt` is when the activity's first start was due, and `loadedAt` when this owner loaded the activity.
+    func fate(by sent: CardRecord, beganAt: Int64, loadedAt: Int64 = 0, now: Int64) -> Fate {
+        guard let card = sent.card, generation <= card.generation else { return .running }
+        // A start that was taken for lost, and repeated, may have arrived after all. Its card is no predecessor.
+        let old: (generation: Int, sentAt: Int64) =
+            card.predecessor ?? (Int(card.generation) - Int(card.repeats) - 1, beganAt)
+        if generation <= old.generation { return fate(asPredecessorOf: card, sentAt: old.sentAt, now: now) }
+        if hasRunOut(sentAt: card.sentAt, now: now) { return .stopped }
+        guard generation == card.generation, sent.hasEndedCard, listedAt <= sent.since else { return .running }
+        return max(sent.since, loadedAt) + Tolerance.endLead <= now ? .stopped : .running
+    }
+
+    private func fate(asPredecessorOf card: Card, sentAt: Int64, now: Int64) -> Fate {
+        let mayHavePassedOnItsPlace: Bool = listedAt < card.sentAt
+        if mayHavePassedOnItsPlace { return .running }
+        if hasRunOut(sentAt: sentAt, now: now) { return .stopped }
+        guard hasHadTimeToGo(now: now) else { return .running }
+        if hasSuccessor { return .stopped }
+        // Only the app removes a card on a channel, and it may not have run since the restart.
+        if card.isOnChannel, card.fate == .restarted { return .running }
+        return card.hasRetired(generation) ? .checked : .running
+    }
+
+    private func hasRunOut(sentAt: Int64, now: Int64) -> Bool {
+        let limit: Int64 = Card.latestEnd(ifSentAt: sentAt)
+        guard limit <= now else { return false }
+        return listedAt < limit || hasHadTimeToGo(now: now)
+    }
+
+    private func hasHadTimeToGo(now: Int64) -> Bool { listedAt + Tolerance.unreportedStop <= now }
+}

@@ -1,0 +1,77 @@
+import CarillonActivityTypes
+import Wire
+
+/// The rules for repeating a start that has created no card.
+extension CardRules {
+    /// Why a phone lacks the card of its latest start.
+    private enum Loss {
+        /// The cards of other activities fill the phone.
+        case noRoom
+        /// A crowded phone has dropped a renewal, and the card that kept it out has stopped since.
+        case keptOutByPredecessor
+        /// The start never arrived, or iOS dropped it.
+        case undelivered
+    }
+
+    /// Repeats the card's start, or waits to; nil if there is no reason for a repeat.
+    func decideRepeat(of card: Card, on phone: PhoneState) -> CardDecision? {
+        guard let time = repeatTime(ofUnsubscribed: card) ?? repeatTime(of: card, phone.presence) else { return nil }
+        guard time <= now else { return .wait(obstacle == .phoneFull ? .phoneFull : .startLost, until: time) }
+        return switch obstacle {
+        case .phoneFull: .record(.dropped, .phoneFull)
+        case .limited where phone.condition == .shown: .wait(.shown, until: retryTime)
+        default: start(.repeated, .startLost)
+        }
+    }
+
+    /// When to repeat a start whose card the phone's list lacks; nil if the list is no reason to repeat it.
+    func repeatTime(of card: Card, _ presence: Presence) -> Int64? {
+        guard case .missing(let certainty) = presence, certainty != .outdated, mayRepeat(card) else { return nil }
+        switch loss(of: card) {
+        case .noRoom: return repeatTime(of: card, after: Tolerance.startArrival)
+        case .keptOutByPredecessor: return repeatTime(of: card, after: pause(after: card))
+        case .undelivered:
+            let time: Int64 = repeatTime(of: card, after: pause(after: card))
+            return seen.isOnline(at: max(time, now)) ? time : nil
+        }
+    }
+
+    /// The `Seen.missingSince` to remember after a decision to wait; nil if no repeat is near. A repeat that only lacks
+    /// room keeps it too, or its grace period would begin anew while other cards take the room.
+    func missingSince(after decision: CardDecision) -> Int64? {
+        guard case .wait(let time) = decision.action, sent.phase.mayHaveCard else { return nil }
+        let isMissing: Bool = decision.reason == .startLost || obstacle == .phoneFull
+        if isMissing, let time, time < now + Tolerance.listFreshness { return seen.firstMissedAt }
+        return decision.reason == .phoneFull ? seen.missingSince : nil
+    }
+
+    private func mayRepeat(_ card: Card) -> Bool {
+        if wanted.isClosed, card.isFirstOrItsRepeat { return false }
+        let wouldListStoppedCard: Bool = seen.reportedAt < card.sentAt + Tolerance.listMemory
+        return renews || wouldListStoppedCard
+    }
+
+    private func loss(of card: Card) -> Loss {
+        if obstacle == .phoneFull { return .noRoom }
+        guard renews, card.mayBeRenewal, seen.room.isScarce else { return .undelivered }
+        return seen.listsOnlyLapsedCard ? .keptOutByPredecessor : .undelivered
+    }
+
+    /// Starts that never reached the provider have used none of iOS's budget, so twice as many are repeated quickly.
+    private func pause(after card: Card) -> Int64 {
+        let quickRepeats: UInt8 = Tolerance.quickRepeats * (sent.isLatestStartUnaccepted ? 2 : 1)
+        return card.repeats < quickRepeats ? Tolerance.startArrival : Tolerance.repeatPause
+    }
+
+    private func repeatTime(of card: Card, after pause: Int64) -> Int64 {
+        let earliest: Int64 = max(seen.firstMissedAt + Tolerance.listGrace, card.sentAt + pause)
+        return (earliest + Tolerance.timerStep - 1) / Tolerance.timerStep * Tolerance.timerStep
+    }
+
+    /// When to repeat the start for an Android device that has no subscriber; nil if there is no need. Until an update
+    /// is published, only a start can create its card.
+    private func repeatTime(ofUnsubscribed card: Card) -> Int64? {
+        guard seen.isUnsubscribed, !wanted.isClosed || sent.phase == .showing(.token) else { return nil }
+        return card.sentAt + (card.repeats < Tolerance.quickRepeats ? 0 : Tolerance.repeatPause)
+    }
+}

@@ -1,0 +1,59 @@
+import CarillonActivityTypes
+
+/// The rules for replacing a card on a full phone, which has room for the successor only once that card has stopped.
+extension CardRules {
+    /// On a full phone, the step that must precede the start of a card's successor: ending the old card, or waiting.
+    /// Nil if the start can be sent now.
+    ///
+    /// Only a retired card is ended, as after a restart. One that is merely due for renewal works until its time limit,
+    /// whereas its end and the next start could arrive in either order, or displace each other.
+    func freeingOwnRoom(_ reason: CardReason) -> CardDecision? {
+        // Only the app can remove a card without a token, and its next check tells it to.
+        guard let card = sent.card, !card.isOnChannel, seen.runningGenerations.allSatisfy({ $0 < card.floor }) else {
+            return .wait(.phoneFull)
+        }
+        if seen.hasToken, sent.phase.mayHaveCard {
+            return wanted.mayStartAgain ? .record(.endedForSuccessor, reason) : .wait(reason, until: retryTime)
+        }
+        guard card.isRetired else {
+            let hasMissedEnd: Bool = presenceWithoutRenewal.isMissing
+            return hasMissedEnd ? .wait(.phoneFull) : nil
+        }
+        if sent.neverHadToken { return .wait(.phoneFull) }
+        let endedAt: Int64 = max(sent.since, wanted.loadedAt)
+        return abs(now - endedAt) < Tolerance.endLead ? .wait(reason, until: endedAt + Tolerance.endLead) : nil
+    }
+
+    /// Whether the app is to remove its running card of this generation, to make room for the successor.
+    func givesWay(_ generation: UInt16, _ reason: CardReason) -> Bool {
+        guard wanted.stage == .running, wanted.mayStartAgain, seen.runningGenerations.contains(generation) else {
+            return false
+        }
+        return successorLacksRoom(reason) && !isOnlyDueForRenewal(generation)
+    }
+
+    /// Whether the card of this generation gets its updates as it should, so that only its age calls for a successor.
+    private func isOnlyDueForRenewal(_ generation: UInt16) -> Bool {
+        guard let card = sent.card, generation >= card.floor, !needsOtherChannel(card) else { return false }
+        let hasDroppedSuccessor: Bool = card.isOnChannel && generation < card.generation
+        return hasDroppedSuccessor ? wasSentAsRenewal(card) : phone.getsUpdates
+    }
+
+    /// The record does not say whether a start on a channel was to renew a card or to mute it, so its time must tell.
+    private func wasSentAsRenewal(_ card: Card) -> Bool {
+        guard let renewalAge else { return false }
+        let latestOrigin: Int64 = card.sentAt - renewalAge + Card.predecessorAgeUnit
+        guard let old = card.predecessor else { return wanted.dueAt <= latestOrigin && !card.isMuted }
+        return old.sentAt <= latestOrigin
+    }
+
+    /// Whether the phone is full, so that the card's next generation cannot start until the old card is removed. It
+    /// looks ahead to the next repeat, because the app checks its cards right after each list, when the repeat of a
+    /// dropped start is not due yet.
+    private func successorLacksRoom(_ reason: CardReason) -> Bool {
+        guard reason == .startLost, seen.room == .full else { return reason == .phoneFull }
+        var atNextRepeat: CardRules = self
+        atNextRepeat.now += Tolerance.startArrival + Tolerance.timerStep
+        return atNextRepeat.decideApartFromEnd().reason == .phoneFull
+    }
+}
