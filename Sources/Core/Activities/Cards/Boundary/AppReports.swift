@@ -22,7 +22,9 @@ package struct AppReports {
         guard input.deviceName.isNamed else { return }
         let (plan, isCertain) = (records[token.keyState], input.instance != nil || instance == 1)
         if input.instance != nil, instance > 1 { token.markForestallingStart() }
-        guard let plan, plan.instance == instance, let ordinal = plan.ordinal(meantBy: input.deviceName) else { return }
+        guard let plan, plan.instance == instance, let ordinal = plan.holders.record(namedBy: input.deviceName) else {
+            return
+        }
         let wasSending: Bool = plan.ledger.status(at: ordinal).phase == .sending
         records.scheduleRenewal(at: ordinal, in: plan)
         let event: CardEvent = .tokenRegistered(generation: input.generation, isCertain: isCertain)
@@ -50,7 +52,7 @@ package struct AppReports {
         let plan = records.plan(of: keyState)
         guard plan.instance == keyState.instance else { return }
         defer { records.flush(plan) }
-        if let ordinal = plan.ordinal(meantBy: device) {
+        if let ordinal = plan.holders.record(namedBy: device) {
             if plan.ledger.status(at: ordinal).phase == .sending || plan.ledger.hasCards { recall(ordinal, in: plan) }
             editor.apply(.reportedClosed(end), at: ordinal, in: plan)
             return
@@ -82,7 +84,7 @@ package struct AppReports {
         // After an end, iOS removes the card by itself, and the app cannot always tell that from a swipe.
         guard instance >= keyState.instance else { return }
         if instance == keyState.instance, let last = keyState.newest, last.isEnd, last.isReleased { return }
-        if let plan = records[keyState], plan.instance == instance, let ordinal = plan.ordinal(meantBy: device) {
+        if let plan = records[keyState], plan.instance == instance, let ordinal = plan.holders.record(namedBy: device) {
             guard known != nil || plan.ledger.status(at: ordinal).phase != .closed(.dismissed) else { return }
             if device.user.isEmpty { device = plan.ledger.device(at: ordinal) }
         }

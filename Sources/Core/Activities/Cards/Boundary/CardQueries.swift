@@ -50,7 +50,7 @@ package struct CardQueries {
     /// The full name of the started device that a registration refers to, even if that leaves out the user; nil if the
     /// device has no start record.
     package func startedDevice(meantBy device: DeviceName, in keyState: KeyState) -> DeviceName? {
-        records[keyState].flatMap { $0.ordinal(meantBy: device).map($0.ledger.device) }
+        records[keyState].flatMap { $0.holders.record(namedBy: device).map($0.ledger.device) }
     }
 
     /// Explains why a device has or lacks a card, whether it is in the audience or not. Nil if the activity has had no
@@ -76,7 +76,7 @@ package struct CardQueries {
     package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: Int64) -> Bool {
         // The card of an unfollowed topic keeps its guest's record after a sign-in.
         guard let plan = records[key],
-            let own = plan.ledger.ordinal(of: device) ?? plan.ledger.ordinal(of: device.asGuest)
+            let own = plan.ledger.ordinal(of: device) ?? plan.holders.guest(on: device)
         else { return false }
         let (began, loaded): (Int64, Int64) = (plan.anchor?.dueAt ?? 0, plan.anchor?.loadedAt ?? 0)
         switch card.fate(by: plan.ledger.record(at: own), beganAt: began, loadedAt: loaded, now: now) {

@@ -53,9 +53,11 @@ package struct CardSuccession {
         let device: DeviceName = row?.deviceName(app: input.destination.app) ?? input.deviceName
         guard plan.instance == row?.instance ?? input.instance ?? keyState.instance else { return false }
         // A phone that has just signed in may report cards whose record is still under its device ID without a user.
-        let guest: Int? = plan.ledger.ordinal(of: DeviceName(app: device.app, user: [], device: device.device))
+        let guest: Int? = plan.holders.guest(on: device)
         if let generation = input.generation, generation > 0, row == nil, device.isNamed, plan.hasAllRecords {
-            let own: [CardRecord] = [plan.ordinal(meantBy: device), guest].compactMap { $0.map(plan.ledger.record) }
+            let own: [CardRecord] = [plan.holders.record(namedBy: device), guest].compactMap {
+                $0.map(plan.ledger.record)
+            }
             guard own.contains(where: { $0.mayHaveSent(generation) }) else { return true }
         }
         guard let ordinal = ordinal(of: device, in: plan),
@@ -77,19 +79,19 @@ package struct CardSuccession {
     /// The position of the record that has the phone's card. Around a guest's sign-in, a token can come under the
     /// user's name before the record has moved, or under the guest's afterwards.
     private func holder(ofCardOn name: DeviceName, in plan: StartPlan) -> Int? {
-        guard let own = plan.ordinal(meantBy: name) else {
-            let guest: Int? = plan.ledger.hasAnonymous ? plan.ledger.ordinal(of: name.asGuest) : nil
-            return guest.flatMap(plan.ledger.card).map { $0.isReplacing && !$0.isRetired } == true ? guest : nil
+        switch plan.holders.holder(ofCardOn: name) {
+        case .own(let ordinal), .namesake(let ordinal), .heir(let ordinal): ordinal
+        case .guest(let ordinal):
+            plan.ledger.card(at: ordinal).map { $0.isReplacing && !$0.isRetired } == true ? ordinal : nil
+        case .withdrawnGuest, .nobody: nil
         }
-        guard name.user.isEmpty, let heir = plan.moves[own]?.heir, let kept = plan.ledger.card(at: heir),
-            kept.sentAt == plan.ledger.card(at: own)?.sentAt
-        else { return own }
-        return heir
     }
 
     /// The position of the device's `CardRecord` in `plan.ledger`; nil unless it has one with a `Card`.
     private func ordinal(of device: DeviceName, in plan: StartPlan) -> Int? {
-        guard plan.ledger.hasCards, device.isNamed, let ordinal = plan.ordinal(meantBy: device) else { return nil }
+        guard plan.ledger.hasCards, device.isNamed, let ordinal = plan.holders.record(namedBy: device) else {
+            return nil
+        }
         return plan.ledger.card(at: ordinal) == nil ? nil : ordinal
     }
 }

@@ -203,7 +203,10 @@ final class FactCollector {
     /// Whether a failover has just taken back the phone's move to another name, which may have had a start already.
     private func isBeingMoved(_ name: DeviceName, _ sent: CardRecord, registeredAt: Int64, in plan: StartPlan) -> Bool {
         guard sent.phase == .withdrawn, now - sent.since < Tolerance.requestRetry else { return false }
-        return registeredAt <= plan.ledger.ordinal(of: name).flatMap { plan.moves[$0]?.at } ?? .min
+        guard let movedAt = plan.ledger.ordinal(of: name).flatMap({ plan.moves[$0]?.tokenMovedAt }) else {
+            return false
+        }
+        return registeredAt <= movedAt
     }
 
     /// Adds what follows from the device's update token, or from its subscriber on Android.
@@ -344,32 +347,12 @@ final class FactCollector {
         tokens.active[TokenOwner(keyState: keyState, instance: keyState.instance, user: user, device: device.device)]
     }
 
-    /// The position in `plan.ledger` of a `CardRecord` that the phone had under a former user or device ID, and that
-    /// the device may inherit; nil if there is none.
-    func formerOrdinal(of facts: CardFacts, in plan: StartPlan) -> Int? {
-        let stored: [StartTargets.Recipient] = facts.formerNames
-        guard plan.ledger.hasAnonymous || !stored.isEmpty else { return nil }
-        let guest: StartTargets.Recipient = StartTargets.Recipient(user: [], device: facts.name.device)
-        for former in StartTargets(recipients: stored.reversed() + [guest]).names(app: facts.name.app) {
-            guard former != facts.name, let ordinal = plan.ledger.ordinal(of: former),
-                !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
-            else { continue }
-            let record: CardRecord = plan.ledger.record(at: ordinal)
-            // Skip a record from before a sign-out, which took the card away. Nor does the phone's next user inherit
-            // what it had without a user.
-            let isOver: Bool = record.phase.mayHaveCard || former.user.isEmpty && !stored.contains(guest)
-            if isOver, registry.hasEndedCards(of: former, since: record.lastSignAt) { continue }
-            if record.isWorthInheriting { return ordinal }
-        }
-        return nil
-    }
-
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
     func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
-        // A card that the phone got without a user may be about to pass to this user, unless another has inherited it.
-        let guest: Int? = plan.ledger.ordinal(of: name.asGuest)
-        return plan.ledger.ordinal(of: name) == nil
-            && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false && plan.hasAllRecords
-            && audiences.request(including: name, card: nil, in: plan).map(isAhead) != false
+        switch plan.holders.holder(ofCardOn: name) {
+        case .own, .heir, .guest: false
+        case .namesake, .withdrawnGuest, .nobody:
+            plan.hasAllRecords && audiences.request(including: name, card: nil, in: plan).map(isAhead) != false
+        }
     }
 }

@@ -52,7 +52,7 @@ final class StartPlan {
         var ledger: StartLedger
         var pages: StartPages = StartPages()
         var missingSince: LargeMap<Int, Int64> = LargeMap()
-        var moves: LargeMap<Int, (at: Int64, heir: Int)> = LargeMap()
+        var moves: LargeMap<Int, CardHolders.Move> = LargeMap()
         var requests: LargeMap<UInt64, StartRequest> = LargeMap()
         var attempts: LargeMap<Token, Attempt> = LargeMap()
         var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
@@ -121,8 +121,8 @@ final class StartPlan {
         @inline(__always) _read { yield tables.missingSince }
         @inline(__always) _modify { yield &tables.missingSince }
     }
-    /// For each record that a phone has left for another name: that name's record, and when it got the start token.
-    var moves: LargeMap<Int, (at: Int64, heir: Int)> {
+    /// The records that phones have left for other names.
+    var moves: LargeMap<Int, CardHolders.Move> {
         @inline(__always) _read { yield tables.moves }
         @inline(__always) _modify { yield &tables.moves }
     }
@@ -173,16 +173,8 @@ final class StartPlan {
 
     func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 
-    /// The position in `ledger` of the device that a registration refers to; nil if it has no record. A registration
-    /// without a user is matched by device ID among the first `devicesPerUserMax` records only, since device IDs need
-    /// not be unique in a large audience.
-    func ordinal(meantBy device: DeviceName) -> Int? {
-        if let ordinal = ledger.ordinal(of: device) { return ordinal }
-        guard device.user.isEmpty else { return nil }
-        return ledger.indices.prefix(DeviceTable.devicesPerUserMax).first { ordinal in
-            ledger.withName(at: ordinal) { $1.elementsEqual(device.device) }
-        }
-    }
+    /// Do not keep the result while a record changes, which would copy the ledger.
+    var holders: CardHolders { CardHolders(ledger: ledger, moves: moves) }
 
     /// Whether a start adds to this instance although its end is scheduled. A start for the same single user begins
     /// the next instance instead.

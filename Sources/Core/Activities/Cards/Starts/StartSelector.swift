@@ -188,7 +188,8 @@ struct StartSelector {
     /// Moves the `CardRecord` that the phone had under a former user or device ID to its present one. Returns the new
     /// record's position in `plan.ledger`; nil if there is nothing to inherit.
     @discardableResult func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
-        guard let former = collector.formerOrdinal(of: facts, in: plan),
+        guard plan.ledger.hasAnonymous || !facts.formerNames.isEmpty,
+            let former = plan.holders.predecessor(of: facts.name, formerNames: facts.formerNames, in: registry),
             let event = facts.rules.decideInheritance(
                 from: plan.ledger.record(at: former),
                 hasSameDeviceID: plan.ledger.device(at: former).device == facts.name.device, hasRecord: known != nil)
@@ -201,7 +202,8 @@ struct StartSelector {
         }
         editor.apply(.movedAway, at: former, in: plan)
         let ordinal: Int = editor.apply(event, to: facts.name, at: heir, in: plan)
-        plan.moves.updateValue((facts.wanted.startToken?.registeredAt ?? .min, ordinal), forKey: former)
+        let move: CardHolders.Move = .init(heir: ordinal, tokenMovedAt: facts.wanted.startToken?.registeredAt)
+        plan.moves.updateValue(move, forKey: former)
         return ordinal
     }
 }
