@@ -114,4 +114,12 @@ import Wire
         let row = StartPageRows.encodeStates(0..<4, of: ledger, withStops: withStops)
         #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == (withStops ? times : [now, now, now, now]))
     }
+
+    @Test func aRenewedCardThatHasRunOutIsNoSwipeInAnyPhase() {
+        let row = decisions(.showing.with { ($0.wanted.policy, $0.card.generation) = (.renewing, 2) })
+        row("reported as ended", .record(.listedRunning(hasToken: true), .shown)) {
+            ($0.card.sentAt, $0.phase, $0.since) = (now - 3 * hour, .closed(.ended), now - 2 * minute)
+            $0.list([1: .vanished, 2: .running])
+        }
+    }
 }

@@ -118,7 +118,7 @@ package struct CardRequests {
         // Restart a card that was closed on the phone even if the device is outside the audience now, so that it
         // returns when the device follows the topic again. Until then, the phone's lists do not update its record.
         var wasRefused: Bool = facts.sent.phase.isClosed && facts.sent.card != nil
-        if facts.sent.phase.mayHaveCard, case .closed = facts.rules.presenceWithoutRenewal { wasRefused = true }
+        if facts.sent.phase.mayHaveCard, case .closed = facts.rules.phone.presence { wasRefused = true }
         guard isReachable || needsRecord || wasRefused, !isRevoked || !input.producer.isOfPhones else { return false }
         editor.apply(.restarted, at: ordinal(of: facts, in: plan), in: plan)
         return isReachable

@@ -16,7 +16,7 @@ extension CardRules {
             return wanted.mayStartAgain ? .record(.endedForSuccessor, reason) : .wait(reason, until: retryTime)
         }
         guard card.isRetired else {
-            let hasMissedEnd: Bool = presenceWithoutRenewal.isMissing
+            let hasMissedEnd: Bool = phone.presence.isMissing
             return hasMissedEnd ? .wait(.phoneFull) : nil
         }
         if sent.neverHadToken { return .wait(.phoneFull) }

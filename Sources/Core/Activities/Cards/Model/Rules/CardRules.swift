@@ -12,7 +12,6 @@ struct CardRules {
 
     /// What the phone shows. A rule derives it once, and passes it on.
     var phone: PhoneState { PhoneState(sent, seen, renewalAge: renewalAge, now: now) }
-    var presenceWithoutRenewal: Presence { PhoneState(sent, seen, renewalAge: nil, now: now).presence }
 
     func decide() -> CardDecision {
         guard wanted.stage == .ended else { return decideApartFromEnd() }
@@ -27,7 +26,7 @@ struct CardRules {
         if sent.phase == .sending || isStartInLane { return .wait(.starting, until: now + Tolerance.laneRetry) }
         return switch sent.phase {
         case .sent, .showing: decideWithCard(on: phone)
-        case .closed(let end): decideAfterClosing(end, presenceWithoutRenewal)
+        case .closed(let end): decideAfterClosing(end, phone.presence)
         default: decideWithoutCard()
         }
     }
