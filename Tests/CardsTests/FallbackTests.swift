@@ -87,4 +87,13 @@ import Wire
         #expect(!usual.with { $0.card = Card(generation: 1).retired(as: .withdrawn) }.decideFallback(for: .blocked))
         #expect(!usual.with { $0.seen.tokenSince = now }.decideFallback(for: .blocked))
     }
+
+    @Test func aDeviceThatJoinedDuringASplitHearsNoStart() {
+        let late = CardRules.withoutCard.with {
+            ($0.wanted.isByTopic, $0.wanted.hasFallback, $0.wanted.dueAt) = (true, true, now - hour)
+            ($0.wanted.isFirstPass, $0.wanted.joinedDuringSplit) = (true, true)
+        }
+        decisions(late)("its start is quiet", .start(.first, .starting))
+        #expect(!late.decideFallback(for: .blocked) && !late.decideFallback(for: .refused(wasRecalled: false)))
+    }
 }

@@ -18,7 +18,7 @@ extension CardRules {
         guard wanted.hasFallback, !wanted.isMuted, !hasHeardFallback else { return false }
         return switch start {
         case .blocked: wanted.isOriginalMember && !sent.mayHaveAlerted && getsFallback
-        case .refused(let wasRecalled): wanted.isFirstPass && !wasRecalled
+        case .refused(let wasRecalled): wanted.isOriginalMember && !wasRecalled
         case .dropped: sent.card?.hadAlert == true && now - wanted.dueAt < Tolerance.alertFreshness
         }
     }
