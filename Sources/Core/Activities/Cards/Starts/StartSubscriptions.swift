@@ -24,7 +24,9 @@ struct StartSubscriptions {
     /// Subscribes an Android device, and has it sent any state that its start lacked. Call it when a start may have
     /// reached the device, after its `CardRecord` has been updated.
     func subscribe(_ device: Destination, after attempt: StartPlan.Attempt) {
-        let (plan, ordinal): (StartPlan, Int) = (attempt.request.plan, holder(after: attempt, on: device))
+        let plan: StartPlan = attempt.request.plan
+        // A guest may have signed in while the start was in flight.
+        let ordinal: Int = plan.holders.heir(of: attempt.ordinal) ?? attempt.ordinal
         let wasSubscribed: Bool = editor.subscriber(at: ordinal, in: plan)?.destination.deviceToken == device
         guard let address = attempt.card, let sentAt = plan.ledger.card(at: ordinal)?.sentAt,
             let token = add(address, of: device, at: ordinal, in: plan, start: attempt.request),
@@ -40,16 +42,6 @@ struct StartSubscriptions {
             token.allowAlerts()
         }
         events.settler.welcome(token)
-    }
-
-    /// The position of the record that has the start's card now. A guest may have signed in while it was in flight.
-    private func holder(after attempt: StartPlan.Attempt, on device: Destination) -> Int {
-        let plan: StartPlan = attempt.request.plan
-        guard let card = plan.ledger.card(at: attempt.ordinal), card.isRetired,
-            let heir = registry.table.owner(of: device).flatMap(plan.ledger.ordinal),
-            let kept = plan.ledger.card(at: heir), kept.sentAt == card.sentAt, kept.generation == card.generation
-        else { return attempt.ordinal }
-        return heir
     }
 
     /// Subscribes a device that may have its card already. It gets the newest event, which can also create the card.
