@@ -80,9 +80,8 @@ package struct CardSuccession {
     /// user's name before the record has moved, or under the guest's afterwards.
     private func holder(ofCardOn name: DeviceName, in plan: StartPlan) -> Int? {
         switch plan.holders.holder(ofCardOn: name) {
-        case .own(let ordinal), .namesake(let ordinal), .heir(let ordinal): ordinal
-        case .guest(let ordinal):
-            plan.ledger.card(at: ordinal).map { $0.isReplacing && !$0.isRetired } == true ? ordinal : nil
+        case .own(let ordinal), .namesake(let ordinal), .heir(let ordinal), .guest(let ordinal): ordinal
+        // The user's token may be of a card that the app has started since.
         case .withdrawnGuest, .nobody: nil
         }
     }
