@@ -74,10 +74,7 @@ package struct CardQueries {
 
     /// Whether the device's `CardRecord` shows that a card which its phone listed as running has since stopped.
     package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: Int64) -> Bool {
-        // The card of an unfollowed topic keeps its guest's record after a sign-in.
-        guard let plan = records[key],
-            let own = plan.ledger.ordinal(of: device) ?? plan.holders.guest(on: device)
-        else { return false }
+        guard let plan = records[key], let own = plan.holders.holder(ofCardOn: device).ordinal else { return false }
         let (began, loaded): (Int64, Int64) = (plan.anchor?.dueAt ?? 0, plan.anchor?.loadedAt ?? 0)
         switch card.fate(by: plan.ledger.record(at: own), beganAt: began, loadedAt: loaded, now: now) {
         case .running: return false

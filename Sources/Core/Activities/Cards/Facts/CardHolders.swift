@@ -18,6 +18,14 @@ struct CardHolders {
         /// The same, but the guest's card was taken away or has passed to another user.
         case withdrawnGuest(Int)
         case nobody
+
+        var ordinal: Int? {
+            switch self {
+            case .own(let ordinal), .namesake(let ordinal), .heir(let ordinal): ordinal
+            case .guest(let ordinal), .withdrawnGuest(let ordinal): ordinal
+            case .nobody: nil
+            }
+        }
     }
 
     /// A record's move to the next name of its phone.
