@@ -81,4 +81,9 @@ import Wire
             #expect(holders.predecessor(of: name("alice/new"), formerNames: names, in: registry) == expected, comment)
         }
     }
+
+    @Test func aNewOwnerFindsTheMoves() {
+        let all = holders(["/a": moved, "al/a": showing, "/b": moved, "al/b": renewed, "/c": showing, "al/c": showing])
+        #expect((0..<6).map(all.guest(inheritedBy:)) == [nil, 0, nil, nil, nil, nil])
+    }
 }

@@ -59,9 +59,10 @@ struct CardHolders {
         return haveSameStart(former, heir) ? heir : nil
     }
 
-    func haveSameStart(_ former: Int, _ heir: Int) -> Bool {
-        guard let kept = ledger.card(at: heir) else { return false }
-        return kept.sentAt == ledger.card(at: former)?.sentAt
+    /// The guest whose card a record has inherited. Moves are not stored, so a new owner finds them this way.
+    func guest(inheritedBy heir: Int) -> Int? {
+        guard let guest = guest(on: ledger.device(at: heir)), guest != heir else { return nil }
+        return ledger.card(at: guest)?.fate == .withdrawn && haveSameStart(guest, heir) ? guest : nil
     }
 
     /// The record of a former name that the device may inherit; nil if there is none. The registry lists `formerNames`
@@ -79,6 +80,11 @@ struct CardHolders {
             if record.isWorthInheriting { return ordinal }
         }
         return nil
+    }
+
+    private func haveSameStart(_ former: Int, _ heir: Int) -> Bool {
+        guard let kept = ledger.card(at: heir) else { return false }
+        return kept.sentAt == ledger.card(at: former)?.sentAt
     }
 
     private func holder(beforeSignInOf name: DeviceName) -> Holder {

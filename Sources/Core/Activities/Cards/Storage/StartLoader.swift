@@ -115,7 +115,11 @@ struct StartLoader {
             }
             records.awaitToken(at: ordinal, in: plan)
             let status = plan.ledger.status(at: ordinal)
-            if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
+            if status.marks.contains(.sent) {
+                lastSent = max(lastSent, status.since)
+            } else if plan.ledger.card(at: ordinal) != nil, let guest = plan.holders.guest(inheritedBy: ordinal) {
+                plan.moves.updateValue(CardHolders.Move(heir: ordinal), forKey: guest)
+            }
             lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? 0)
         }
         plan.keyState.resumeStarts(sentUpTo: lastSent)
