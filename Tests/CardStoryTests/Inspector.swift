@@ -76,7 +76,10 @@
         }
     }
 
-    func noteHandoff() { reasons.ownerChangedAt = timeline.now }
+    func noteHandoff() {
+        reasons.ownerChangedAt = timeline.now
+        starts.noteNewOwner()
+    }
 
     func checkAccepted(_ push: Push, among matches: [Match]) {
         let numbers = [push.content.state?.number, push.alert?.split(separator: " ").last.flatMap { Int($0) }]

@@ -144,13 +144,17 @@
     func noteSettled(reportedAt time: Int64) {
         countedSince = countedSince ?? timeline.now
         if time >= limitEnd, !screen.isFull { causes.removeAll { $0.at <= time } }
-        // A repeat needs a report that comes when nothing stands in its way.
-        for (match, start) in latest where start.lostCount > 0 {
-            let end = max(limitEnd, start.lostCount > 3 ? start.at + Self.repeatPause : 0)
-            if time < end { referee.grant(.rateLimit, for: match, until: .firstReport(after: end)) }
+        // After three quick repeats, the next needs a report that comes when their pause is over.
+        for (match, start) in latest where start.lostCount > 3 && time < start.at + Self.repeatPause {
+            referee.grant(.rateLimit, for: match, until: .firstReport(after: start.at + Self.repeatPause))
         }
-        for match in undelivered.sorted() where time < limitEnd {
-            referee.grant(.rateLimit, for: match, until: .firstReport(after: limitEnd))
+    }
+
+    /// Only the owner's memory holds a repeat that waits for the hourly limit.
+    func noteNewOwner() {
+        guard isLimited else { return }
+        for match in undelivered.union(latest.filter { $0.value.lostCount > 0 }.keys).sorted() {
+            referee.grant(.failover, for: match, until: .firstReport(after: timeline.now))
         }
     }
 

@@ -259,4 +259,16 @@ import Wire
         }
         token("if it has one", .wait(.dismissed)) { $0.list([2: .dismissed]) }
     }
+
+    @Test func aLostStartIsRepeatedWhenTheHourlyLimitHasPassed() {
+        var held = CardRules.started.with { $0.list([:]) }.with { $0.wanted.isLimited = true }
+        for _ in 0..<12 {
+            held.seen.missingSince = held.missingSince(after: held.decide())
+            held.now += 5 * minute
+        }
+        let row = decisions(held)
+        row("not before", .wait(.limited, until: now + 65 * minute))
+        row("without another list", repeated) { $0.wanted.isLimited = false }
+        row("but not hours later", .wait(.startLost)) { ($0.wanted.isLimited, $0.now) = (false, now + 2 * hour) }
+    }
 }

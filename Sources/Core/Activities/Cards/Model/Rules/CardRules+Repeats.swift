@@ -32,17 +32,29 @@ extension CardRules {
         case .keptOutByPredecessor: return repeatTime(of: card, after: pause(after: card))
         case .undelivered:
             let time: Int64 = repeatTime(of: card, after: pause(after: card))
-            return seen.isOnline(at: max(time, now)) ? time : nil
+            return seen.isOnline(at: time) && isStillOwed ? time : nil
         }
     }
 
-    /// The `Seen.missingSince` to remember after a decision to wait; nil if no repeat is near. A repeat that only lacks
-    /// room keeps it too, or its grace period would begin anew while other cards take the room.
+    /// The `Seen.missingSince` to remember after a decision to wait; nil if no repeat is near or held back. A repeat
+    /// that only lacks room keeps it too, or its grace period would begin anew while other cards take the room.
     func missingSince(after decision: CardDecision) -> Int64? {
         guard case .wait(let time) = decision.action, sent.phase.mayHaveCard else { return nil }
+        if time != nil, isRepeatDue { return seen.firstMissedAt }
         let isMissing: Bool = decision.reason == .startLost || obstacle == .phoneFull
         if isMissing, let time, time < now + Tolerance.listFreshness { return seen.firstMissedAt }
         return decision.reason == .phoneFull ? seen.missingSince : nil
+    }
+
+    /// A repeat that an obstacle has held back, such as the hourly limit, needs no further list.
+    private var isStillOwed: Bool {
+        guard seen.missingSince != nil else { return seen.isOnline(at: now) }
+        return now < seen.reportedAt + Tolerance.limitWait
+    }
+
+    private var isRepeatDue: Bool {
+        guard let card = sent.card, let time = repeatTime(of: card, phone.presence) else { return false }
+        return time <= now
     }
 
     private func mayRepeat(_ card: Card) -> Bool {
