@@ -10,9 +10,6 @@
     private var heard: Set<String> = []
     /// The start alerts that may have been meant for the former user; nil once the server knows who is signed in.
     var heardForFormerUser: Set<String>?
-    private var heardInFormerPart: Set<String> = []
-    /// Whether the server may not know yet of the sign-in that takes the phone to another part.
-    var mayBeInFormerPart = false
     /// The addresses for which APNs has accepted each alert.
     private var offered: [String: Set<String>] = [:]
     /// The start alerts that the phone was waiting for when they were due.
@@ -31,11 +28,6 @@
     /// Another person, or a new installation that nothing links to the old one, may hear an alert again.
     func forget() { heard = [] }
 
-    /// Another part of a split activity may serve the phone now, and start it anew.
-    func noteReturnOfFormerGuest() {
-        (heardInFormerPart, mayBeInFormerPart) = (heard.union(offered.keys).filter { $0.hasPrefix("start") }, true)
-    }
-
     /// A later change may overtake an alert. Nil stands for all matches.
     func release(_ match: Match?) { watched = watched.filter { $0.key != match?.number ?? $0.key } }
 
@@ -48,7 +40,6 @@
     func checkAccepted(_ push: Push) {
         guard let alert = push.alert else { return }
         let isNew = offered[alert, default: []].insert(push.address).inserted
-        if isNew, mayBeInFormerPart, alert.hasPrefix("start") { heardInFormerPart.insert(alert) }
         if !isNew, isIPhone, push.content.event == "update" { referee.fail("is sent \(alert) twice") }
     }
 
@@ -56,10 +47,7 @@
         guard let alert = push.alert else { return }
         timeline.trace("phone \(screen.index) sounds \(alert)")
         let mayBeFormers = alert.hasPrefix("start") && heardForFormerUser?.insert(alert).inserted == true
-        if !mayBeFormers, !heard.insert(alert).inserted {
-            guard heardInFormerPart.remove(alert) != nil else { return referee.fail("sounds \(alert) twice") }
-            referee.count(.formerGuest)
-        }
+        if !mayBeFormers, !heard.insert(alert).inserted { referee.fail("sounds \(alert) twice") }
         if match.starts.contains(where: { $0.alert == alert && $0.audience.isTopic }), !awaited.contains(alert) {
             referee.fail("sounds \(alert), although it joined later")
         }

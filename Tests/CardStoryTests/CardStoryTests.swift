@@ -24,12 +24,12 @@ import Testing
         }
     }
 
-    /// Generated stories that failed with many activities at once.
+    /// Generated stories that failed with many activities or sessions at once.
     @Test(
         .enabled(if: given == nil),
         arguments: [
             8_000_283, 8_500_254, 9_500_253, 9_001_215, 10_000_116, 10_000_434, 10_500_363, 10_500_660, 12_001_158,
-            12_001_749, 15_500_075, 17_001_291,
+            12_001_749, 15_500_075, 17_001_291, 8_000_295, 29_005_455, 30_001_435, 10_500_630,
         ] as [UInt64])
     func aCrowdedPhoneIsRight(seed: UInt64) async {
         #expect(await StoryRun.play(StoryWriter.story(seed: seed)).failure == nil)

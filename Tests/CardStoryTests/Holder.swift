@@ -10,7 +10,6 @@
     private let app: StoryApp
     private let backend: StoryBackend
     private let wakesForChannels: Bool
-    private let isSplit: Bool
     /// The matches whose cards went without the app running since, and from when that can be misread.
     private var unobserved: [Int: Int64] = [:]
     /// The cards whose tokens the backend has registered for the user in the phone's last step.
@@ -24,7 +23,6 @@
     init(_ timeline: Timeline, _ story: Story, _ handset: Handset, _ backend: StoryBackend) {
         (self.timeline, self.handset, self.backend) = (timeline, handset, backend)
         wakesForChannels = !story.traits.contains(.channelStartsDoNotWake)
-        isSplit = story.splitThreshold != nil
         inspector = Inspector(timeline, handset, person, nodeCount: story.nodeCount)
         app = StoryApp(timeline, story, handset, backend.node)
         handset.onEvent = { [weak self] in self?.hear($0) }
@@ -265,7 +263,6 @@
 
     private func noteSignIn(_ user: String) {
         inspector.noteSignIn(user)
-        if isSplit, Set(person.sessions).isSuperset(of: ["", user]) { inspector.alerts.noteReturnOfFormerGuest() }
         hasFormerName = hasFormerName || !handset.isOnline
         person.signIn(user)
         // The server never hears of a session that began and ended offline, so it sees a plain reinstall.
@@ -302,15 +299,7 @@
         let cards = tokenCards.filter { card in person.settledSince != nil || mergedCards.contains { $0 === card } }
         inspector.disturb(isChoice: true)
         backend.post("devices/remove", #"{"user":"\#(person.user ?? "")","device":"\#(device)","end":true}"#)
-        if isSplit, person.sessions.contains("") { inspector.alerts.noteReturnOfFormerGuest() }
-        let signedOutAt = timeline.now
         await timeline.run(for: 10 * Time.second)
-        // An app that knows nothing of the sign-out registers again. Its new partition then repeats the generation of
-        // the guest's card, whose removal looks like a swipe of the new one.
-        for card in cards where isSplit && person.sessions.contains("") {
-            guard inspector.starts.hasStarted(card.run, since: signedOutAt) else { continue }
-            inspector.referee.grant(.formerGuest, for: card.run, until: .at(.max))
-        }
         if let card = cards.first(where: { $0.state == .running }) {
             inspector.referee.fail(
                 "keeps its card of \(backend.matches[card.run - 1].name) after the backend's sign-out")

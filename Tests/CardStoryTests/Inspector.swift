@@ -54,7 +54,7 @@
         timeline.after(Person.settlingTime) { [self] in
             guard person.revision == revision, node.crashCount == crashes else { return }
             person.settle(at: timeline.now)
-            (alerts.heardForFormerUser, alerts.mayBeInFormerPart) = (nil, false)
+            alerts.heardForFormerUser = nil
             // An app that was in the foreground already lists nothing.
             settledReportAt = min(time, starts.listedAt)
             referee.noteSettled(reportedAt: settledReportAt)

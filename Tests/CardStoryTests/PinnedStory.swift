@@ -32,6 +32,18 @@ struct PinnedStory {
 
     private static let accounts = [
         PinnedStory(
+            "a former guest who signs out and in hears the start once", on: bothSizes,
+            """
+            \(guestWithCard); phone 0 signs in as alice; a2 starts for user alice; after 5 s, phone 0 signs out
+            after 5 s, phone 0 signs in as alice
+            """),
+        PinnedStory(
+            "so does a user who returns by way of a guest", on: bothSizes,
+            """
+            \(aliceFollows); a1 starts for user alice; after 5 s, phone 0 signs in as a guest
+            after 5 s, phone 0 signs in as alice
+            """),
+        PinnedStory(
             "a guest's card of a topic that was left stays muted after a sign-in", on: ["Android"],
             """
             \(guestWithCard); phone 0 mutes everything; phone 0 unfollows red; phone 0 signs in as alice

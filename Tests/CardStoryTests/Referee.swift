@@ -14,7 +14,6 @@ enum Excuse: String, CaseIterable {
     /// As a swipe while a successor is on its way, or before a new installation.
     case undecided = "a step whose meaning the story leaves open"
     case earlierUser = "a guest who signed in as an earlier user"
-    case formerGuest = "a former guest who was started anew in a split activity"
     case idlePhone = "the wait for a repeat at priority 10"
 
     /// How many flaws it may excuse in 1,000 screens: well above the rate over thousands of stories.
@@ -28,14 +27,14 @@ enum Excuse: String, CaseIterable {
         case .unobserved: 10
         case .asleep: 25
         case .undecided: 30
-        case .earlierUser, .formerGuest: 2
+        case .earlierUser: 2
         case .idlePhone: 10
         }
     }
 
     fileprivate func covers(_ flaw: Flaw) -> Bool {
         switch self {
-        case .failover, .earlierUser, .formerGuest: flaw == .missingCard
+        case .failover, .earlierUser: flaw == .missingCard
         // The start that is lacking may be the one that mutes or unmutes a channel card.
         case .startBudget, .cardLimit, .rateLimit: [.missingCard, .missedAlert, .unwantedAlert].contains(flaw)
         case .unobserved: flaw != .oldState

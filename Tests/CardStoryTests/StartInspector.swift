@@ -64,8 +64,6 @@
 
     func hasStarted(_ match: Match) -> Bool { latest[match.number] != nil }
 
-    func hasStarted(_ match: Int, since time: Int64) -> Bool { latest[match]?.at ?? .min >= time }
-
     /// Whether the phone has listed the cards that fill it, and none of them is about to go.
     func isKnownFull(among matches: [Match]) -> Bool {
         guard let fullList, person.knownSince != nil, timeline.now > fullList.since + 3 * Time.second else {

@@ -177,4 +177,10 @@ import Wire
             $0.wanted.hasSignedOut = true
         }
     }
+
+    @Test func aUserWhoReturnsToAnotherPartIsStartedQuietly() {
+        let row = decisions(.withoutCard.with { $0.seen.mayHaveAlertedElsewhere = true })
+        row("soon after the start", .start(.first, .starting))
+        row("even in that part's first pass", .start(.first, .starting)) { $0.wanted.isFirstPass = true }
+    }
 }

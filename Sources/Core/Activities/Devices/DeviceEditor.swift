@@ -51,6 +51,10 @@ final class DeviceEditor {
         for holder in holders where movesRecords && !hasLeft(holder, before: own.name) { merged.merge(holder) }
         let wanted = update.tokens(replacing: merged.tokens).map { withEnvironment($0, after: update) }
         var profile: DeviceProfile = merged.profile ?? DeviceProfile()
+        // A user who returns is still the former guest, whose part of a split activity has the device's records.
+        if own.isNew, profile.formerNames.isEmpty, let guest = registry.signOuts.formerGuest(of: own.name) {
+            profile.formerNames = [StartTargets.Recipient(user: [], device: guest.device)]
+        }
         profile.apply(update, topicScope: caller.topicScope, now: context.now.wallMilliseconds)
         if let cards = update.cards { (profile.cards, profile.cardsReportedAt) = (cards, context.now.wallMilliseconds) }
 
@@ -101,8 +105,10 @@ final class DeviceEditor {
     func signOut(_ pattern: DeviceName, ends: Bool) throws(Fault) -> DeviceResponse {
         let known = try devices(matching: pattern)
         try checkRoomForSignOut(of: pattern)
+        // A repeated sign-out covers the same names as the first.
+        let guest: DeviceName? = known.isEmpty ? registry.signOuts.formerGuest(of: pattern) : nil
         registry.noteSignOut(of: pattern, ends: ends)
-        signOut(formerNames: formerNames(of: known, beyond: pattern), ends: ends)
+        signOut(formerNames: guest.map { [$0] } ?? formerNames(of: known, beyond: pattern), ends: ends)
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 

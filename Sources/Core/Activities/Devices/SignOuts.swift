@@ -49,6 +49,13 @@ package struct SignOuts {
         return SignOut(stopsUpTo: max(own.stopsUpTo, user.stopsUpTo), endsUpTo: max(own.endsUpTo, user.endsUpTo))
     }
 
+    /// The guest that a signed-out device had been. One request signs out both names, and so gives them one time.
+    func formerGuest(of name: DeviceName) -> DeviceName? {
+        guard !all.isEmpty, name.isNamed, !name.user.isEmpty, let guest = all[name.asGuest] else { return nil }
+        let user: DeviceName = DeviceName(app: name.app, user: name.user, device: [])
+        return [name, user].contains { all[$0]?.stopsUpTo == guest.stopsUpTo } ? name.asGuest : nil
+    }
+
     mutating func set(_ signOut: SignOut?, of name: DeviceName) {
         guard let signOut else { return _ = all.removeValue(forKey: name) }
         if all.updateValue(signOut, forKey: name) != signOut { news.append(name) }

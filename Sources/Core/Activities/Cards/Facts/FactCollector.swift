@@ -191,6 +191,9 @@ final class FactCollector {
         }
         if device != nil, !plan.routineLists.isEmpty { applyRoutineList(of: name, sent, in: plan, to: &seen) }
         seen.highestGeneration = seen.cards.reduce(seen.highestGeneration) { max($0, $1.generation) }
+        if plan.keyState.share != nil, sent.phase == .waiting, let signOut = registry.signOuts.covering(name) {
+            seen.mayHaveAlertedElsewhere = signOut.stopsUpTo >= wanted.dueAt - Tolerance.followerLag
+        }
         seen.phone = Seen.Capabilities(provider)
         // Only its activity's end ends an Android card, so this one is of a forgotten activity of the same name.
         if provider.subscribesAtStart, wanted.stage != .ended { seen.cards.removeAll { $0.status == .ended } }

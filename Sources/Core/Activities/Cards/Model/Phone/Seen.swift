@@ -36,6 +36,9 @@ struct Seen {
     var wasMisdirected: Bool = false
     /// Whether the phone got the start's fallback notification under a former user or device ID, as before a reinstall.
     var hadFallbackBefore: Bool = false
+    /// Whether the device has signed out since the start of a split activity was due. Another part may have served it
+    /// until then, as when its user returns by way of a guest.
+    var mayHaveAlertedElsewhere: Bool = false
     /// When the phone last listed its cards; 0 if it never has.
     var reportedAt: Int64 = 0
     /// Whether the phone may have listed its cards after `reportedAt`, in a list that was lost in a failover or

@@ -17,7 +17,7 @@ extension CardRules {
     func decideFallback(for start: FailedStart) -> Bool {
         guard wanted.hasFallback, !wanted.isMuted, !hasHeardFallback else { return false }
         return switch start {
-        case .blocked: wanted.isOriginalMember && !sent.mayHaveAlerted && getsFallback
+        case .blocked: wanted.isOriginalMember && !mayHaveHeardAlert && getsFallback
         case .refused(let wasRecalled): wanted.isOriginalMember && !wasRecalled
         case .dropped: sent.card?.hadAlert == true && now - wanted.dueAt < Tolerance.alertFreshness
         }

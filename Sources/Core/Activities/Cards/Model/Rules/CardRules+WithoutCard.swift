@@ -27,6 +27,8 @@ extension CardRules {
         return seen.listsCards && (renews || startAge < Tolerance.lifetime)
     }
 
+    var mayHaveHeardAlert: Bool { sent.mayHaveAlerted || seen.mayHaveAlertedElsewhere }
+
     private var awaitsRoom: Bool { sent.phase.failure == .phoneFull }
     private var startAge: Int64 { now - wanted.dueAt }
 
@@ -47,7 +49,7 @@ extension CardRules {
     private var deservesAlert: Bool {
         guard identifiesCards else { return !sent.isRetired }
         if wanted.hasFallback, hasHeardFallback { return false }
-        return isInTime && !sent.mayHaveAlerted
+        return isInTime && !mayHaveHeardAlert
     }
 
     private var reasonForNoStart: CardReason {
