@@ -34,12 +34,12 @@ enum Excuse: String, CaseIterable {
 
     fileprivate func covers(_ flaw: Flaw) -> Bool {
         switch self {
-        case .failover, .earlierUser: flaw == .missingCard
+        case .failover: flaw == .missingCard
         // The start that is lacking may be the one that mutes or unmutes a channel card.
         case .startBudget, .cardLimit, .rateLimit: [.missingCard, .missedAlert, .unwantedAlert].contains(flaw)
         case .unobserved: flaw != .oldState
         // These hold only as long as a card shows their cause, so they are never granted for a time.
-        case .allowPrompt, .asleep, .undecided, .idlePhone: false
+        case .allowPrompt, .asleep, .undecided, .idlePhone, .earlierUser: false
         }
     }
 }

@@ -104,11 +104,8 @@
     /// Another name of the phone has its own generations, list and hourly count.
     func forget() { (generations, countedSince, fullList) = ([], nil, nil) }
 
-    /// The user's own records are older than the guest's cards, which are started once more within the hourly limit.
-    func noteReturnOfUser() {
-        userReturnedAt = timeline.now
-        referee.grant(.earlierUser, for: nil, until: .at(timeline.now + Time.hour + Self.limitRetry))
-    }
+    /// The user's own records are older than the guest's cards, which are started once more.
+    func noteReturnOfUser() { userReturnedAt = timeline.now }
 
     /// The starts of a topic that was left no longer count towards the hourly limit.
     func noteUnfollow() { countedSince = nil }
