@@ -69,7 +69,7 @@
         noteHandoff()
         for match in matches
         where !match.isCalm(at: timeline.now) || starts.isStarting(match) || starts.isLimited
-            || starts.hasJustGainedRoom(among: matches)
+            || starts.hasJustGainedRoom(among: matches) || starts.hasCardRunOut(within: 6 * Time.minute)
         {
             referee.grant(.failover, for: match.number, until: .firstReport(after: timeline.now))
             held[match.number] = nil
@@ -124,8 +124,8 @@
             // A repeat of the end removes a card on a channel, whether or not its app wakes.
             let needsApp =
                 card.seenAt == nil && (card.link != .channel || match.isOpen(at: timeline.now) || card.wasStored)
-            let lackedToken = awaitsCheck(match, card) || match.forgottenPhones.contains(screen.index)
-            let excuse: Excuse? = needsApp ? .asleep : lackedToken ? .allowPrompt : nil
+            let erased: Excuse? = match.forgottenPhones.contains(screen.index) ? .erasedEnd : nil
+            let excuse: Excuse? = needsApp ? .asleep : awaitsCheck(match, card) ? .allowPrompt : erased
             referee.report(.surplusCard, of: match, "shows an unwanted card of \(match.name)", visible: excuse)
         } else if let card = cards.first {
             referee.count(.cards)
@@ -145,7 +145,8 @@
         let wasCutShort = held.removeValue(forKey: match.number) ?? 0 > timeline.now
         if !wasCutShort, screen.isFull { return referee.count(.waitingCards) }
         // A start that was waiting can take the place before the card's successor.
-        if screen.isFull, yielding.contains(match.number) { return referee.count(.cardLimit) }
+        if screen.isFull, yielding.contains(match.number) { return referee.count(.lostPlace) }
+        if starts.hasCardRunOut(within: 6 * Time.minute) { return referee.count(.lateStop) }
         referee.report(.missingCard, of: match, "has \(screen.isFull ? "lost its" : "no") card of \(match.name)")
     }
 

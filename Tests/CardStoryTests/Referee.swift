@@ -14,6 +14,9 @@ enum Excuse: String, CaseIterable {
     /// As a swipe while a successor is on its way, or before a new installation.
     case undecided = "a step whose meaning the story leaves open"
     case earlierUser = "a guest who signed in as an earlier user"
+    case lostPlace = "a full phone's place that was taken during a mute or restart"
+    case lateStop = "a card that a full phone listed after its time"
+    case erasedEnd = "the end of an erased activity's earlier run"
     case idlePhone = "the wait for a repeat at priority 10"
 
     /// How many flaws it may excuse in 1,000 screens: well above the rate over thousands of stories.
@@ -27,7 +30,7 @@ enum Excuse: String, CaseIterable {
         case .unobserved: 10
         case .asleep: 25
         case .undecided: 30
-        case .earlierUser: 2
+        case .earlierUser, .lostPlace, .lateStop, .erasedEnd: 2
         case .idlePhone: 10
         }
     }
@@ -39,7 +42,7 @@ enum Excuse: String, CaseIterable {
         case .startBudget, .cardLimit, .rateLimit: [.missingCard, .missedAlert, .unwantedAlert].contains(flaw)
         case .unobserved: flaw != .oldState
         // These hold only as long as a card shows their cause, so they are never granted for a time.
-        case .allowPrompt, .asleep, .undecided, .idlePhone, .earlierUser: false
+        case .allowPrompt, .asleep, .undecided, .idlePhone, .earlierUser, .lostPlace, .lateStop, .erasedEnd: false
         }
     }
 }

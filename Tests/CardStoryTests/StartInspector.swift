@@ -83,10 +83,15 @@
 
     /// Whether the server may be filling a place that has just become free.
     func hasJustGainedRoom(among matches: [Match]) -> Bool {
-        let hasRunOut = arrivals.contains { (0...6 * Time.minute).contains(timeline.now - $0 - Handset.lifetime) }
         // A card that has missed its renewal on a crowded phone is started a minute after its time limit.
-        if hasRunOut, wasListedFull || timeline.now < lastFullAt + Handset.lifetime { return true }
+        if hasCardRunOut(within: Time.minute + Person.settlingTime) { return true }
         return wasListedFull && matches.contains { !$0.isCalm(at: timeline.now) || isStarting($0) }
+    }
+
+    /// Whether a card has reached its time limit so recently, on a phone that was full during its life.
+    func hasCardRunOut(within duration: Int64) -> Bool {
+        (wasListedFull || timeline.now < lastFullAt + Handset.lifetime)
+            && arrivals.contains { (0...duration).contains(timeline.now - $0 - Handset.lifetime) }
     }
 
     /// Whether a start has just left, or a card's age calls for one about now.
@@ -94,7 +99,7 @@
         guard let start = latest[match.number] else { return false }
         let age = timeline.now - start.at
         return age < 5 * Time.second || (-Time.second...Person.settlingTime).contains(age - Self.renewalAge)
-            || wasListedFull && (-Time.second...6 * Time.minute).contains(age - Handset.lifetime)
+            || wasListedFull && (-Time.second...Time.minute + Person.settlingTime).contains(age - Handset.lifetime)
     }
 
     // MARK: Events
