@@ -23,7 +23,9 @@ struct DepartureChecks {
     func erasedData(in rows: [[UInt8]]) -> String? {
         let erased: [StoryPhone] = story.phones.filter { $0.role == .isErased }
         guard let activity = story.erasedActivity, erased.allSatisfy({ $0.actedAt != nil }) else { return nil }
-        let states: [String] = story.hasEventAfterErasure ? [] : [#"{"a":\#(activity.index),"#]
+        let states: [String] = activity.events.indices.compactMap { number in
+            story.eventsAfterErasure.contains(StoryActivity.id(number)) ? nil : activity.state(number)
+        }
         let texts: [String] = erased.flatMap { [$0.user] + $0.tokens } + states
         return texts.first { text in
             let bytes: [UInt8] = Array(text.utf8)

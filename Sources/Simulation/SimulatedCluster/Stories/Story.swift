@@ -81,12 +81,12 @@ final class Story {
     /// The activity that only an erased user has, which is erased too.
     var erasedActivity: StoryActivity? { plan == .erasure ? activities[2] : nil }
 
-    /// Whether an attempt that had timed out has reached a node after the erasure began, and so may be stored.
-    private(set) var hasEventAfterErasure: Bool = false
+    /// The IDs of attempts that had timed out, reached a node after the erasure began, and so may be stored.
+    private(set) var eventsAfterErasure: Set<[UInt8]> = []
 
     func noteArrival(of forward: Forward) {
         guard let erasedActivity, phones[0].hasAsked, case .event(let event, _) = forward.content else { return }
-        if event.target.name.name == erasedActivity.name { hasEventAfterErasure = true }
+        if event.target.name.name == erasedActivity.name { eventsAfterErasure.insert(Array(event.id.bytes)) }
     }
 
     func owner(of token: String) -> StoryPhone? { phones.first { $0.tokens.contains(token) } }

@@ -41,12 +41,16 @@ final class StoryActivity {
 
     static func name(_ index: Int) -> String { "story\(index)" }
 
+    static func id(_ number: Int) -> [UInt8] { Array("e\(number)".utf8) }
+
     static func target(_ index: Int) -> Target? {
         Target(app: Story.app, kind: .activity, name: name(index), instance: 1)
     }
 
     var name: String { Self.name(index) }
     var isPublishing: Bool { !wasRefused && events.last.map { $0.acknowledgedAt == nil } == true }
+
+    func state(_ number: Int) -> String { #"{"a":\#(index),"n":\#(number)}"# }
 
     func includes(_ phone: StoryPhone) -> Bool { !audience.topics.isEmpty || audience.users.contains(phone.user) }
 
@@ -72,7 +76,7 @@ final class StoryActivity {
     }
 
     private func publish(_ number: Int) {
-        guard let target = Self.target(index), let id = EventID(bytes: Array("e\(number)".utf8)) else { return }
+        guard let target = Self.target(index), let id = EventID(bytes: Self.id(number)) else { return }
         let (event, payload) = (events[number], payload(number))
         let notBefore: Int64? = number == 0 && dueAt > 0 ? SimulatedClock.start + dueAt + 3_600_000 : nil
         client.send(expected: course == .isAbandoned ? .ended : nil) { [audience] sequence in
@@ -101,7 +105,7 @@ final class StoryActivity {
 
     private func payload(_ number: Int) -> [UInt8] {
         let event: Event = events[number]
-        var fields: String = #""event":"\#(event.kind.name)","content-state":{"a":\#(index),"n":\#(number)}"#
+        var fields: String = #""event":"\#(event.kind.name)","content-state":\#(state(number))"#
         if event.hasAlert { fields += #","alert":{"title":"\#(index)","body":"\#(number)"}"# }
         if event.kind == .start { fields += #","attributes-type":"Score","attributes":{}"# }
         if let date = event.ownDate { fields += #","\#(event.kind == .end ? "dismissal" : "stale")-date":\#(date)"# }
