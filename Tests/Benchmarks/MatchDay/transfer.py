@@ -51,15 +51,11 @@ def round_trip(binary: Path, apns: MockAPNs, file: Path, devices: int) -> list[s
     with contextlib.ExitStack() as stack:
         new = Match(stack, binary, apns, devices, {})
         apns.reset()
-        _, import_row = measure(new.nodes, "import", file, devices)
+        imported, import_row = measure(new.nodes, "import", file, devices)
         time.sleep(QUIET_SECONDS)
         record = apns.record
         if record.started or record.reached[0]:
             raise RuntimeError(f"the import caused {record.started} starts and {record.reached[0]} updates")
-        # An import counts a line as skipped if the cluster has it already, as from an earlier line's activity.
-        again = file.with_suffix(".again")
-        imported = json.loads(new.nodes.run(f"export {again} -o json"))["records"]
-        again.unlink()
         if (imported, restored := new.producer.funnel("match-1")) != (exported, funnel):
             raise RuntimeError(f"exported {exported} records with {funnel}, but imported {imported} with {restored}")
         new.producer.publish("match-1", workload.update(1, 1))

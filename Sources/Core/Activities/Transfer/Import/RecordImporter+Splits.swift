@@ -17,7 +17,8 @@ extension RecordImporter {
         }
         if let known = try find(line.key) {
             guard known.share?.split.id == line.id else { throw otherSplit(of: line.key) }
-            return false
+            // An imported activity may create its empty partitions before their own lines arrive.
+            return known.stem.isOfPartition && known.newest == nil && known.tokenCount == 0
         }
         guard !options.isDryRun else { return true }
         let split = AudienceSplit(id: line.id, shards: line.shards, residents: Set(line.residents))
