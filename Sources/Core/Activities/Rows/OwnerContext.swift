@@ -23,7 +23,10 @@ package final class OwnerContext {
     package var devicesKnownUntil = Int64.max
     /// Whether this node's copy of the device registry is at most five seconds behind. Otherwise it may still have
     /// users who were erased, so starts and fallback notifications wait.
-    package var hasCurrentDevices: Bool { knowsDevices && devicesKnownUntil >= now.wallMilliseconds - 5_000 }
+    package var hasCurrentDevices: Bool {
+        knowsDevices && devicesKnownUntil >= now.wallMilliseconds - Self.registryLagMillisecondsMax
+    }
+    package static let registryLagMillisecondsMax: Int64 = 5_000
     /// Whether earlier offers still wait for room in the lanes' mailboxes. No key is released meanwhile, so further
     /// events conflate in the owner.
     package var lanesAreFull = false

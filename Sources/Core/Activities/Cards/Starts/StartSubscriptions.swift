@@ -29,7 +29,7 @@ struct StartSubscriptions {
         let ordinal: Int = plan.holders.heir(of: attempt.ordinal) ?? attempt.ordinal
         let wasSubscribed: Bool = editor.subscriber(at: ordinal, in: plan)?.destination.deviceToken == device
         guard let address = attempt.card, let sentAt = plan.ledger.card(at: ordinal)?.sentAt,
-            let token = add(address, of: device, at: ordinal, in: plan, start: attempt.request),
+            let token = add(address, of: device, at: ordinal, in: plan, start: attempt.request, decidedAt: sentAt),
             let newest = plan.keyState.newest, !newest.isStart
         else { return }
         // Only a first card whose start carried the newest state is up to date. A phone that had the card before may
@@ -53,7 +53,10 @@ struct StartSubscriptions {
         let address: CardAddress = CardAddress(
             start: CardEnvelopes.id(ofStart: card.request, instance: plan.instance, in: plan.keyState),
             generation: card.generation, floor: card.floor)
-        guard let token = add(address, of: device, at: ordinal, in: plan, start: start) else { return }
+        guard
+            let token = add(
+                address, of: device, at: ordinal, in: plan, start: start, decidedAt: context.now.wallMilliseconds)
+        else { return }
         if plan.keyState.newest?.isStart == false { events.settler.welcome(token) }
     }
 
@@ -61,10 +64,11 @@ struct StartSubscriptions {
     /// wanted, or its address is already in use. The limits on tokens were checked before the start, so starts in
     /// flight can exceed them.
     private func add(
-        _ address: CardAddress, of device: Destination, at ordinal: Int, in plan: StartPlan, start: StartRequest
+        _ address: CardAddress, of device: Destination, at ordinal: Int, in plan: StartPlan, start: StartRequest,
+        decidedAt time: Int64
     ) -> TokenEntry? {
         let (keyState, name): (KeyState, DeviceName) = (plan.keyState, plan.ledger.device(at: ordinal))
-        guard name.isNamed, let card = plan.ledger.card(at: ordinal) else { return nil }
+        guard name.isNamed else { return nil }
         editor.unsubscribe(at: ordinal, in: plan)
         let destination: Destination = address.subscriber(of: device)
         guard events.tokens.active[destination] == nil else {
@@ -72,18 +76,7 @@ struct StartSubscriptions {
             return nil
         }
         let isCurrent: Bool = registry.table.owner(of: device) == name
-        // A sign-out or erasure covers the subscribers from before it. So this one is dated back to when the device was
-        // last known to be signed in, allowing for a lagging registry and for this node's clock.
-        let (lag, skew): (Int64, Int64) = (5_000, 4_000)
-        let signedOutAt: Int64 = registry.signOuts.covering(name)?.stopsUpTo ?? 0
-        var signedInAt: Int64 = card.sentAt - (registry.table.slot(of: name) == nil ? lag + skew : 0)
-        if isCurrent, let registeredAt = registry.table.token(device)?.registeredAtMilliseconds {
-            let knownUntil: Int64 = min(context.now.wallMilliseconds, max(card.sentAt - lag, context.devicesKnownUntil))
-            signedInAt = max(knownUntil - skew, registeredAt, signedOutAt + 1)
-        }
-        var row: TokenRow = TokenRow(
-            activity: keyState.rowKey, instance: plan.instance, registeredAtMilliseconds: signedInAt, user: name.user,
-            device: name.device)
+        var row: TokenRow = row(of: name, in: plan, at: time, isRegistered: isCurrent)
         row.producer = start.storedEvent.record.producer
         row.isReplaced = !CardRules.keepsSubscriber(of: address.generation, plan.ledger.record(at: ordinal))
         let token: TokenEntry = events.tokens.addToken(destination, keyState, row)
@@ -93,5 +86,14 @@ struct StartSubscriptions {
         editor.apply(.subscribed, at: ordinal, in: plan)
         if !isCurrent { records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }
         return token
+    }
+
+    /// The subscriber of a registered device comes after all known sign-outs, whatever the clocks say.
+    private func row(of name: DeviceName, in plan: StartPlan, at time: Int64, isRegistered: Bool) -> TokenRow {
+        let signOut: SignOut? = isRegistered ? registry.signOuts.covering(name) : nil
+        return TokenRow(
+            activity: plan.keyState.rowKey, instance: plan.instance,
+            registeredAtMilliseconds: signOut.map { max(time, $0.stopsUpTo + 1) } ?? time, user: name.user,
+            device: name.device)
     }
 }

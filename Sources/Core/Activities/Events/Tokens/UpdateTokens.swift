@@ -132,9 +132,20 @@ package final class UpdateTokens {
     package func departure(of token: TokenEntry, _ row: TokenRow) -> Departure? {
         if row.isReplaced { return .withEnd }
         guard let signOut = registry.signOuts.covering(row.deviceName(app: token.destination.app)),
-            registry.precedes(row.registeredAtMilliseconds, signOutAt: signOut.stopsUpTo)
+            case let earliest = earliestSignOut(covering: token.destination, row),
+            registry.precedes(earliest, signOutAt: signOut.stopsUpTo)
         else { return nil }
-        return min(row.registeredAtMilliseconds, signOut.stopsUpTo) <= signOut.endsUpTo ? .withEnd : .silent
+        return min(earliest, signOut.stopsUpTo) <= signOut.endsUpTo ? .withEnd : .silent
+    }
+
+    /// From when on a sign-out or erasure applies to a token, in milliseconds since 1970. An app's registration shows
+    /// that its user was signed in. An Android subscriber shows only that this node had not heard otherwise, so a
+    /// slightly earlier sign-out counts too, unless the device has returned.
+    package func earliestSignOut(covering destination: Destination, _ row: TokenRow) -> Int64 {
+        guard destination.provider.subscribesAtStart,
+            registry.table.slot(of: row.deviceName(app: destination.app)) == nil
+        else { return row.registeredAtMilliseconds }
+        return row.registeredAtMilliseconds - OwnerContext.registryLagMillisecondsMax - DeviceRegistry.skewMilliseconds
     }
 
     package func noteIfSignedOut(_ token: TokenEntry, _ row: TokenRow) {

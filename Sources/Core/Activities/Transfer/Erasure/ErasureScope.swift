@@ -22,6 +22,12 @@ struct ErasureScope {
         registry.wasErased(token.deviceName(app: keyState.account.app), since: token.registeredAtMilliseconds)
     }
 
+    func covers(_ token: TokenEntry) -> Bool {
+        let row: TokenRow = token.row
+        return registry.wasErased(
+            row.deviceName(app: token.destination.app), since: tokens.earliestSignOut(covering: token.destination, row))
+    }
+
     /// Whether the activity involves only erased users. Call it only if the erasure covers something in the activity.
     func coversWhole(_ keyState: KeyState) -> Bool {
         guard keyState.share == nil, cards.erasure.coversAllStarts(of: keyState) else { return false }
@@ -33,7 +39,7 @@ struct ErasureScope {
             return cards.queries.startedDevice(meantBy: row.deviceName(app: keyState.account.app), in: keyState) != nil
         }
         return keyState.subscribers.tokensByInstance.joined().allSatisfy {
-            ($0 as? TokenEntry).map { isOwn($0.row) } ?? true
+            ($0 as? TokenEntry).map { isOwn($0.row) || $0.destination.provider.subscribesAtStart && covers($0) } ?? true
         }
             && tokens.quarantine.destinations(of: keyState).compactMap { tokens.quarantine[$0]?.row }.allSatisfy(isOwn)
     }

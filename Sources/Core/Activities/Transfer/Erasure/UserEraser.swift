@@ -118,7 +118,7 @@ package final class UserEraser {
             }
         case .tokens:
             let token = events.tokens.active.token(at: position)
-            if scope.covers(token.row, of: token.keyState) {
+            if scope.covers(token) {
                 erase(from: token.keyState) { signOuts.stop(token, ends: false) }
             }
         case .quarantine:
@@ -127,7 +127,7 @@ package final class UserEraser {
             erase(from: token.keyState) { events.tokens.removeQuarantined(destination) }
         case .signOutEnds:
             let token = events.signOutEnds.token(at: position)
-            guard scope.covers(token.row, of: token.keyState) else { return }
+            guard scope.covers(token) else { return }
             erase(from: token.keyState) { events.signOutEnds.cancel(for: token.destination) }
         case .signOuts:
             let (name, signOut) = registry.signOuts.all.entry(at: position)
