@@ -262,4 +262,14 @@ import Wire
                 [.store, .storeCard, .awaitToken, card == nil ? [] : .review])
         }
     }
+
+    @Test func aSubscriberCountsOnceItsStartHasHadAResponse() {
+        let row = Table(usual: .started) { $0.sent.hasSubscribed($0.card.generation) }
+        row("after a crash", false) { $0.apply(.answerLost) }
+        row("subscribed", true) { $0.apply(.subscribed) }
+        row("but not its successor", false) {
+            $0.apply(.subscribed)
+            $0.apply(.offered(Card(sentAt: now, generation: 2), .replacement))
+        }
+    }
 }

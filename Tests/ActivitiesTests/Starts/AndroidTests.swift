@@ -107,6 +107,29 @@ extension Stadium {
         #expect(replies == [.cards(.keep(nil, began: cancels ? nil : began))])
     }
 
+    @Test(arguments: [false, true]) func aCardWhoseStartACrashHasLeftUnknownIsRemoved(isSignOut: Bool) {
+        var stadium = Stadium(androids: 1)
+        let name = Stadium.fan("droid0").name
+        stadium.publish(Stadium.start())
+        for _ in 0..<50 where stadium.inLanes.isEmpty { stadium.wait(100) }
+        let end = CardInput(origin: 1, .end, key: CoreDriver.activity(), name: name)
+        stadium.send(isSignOut ? .devices(DeviceInput(origin: 1, .signOut(name, ends: true))) : .cards(end))
+        stadium.crash()
+        stadium.run()
+        #expect(stadium.messages.map(\.item.event) == [.start, .end])
+    }
+
+    @Test func aRefusedStartLeavesNoSubscriberForTheNextOwner() {
+        var stadium = Stadium(androids: 1)
+        stadium.publish(Stadium.start())
+        for _ in 0..<50 where stadium.inLanes.isEmpty { stadium.wait(100) }
+        stadium.respond(.failed(status: 400, reason: "INVALID_ARGUMENT"))
+        stadium.run()
+        stadium.crash()
+        stadium.deliver(Stadium.event("goal"))
+        #expect(stadium.messages.isEmpty)
+    }
+
     @Test func anActivityWithoutAnEndIsForgottenAfterItsLastCard() {
         var stadium = Stadium(androids: 1)
         stadium.deliver(Stadium.start())

@@ -16,10 +16,6 @@ final class StoryAndroid {
     private var token: String
     private var phone: AndroidPhone = AndroidPhone()
     private var arriving: [(at: Int64, data: [String: String])] = []
-    /// The node that sent the start of each activity, until another message has followed.
-    private var starters: [String: Int] = [:]
-    /// The activities whose start may be `unknown`, because its node crashed before it sent anything else.
-    private var unknownStarts: Set<String> = []
     /// When the messages that FCM has accepted would leave its store, had the phone been offline all the time.
     private var storedUntil: [Int64] = []
     private var actsAt: Int64
@@ -43,7 +39,7 @@ final class StoryAndroid {
     }
 
     /// Takes a request that FCM has accepted, and returns what is wrong with it.
-    func take(_ request: PushRequest, from node: Int, delay: Int64, calmAt: Int64) -> String? {
+    func take(_ request: PushRequest, delay: Int64, calmAt: Int64) -> String? {
         let address: String = request.destination.withFCMToken { String(decoding: $0, as: UTF8.self) }
         guard address.hasSuffix(":\(role)") else { return nil }
         guard let message = FCMMessage(request.item, nowSeconds: now / 1_000) else { return "gets an empty message" }
@@ -52,18 +48,12 @@ final class StoryAndroid {
         guard reader.receive(data, at: now) else { return "cannot read a message" }
         storedUntil = storedUntil.filter { $0 > client.now } + [client.now + message.ttlSeconds * 1_000]
         guard storedUntil.count <= 100 else { return "would lose its stored messages if it were offline" }
-        if let name = data["activity"] {
-            starters[name] = data["carillon"] == "start" ? node : nil
-            unknownStarts.remove(name)
-        }
         if address == token { arriving.append((client.now + delay, data)) }
         guard let actedAt, client.now > max(actedAt + Story.latencyMilliseconds, calmAt), data["carillon"] != "remove"
         else { return nil }
         let hasLeft: Bool = role == .signsOut || role == .dismisses && data["activity"] == StoryActivity.name(0)
         return hasLeft ? "gets a message, though the user left at \(actedAt) ms" : nil
     }
-
-    func noteCrash(of node: Int) { unknownStarts.formUnion(starters.filter { $0.value == node }.keys) }
 
     func problemAtRest(with activity: StoryActivity) -> String? {
         let alerts: [String] = phone.alerts.filter { $0.activity == activity.name }.map(\.alert)
@@ -72,8 +62,6 @@ final class StoryAndroid {
         let hasEnded: Bool = activity.events.last.map { $0.kind == .end && $0.acknowledgedAt ?? .max < settled } == true
         let hasLeft: Bool = actsAt == .max && (role == .signsOut || role == .dismisses && activity.index == 0)
         guard !activity.audience.topics.isEmpty, !hasEnded, !hasLeft else {
-            // A start whose response a crash has lost stays `unknown` until the app reports, which this one never does.
-            if role == .signsOut, unknownStarts.contains(activity.name) { return nil }
             return card?.isOngoing == true && (!hasLeft || actedAt ?? .max < settled) ? "still runs" : nil
         }
         guard activity.course == .continues, let owed = activity.newest(before: settled),

@@ -107,9 +107,7 @@ extension World {
         }
         let delay: Int64 = dice.chance(perMille: 200) ? dice.below(2_000) : 0
         for android in story.androids {
-            guard let text = android.take(request, from: node.index, delay: delay, calmAt: story.calmAt) else {
-                continue
-            }
+            guard let text = android.take(request, delay: delay, calmAt: story.calmAt) else { continue }
             fail(.departuresAreFinal, node, "\(android.user) \(text)")
         }
         if request.item.event == .start, isAimed, dice.chance(perMille: 50) { strike(node.index, within: 40) }

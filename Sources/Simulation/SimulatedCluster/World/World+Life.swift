@@ -30,7 +30,6 @@ extension World {
         trace(node, "crashes")
         report.crashes += 1
         node.crash()
-        for android in story?.androids ?? [] { android.noteCrash(of: node.index) }
         network.resetAll(of: node.index, now: time, dice: &dice)
         plan(.start(node.index), after: downMilliseconds)
     }

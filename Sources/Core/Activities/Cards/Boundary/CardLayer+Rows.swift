@@ -96,6 +96,7 @@ extension CardLayer {
     package func forget(_ keyState: KeyState) -> CardRemains? {
         let rest: CardRemains? = records[keyState].map(delete)
         channels.forget(keyState)
+        sender.deleteReservedRows(of: keyState)
         unload(keyState)
         return rest
     }

@@ -83,7 +83,7 @@ package final class CardLayer {
             editor: editor, limits: limits)
         loader = StartLoader(
             context: context, registry: registry, keys: events.keys, records: records, editor: editor,
-            reconciler: reconciler, repeater: repeater)
+            reconciler: reconciler, repeater: repeater, subscriptions: subscriptions)
         reports = AppReports(
             context: context, registry: registry, tokens: tokens, records: records, limits: limits, editor: editor)
         succession = CardSuccession(tokens: tokens, records: records, collector: collector, editor: editor)

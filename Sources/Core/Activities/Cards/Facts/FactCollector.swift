@@ -236,7 +236,8 @@ final class FactCollector {
         }
         if let token = draft.token {
             // An Android subscriber counts only while it has the device's current FCM token.
-            if token.deviceToken.map({ $0 == own?.destination ?? $0 }) != false {
+            let isCurrent: Bool = token.deviceToken.map { $0 == own?.destination ?? $0 } != false
+            if isCurrent, CardAddress(token).map({ sent.hasSubscribed($0.generation) }) != false {
                 draft.seen.tokenSince = tokens.active[token]?.followsSinceMilliseconds
             }
             if let since = draft.seen.tokenSince, let time = draft.wanted.startToken?.registeredAt {

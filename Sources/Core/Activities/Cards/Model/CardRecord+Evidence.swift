@@ -70,4 +70,7 @@ extension CardRecord {
 
     /// Whether the device may have been sent a start with this generation.
     func mayHaveSent(_ generation: UInt16) -> Bool { card.map { generation <= $0.generation } ?? marks.contains(.sent) }
+
+    /// Whether the Android start of this generation has had its response. If not, a crash has left its subscriber.
+    func hasSubscribed(_ generation: UInt16) -> Bool { card.map { generation <= $0.confirmed } ?? true }
 }

@@ -31,6 +31,8 @@ final class StartPlan {
         var formerCard: Card?
         /// The card that the start creates on an Android device, which becomes a subscriber; nil for iOS.
         var card: CardAddress?
+        /// The subscriber that this card replaces.
+        var formerSubscriber: Destination?
         /// When APNs stops trying to deliver it, in milliseconds since 1970; nil unless its card follows a channel.
         var channelStartExpiresAt: Int64?
     }

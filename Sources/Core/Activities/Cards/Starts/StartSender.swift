@@ -182,9 +182,11 @@ final class StartSender {
                     || registry.needsRenewal(
                         registeredAt: choice.token.registeredAtMilliseconds, fault: choice.token.fault),
                 purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.ordinal), card: card,
+                formerSubscriber: card == nil ? nil : editor.subscriber(at: choice.ordinal, in: plan)?.destination,
                 channelStartExpiresAt: isOnChannel ? item.expirationSeconds * 1_000 : nil)
             assert(!plan.attempts.contains(choice.key), "a token has two starts in flight")
             plan.attempts.updateValue(attempt, forKey: choice.key)
+            if card != nil { subscriptions.reserve(choice.token.destination, for: attempt) }
             request.windows[choice.token.destination.provider].take()
             plan.attemptCounts[choice.token.destination.provider] += 1
         }
@@ -234,6 +236,7 @@ final class StartSender {
             let isLate: Bool = if case .renewal = attempt.purpose { false } else { !report.offer.counts }
             repeater.noteStart(in: plan, state: attempt.state, expiresAt: time, isLate: isLate)
         }
+        defer { if provider.subscribesAtStart { subscriptions.release(report.destination, after: attempt) } }
         guard plan.isCurrent else { return attempt.request }
         record(report, attempt)
         if mayArrive, provider.subscribesAtStart { subscriptions.subscribe(report.destination, after: attempt) }
@@ -340,6 +343,14 @@ final class StartSender {
 
     func recall(in shard: UInt16) {
         for (_, plan) in busy.all where plan.keyState.shard == shard { recall(plan) }
+    }
+
+    /// Deletes the rows that were stored for a forgotten key's starts in flight.
+    func deleteReservedRows(of keyState: KeyState) {
+        guard isSending else { return }
+        for case let plan? in keyState.tickets.all.map({ busy[$0] }) {
+            for (token, attempt) in plan.attempts.all { subscriptions.deleteRow(of: token.destination, for: attempt) }
+        }
     }
 
     /// Forgets a key's starts in flight (`StartPlan.attempts`). Call it when its offers are withdrawn from the lanes.

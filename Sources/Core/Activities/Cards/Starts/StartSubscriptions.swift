@@ -1,13 +1,18 @@
 import CarillonActivityTypes
+import CarillonCoreTypes
 import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import Wire
 
 /// Subscribes Android devices to an activity when their start is accepted, since they register no update tokens. The
 /// subscriber is handled like an update token from then on.
+///
+/// Its row is stored before the start leaves. A sign-out deletes the FCM token from the registry, so after a crash only
+/// that row can say where to send the card's removal.
 struct StartSubscriptions {
     let context: OwnerContext
     let registry: DeviceRegistry
@@ -19,6 +24,56 @@ struct StartSubscriptions {
         guard variant.provider.subscribesAtStart else { return nil }
         let id: UInt64 = CardEnvelopes.id(of: request.storedEvent, in: request.keyState)
         return CardAddress(start: id, generation: variant.generation, floor: variant.floor)
+    }
+
+    /// Stores the subscriber of a start that is about to leave, in place of the device's present one. Only the next
+    /// owner would read the row. Call `release` when the start is over.
+    func reserve(_ device: Destination, for attempt: StartPlan.Attempt) {
+        guard let key = reservedKey(of: device, for: attempt) else { return }
+        let plan: StartPlan = attempt.request.plan
+        if let present = attempt.formerSubscriber.flatMap({ events.tokens.active[$0] }) {
+            context.buffer.write(plan.keyState.shard, present.stored.tombstone)
+        }
+        let name: DeviceName = plan.ledger.device(at: attempt.ordinal)
+        let row: TokenRow = row(of: name, in: plan, at: context.now.wallMilliseconds, isRegistered: true)
+        context.buffer.write(plan.keyState.shard, row.stored(key: key))
+    }
+
+    /// Undoes `reserve`, unless the start has subscribed the device.
+    func release(_ device: Destination, after attempt: StartPlan.Attempt) {
+        deleteRow(of: device, for: attempt)
+        if let former = attempt.formerSubscriber.flatMap({ events.tokens.active[$0] }) {
+            context.buffer.write(former.keyState.shard, former.stored)
+        }
+    }
+
+    func deleteRow(of device: Destination, for attempt: StartPlan.Attempt) {
+        guard let key = reservedKey(of: device, for: attempt) else { return }
+        context.buffer.write(attempt.request.keyState, .token, key, nil)
+    }
+
+    /// Removes a loaded subscriber whose card was taken away, or passed to another name, while its start was in flight.
+    func dropUnwanted(in plan: StartPlan) {
+        guard plan.keyState.subscribers.count(of: plan.instance, at: .fcm) > 0 else { return }
+        for ordinal in plan.ledger.indices where plan.ledger.card(at: ordinal) != nil {
+            guard !plan.ledger.status(at: ordinal).phase.mayHaveCard,
+                let token = editor.subscriber(at: ordinal, in: plan)
+            else { continue }
+            if plan.holders.heir(of: ordinal) != nil {
+                events.settler.removeToken(token.destination)
+            } else {
+                token.markReplaced()
+                events.tokens.noteIfSignedOut(token, token.row)
+            }
+        }
+    }
+
+    /// Nil if the start is not for Android, or a subscriber has its address.
+    private func reservedKey(of device: Destination, for attempt: StartPlan.Attempt) -> [UInt8]? {
+        guard let address = attempt.card?.subscriber(of: device), events.tokens.active[address] == nil else {
+            return nil
+        }
+        return events.tokens.tokenKey(address)
     }
 
     /// Subscribes an Android device, and has it sent any state that its start lacked. Call it when a start may have

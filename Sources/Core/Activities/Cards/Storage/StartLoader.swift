@@ -24,6 +24,7 @@ struct StartLoader {
     let editor: CardEditor
     let reconciler: StartReconciler
     let repeater: BroadcastRepeater
+    let subscriptions: StartSubscriptions
 
     /// Loads the activities' starts and start records, and returns the rows that a former owner had not finished
     /// deleting.
@@ -122,6 +123,7 @@ struct StartLoader {
             }
             lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? 0)
         }
+        subscriptions.dropUnwanted(in: plan)
         plan.keyState.resumeStarts(sentUpTo: lastSent)
         for (key, row) in parts where key.part == .anchor || key.part == .request {
             isWhole = loadRequest(row, into: plan, isAnchor: key.part == .anchor) && isWhole

@@ -3,6 +3,7 @@ import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
+import CarillonPrimitives
 import CarillonRows
 
 /// Decides what erasing a user removes: the user's data up to the time of the erasure, and the activities that involve
