@@ -52,7 +52,9 @@ final class DeviceEditor {
         let wanted = update.tokens(replacing: merged.tokens).map { withEnvironment($0, after: update) }
         var profile: DeviceProfile = merged.profile ?? DeviceProfile()
         // A user who returns is still the former guest, whose part of a split activity has the device's records.
-        if own.isNew, profile.formerNames.isEmpty, let guest = registry.signOuts.formerGuest(of: own.name) {
+        if own.isNew, profile.formerNames.isEmpty, let guest = registry.signOuts.formerGuest(of: own.name),
+            context.featureLevel.supports(.cardControl)
+        {
             profile.formerNames = [StartTargets.Recipient(user: [], device: guest.device)]
         }
         profile.apply(update, topicScope: caller.topicScope, now: context.now.wallMilliseconds)
@@ -105,10 +107,8 @@ final class DeviceEditor {
     func signOut(_ pattern: DeviceName, ends: Bool) throws(Fault) -> DeviceResponse {
         let known = try devices(matching: pattern)
         try checkRoomForSignOut(of: pattern)
-        // A repeated sign-out covers the same names as the first.
-        let guest: DeviceName? = known.isEmpty ? registry.signOuts.formerGuest(of: pattern) : nil
         registry.noteSignOut(of: pattern, ends: ends)
-        signOut(formerNames: guest.map { [$0] } ?? formerNames(of: known, beyond: pattern), ends: ends)
+        signOut(formerNames: formerNames(of: known, beyond: pattern), ends: ends)
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 

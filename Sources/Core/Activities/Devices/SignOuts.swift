@@ -32,6 +32,8 @@ package struct SignOut: Hashable, Sendable {
 
 /// The recent sign-outs of the cluster. A name with an empty device stands for all devices of its user.
 package struct SignOuts {
+    private static let repeatMilliseconds: Int64 = 60_000
+
     package private(set) var all: LargeMap<DeviceName, SignOut> = LargeMap()
     private var news: FIFO<DeviceName> = FIFO()
     /// How many entries the current pass of `findExpired` has left to check. The next pass begins at `searchAt`, in
@@ -50,10 +52,14 @@ package struct SignOuts {
     }
 
     /// The guest that a signed-out device had been. One request signs out both names, and so gives them one time.
+    /// The app and its backend may both send it, which advances only the user's time. That is allowed for if the device
+    /// ID is too long to be another phone's too.
     func formerGuest(of name: DeviceName) -> DeviceName? {
         guard !all.isEmpty, name.isNamed, !name.user.isEmpty, let guest = all[name.asGuest] else { return nil }
         let user: DeviceName = DeviceName(app: name.app, user: name.user, device: [])
-        return [name, user].contains { all[$0]?.stopsUpTo == guest.stopsUpTo } ? name.asGuest : nil
+        let allowance: Int64 = name.device.count >= DeviceTable.uniqueIDBytesMin ? Self.repeatMilliseconds : 0
+        let times: [Int64] = [name, user].compactMap { all[$0]?.stopsUpTo }
+        return times.contains { (0...allowance).contains($0 - guest.stopsUpTo) } ? name.asGuest : nil
     }
 
     mutating func set(_ signOut: SignOut?, of name: DeviceName) {

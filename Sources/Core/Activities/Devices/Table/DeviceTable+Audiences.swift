@@ -9,7 +9,7 @@ extension DeviceTable {
     /// return.
     private static let testsPerDevice: Int = 32
     /// Release 0.4 assumed that a backend's device ID of at least this length identifies a single phone.
-    private static let uniqueIDBytesMin: Int = 16
+    static let uniqueIDBytesMin: Int = 16
 
     /// Returns up to `atMost` more devices that follow a topic, and advances `cursor`. A device that follows it
     /// throughout is never missed. `filter` selects devices by their placement hash (`homes`), and `provider` by
