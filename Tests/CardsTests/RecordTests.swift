@@ -266,6 +266,7 @@ import Wire
     @Test func aSubscriberCountsOnceItsStartHasHadAResponse() {
         let row = Table(usual: .started) { $0.sent.hasSubscribed($0.card.generation) }
         row("after a crash", false) { $0.apply(.answerLost) }
+        row("only listed", false) { $0.apply(.listedRunning(hasToken: false)) }
         row("subscribed", true) { $0.apply(.subscribed) }
         row("but not its successor", false) {
             $0.apply(.subscribed)

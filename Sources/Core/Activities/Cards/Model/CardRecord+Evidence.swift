@@ -72,5 +72,8 @@ extension CardRecord {
     func mayHaveSent(_ generation: UInt16) -> Bool { card.map { generation <= $0.generation } ?? marks.contains(.sent) }
 
     /// Whether the Android start of this generation has had its response. If not, a crash has left its subscriber.
-    func hasSubscribed(_ generation: UInt16) -> Bool { card.map { generation <= $0.confirmed } ?? true }
+    func hasSubscribed(_ generation: UInt16) -> Bool {
+        guard let card else { return true }
+        return !phase.isSent && generation <= card.confirmed
+    }
 }

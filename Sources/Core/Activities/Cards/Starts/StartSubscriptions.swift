@@ -52,19 +52,21 @@ struct StartSubscriptions {
         context.buffer.write(attempt.request.keyState, .token, key, nil)
     }
 
-    /// Removes a loaded subscriber whose card was taken away, or passed to another name, while its start was in flight.
-    func dropUnwanted(in plan: StartPlan) {
+    /// Ends or renames each loaded subscriber whose card was taken away or inherited while its start was in flight.
+    func correctLoaded(in plan: StartPlan) {
         guard plan.keyState.subscribers.count(of: plan.instance, at: .fcm) > 0 else { return }
         for ordinal in plan.ledger.indices where plan.ledger.card(at: ordinal) != nil {
             guard !plan.ledger.status(at: ordinal).phase.mayHaveCard,
                 let token = editor.subscriber(at: ordinal, in: plan)
             else { continue }
-            if plan.holders.heir(of: ordinal) != nil {
-                events.settler.removeToken(token.destination)
-            } else {
-                token.markReplaced()
-                events.tokens.noteIfSignedOut(token, token.row)
-            }
+            let holder: Int = plan.holders.heir(of: ordinal) ?? ordinal
+            var row: TokenRow = token.row
+            (row.user, row.device) = plan.ledger.withName(at: holder) { (Array($0), Array($1)) }
+            row.isReplaced = !plan.ledger.status(at: holder).phase.mayHaveCard
+            events.tokens.remove(token.destination)
+            let corrected: TokenEntry = events.tokens.addToken(token.destination, plan.keyState, row)
+            corrected.setServed(true)
+            context.buffer.write(plan.keyState.shard, corrected.stored)
         }
     }
 

@@ -123,7 +123,7 @@ struct StartLoader {
             }
             lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? 0)
         }
-        subscriptions.dropUnwanted(in: plan)
+        subscriptions.correctLoaded(in: plan)
         plan.keyState.resumeStarts(sentUpTo: lastSent)
         for (key, row) in parts where key.part == .anchor || key.part == .request {
             isWhole = loadRequest(row, into: plan, isAnchor: key.part == .anchor) && isWhole

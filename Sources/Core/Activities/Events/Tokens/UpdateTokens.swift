@@ -132,10 +132,9 @@ package final class UpdateTokens {
     package func departure(of token: TokenEntry, _ row: TokenRow) -> Departure? {
         if row.isReplaced { return .withEnd }
         guard let signOut = registry.signOuts.covering(row.deviceName(app: token.destination.app)),
-            case let earliest = earliestSignOut(covering: token.destination, row),
-            registry.precedes(earliest, signOutAt: signOut.stopsUpTo)
+            registry.precedes(earliestSignOut(covering: token.destination, row), signOutAt: signOut.stopsUpTo)
         else { return nil }
-        return min(earliest, signOut.stopsUpTo) <= signOut.endsUpTo ? .withEnd : .silent
+        return min(row.registeredAtMilliseconds, signOut.stopsUpTo) <= signOut.endsUpTo ? .withEnd : .silent
     }
 
     /// From when on a sign-out or erasure applies to a token, in milliseconds since 1970. An app's registration shows

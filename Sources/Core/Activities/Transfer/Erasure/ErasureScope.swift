@@ -19,29 +19,25 @@ struct ErasureScope {
         self.cards = cards
     }
 
-    func covers(_ token: TokenRow, of keyState: KeyState) -> Bool {
-        registry.wasErased(token.deviceName(app: keyState.account.app), since: token.registeredAtMilliseconds)
-    }
-
-    func covers(_ token: TokenEntry) -> Bool {
-        let row: TokenRow = token.row
-        return registry.wasErased(
-            row.deviceName(app: token.destination.app), since: tokens.earliestSignOut(covering: token.destination, row))
+    func covers(_ token: Destination, _ row: TokenRow) -> Bool {
+        registry.wasErased(row.deviceName(app: token.app), since: tokens.earliestSignOut(covering: token, row))
     }
 
     /// Whether the activity involves only erased users. Call it only if the erasure covers something in the activity.
     func coversWhole(_ keyState: KeyState) -> Bool {
         guard keyState.share == nil, cards.erasure.coversAllStarts(of: keyState) else { return false }
         let isOnlyToken: Bool = keyState.tokenCount + tokens.quarantine.destinations(of: keyState).count == 1
-        func isOwn(_ row: TokenRow) -> Bool {
-            guard row.user.isEmpty, cards.queries.wasStarted(keyState) else { return covers(row, of: keyState) }
+        func isOwn(_ token: Destination, _ row: TokenRow) -> Bool {
+            guard row.user.isEmpty, cards.queries.wasStarted(keyState) else { return covers(token, row) }
             // The app of a started user may register its token without naming the user.
             guard !row.device.isEmpty else { return isOnlyToken }
             return cards.queries.startedDevice(meantBy: row.deviceName(app: keyState.account.app), in: keyState) != nil
         }
         return keyState.subscribers.tokensByInstance.joined().allSatisfy {
-            ($0 as? TokenEntry).map { isOwn($0.row) || $0.destination.provider.subscribesAtStart && covers($0) } ?? true
+            ($0 as? TokenEntry).map { isOwn($0.destination, $0.row) } ?? true
         }
-            && tokens.quarantine.destinations(of: keyState).compactMap { tokens.quarantine[$0]?.row }.allSatisfy(isOwn)
+            && tokens.quarantine.destinations(of: keyState).allSatisfy { token in
+                tokens.quarantine[token].map { isOwn(token, $0.row) } ?? true
+            }
     }
 }

@@ -118,16 +118,16 @@ package final class UserEraser {
             }
         case .tokens:
             let token = events.tokens.active.token(at: position)
-            if scope.covers(token) {
+            if scope.covers(token.destination, token.row) {
                 erase(from: token.keyState) { signOuts.stop(token, ends: false) }
             }
         case .quarantine:
             let (destination, token) = events.tokens.quarantine.tokens.entry(at: position)
-            guard scope.covers(token.row, of: token.keyState) else { return }
+            guard scope.covers(destination, token.row) else { return }
             erase(from: token.keyState) { events.tokens.removeQuarantined(destination) }
         case .signOutEnds:
             let token = events.signOutEnds.token(at: position)
-            guard scope.covers(token) else { return }
+            guard scope.covers(token.destination, token.row) else { return }
             erase(from: token.keyState) { events.signOutEnds.cancel(for: token.destination) }
         case .signOuts:
             let (name, signOut) = registry.signOuts.all.entry(at: position)
