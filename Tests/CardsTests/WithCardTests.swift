@@ -269,6 +269,10 @@ import Wire
         let row = decisions(held)
         row("not before", .wait(.limited, until: now + 65 * minute))
         row("without another list", repeated) { $0.wanted.isLimited = false }
+        row("even if it is postponed once more", repeated) {
+            $0.wanted.isLimited = false
+            $0.seen.missingSince = $0.missingSince(after: $0.decide())
+        }
         row("but not hours later", .wait(.startLost)) { ($0.wanted.isLimited, $0.now) = (false, now + 2 * hour) }
     }
 }

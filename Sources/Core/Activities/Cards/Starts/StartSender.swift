@@ -277,6 +277,7 @@ final class StartSender {
         if effects.contains(.considerFallback) || context.mutant == .fallbackAfterLostAnswer && answer == .unknown {
             considerFallback(for: attempt, isFirstPass: report.offer.counts)
         }
+        if attempt.purpose == .repeated, !report.isGivenBack { plan.missingSince.removeValue(forKey: ordinal) }
         guard report.isGivenBack, attempt.purpose != .first else { return }
         limits.uncount(plan.ledger.device(at: ordinal), for: request, after: attempt.formerCard)
         records.schedule.check(ordinal, in: plan, at: now.wallMilliseconds + 1_000)

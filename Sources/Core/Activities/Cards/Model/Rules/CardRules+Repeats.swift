@@ -36,9 +36,11 @@ extension CardRules {
         }
     }
 
-    /// The `Seen.missingSince` to remember after a decision to wait; nil if no repeat is near or held back. A repeat
+    /// The `Seen.missingSince` to remember after a decision; nil if no repeat is near or held back. A repeat
     /// that only lacks room keeps it too, or its grace period would begin anew while other cards take the room.
     func missingSince(after decision: CardDecision) -> Int64? {
+        // The start may yet be postponed, or given back by its lane.
+        if case .start(.repeated, _) = decision.action { return seen.missingSince }
         guard case .wait(let time) = decision.action, sent.phase.mayHaveCard else { return nil }
         if time != nil, isRepeatDue { return seen.firstMissedAt }
         let isMissing: Bool = decision.reason == .startLost || obstacle == .phoneFull
