@@ -84,6 +84,11 @@ extension GoalsBenchmark {
             goal: .ratioAtMost(nodes > 1 && rate <= 1000 ? 1.2 : 1))
         add("p50 ms above APNs' \(Int(delay))", nil) { $0.p50 - delay }
         add("p99 ms above APNs' \(Int(delay))", lateness) { $0.p99 - delay }
+        for (name, time) in [("p50", \AckSample.p50), ("p99", \AckSample.p99)] {
+            report.add(
+                "\(name) ms above APNs' \(Int(delay))", ours.map { $0[keyPath: time] - delay },
+                against: "the same, gathering", gathering.map { $0[keyPath: time] - delay }, goal: nil)
+        }
         if undelivered > 0 { report.add("events not seen delivered", [Double(undelivered)], goal: .atMost(0)) }
     }
 }
