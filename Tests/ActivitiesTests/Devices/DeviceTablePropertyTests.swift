@@ -31,6 +31,8 @@ import Wire
                 return .updating([update])
             }
             let update = DeviceUpdate(text, token: "s\(dice.below(20))")
+            // A former guest who returns gets a profile for that name.
+            if !names.contains(name), registry.signOuts.formerGuest(of: name) != nil { topics[name] = [] }
             for (holder, token) in tokens where token == update.tokens[0].destination && holder != name {
                 // A sign-out under a new device ID also covers the earlier installation.
                 let registeredAt = registry.table.tokens(of: holder)[0].registeredAtMilliseconds

@@ -116,6 +116,19 @@ import Wire
         #expect(!served.contains(former) && served.contains("u1/phone"))
     }
 
+    @Test(arguments: ["device", "user", "both", "never a guest"])
+    mutating func aDeviceKeepsItsHomeAcrossASignOut(way: String) {
+        let (guest, name) = ("/a-long-and-unique-id", "u3/a-long-and-unique-id")
+        if way != "never a guest" { change(.updating([DeviceUpdate(guest, token: "s")])) }
+        change(.updating([DeviceUpdate(name, token: "s")]))
+        let home = node.core.home(of: DeviceName(name), token: [])
+        change(.signingOut(way == "user" ? "u3/" : name, ends: true))
+        node.wait(milliseconds: 10_000)
+        if way == "both" { change(.signingOut(name, ends: false)) }
+        change(.updating([DeviceUpdate(name, token: "s")]))
+        #expect(node.core.home(of: DeviceName(name), token: []) == home)
+    }
+
     @Test mutating func aFormerNameThatAnotherPhoneHasTakenIsSpared() {
         change(.updating([DeviceUpdate("u3/phone", token: "s-/phone"), DeviceUpdate("/phone", token: "other")]))
         change(.signingOut("u3/phone", ends: false))
