@@ -109,6 +109,8 @@ import Testing
             (35_002_022, .erasure),
             // A failover takes back an erasure, and the activity moves to a node that never saw it.
             (36_002_003, .erasure),
+            // A node restarts while another still waits to retry its first commit.
+            (88_000_064, .transfer),
         ] as [(UInt64, NemesisPlan)])
     func promisesHoldInARareCase(seed: UInt64, plan: NemesisPlan) {
         var options = SimulationOptions()

@@ -235,6 +235,8 @@ extension World {
             guard let id = other.id, node.core.state.members[id]?.isRemoved == false,
                 other.core.state.members[me.id]?.isRemoved != true
             else { continue }
+            // A node sends nothing until it has stored its own run.
+            guard let since = other.diskFaults.workingSince, since <= node.startedAt else { continue }
             let row = other.core.member(me.id)
             guard row?.state != .alive || row?.member.incarnation.generation != me.incarnation.generation else {
                 continue

@@ -7,6 +7,8 @@ struct DiskFaults: Sendable {
     /// Writes fail until this time, with `state` as the reason.
     private(set) var failsUntil: Int64 = 0
     private(set) var state = DiskState.failing
+    /// When a commit first succeeded after the last one that failed; nil until then. Retries back off.
+    private(set) var workingSince: Int64? = 0
     /// Writes hang until this time.
     private(set) var hangsUntil: Int64 = 0
     /// How many commits succeed before one is made to fail; nil if no failure is planned.
@@ -42,4 +44,6 @@ struct DiskFaults: Sendable {
         commitsBeforeFailure = left > 0 ? left - 1 : nil
         return left == 0
     }
+
+    mutating func noteCommit(failed: Bool, at time: Int64) { workingSince = failed ? nil : workingSince ?? time }
 }

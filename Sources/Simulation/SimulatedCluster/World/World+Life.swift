@@ -49,6 +49,7 @@ extension World {
         let isPlannedFailure = node.diskFaults.countCommitAndCheckFailure()
         if isPlannedFailure { crashSoon(node) }
         let fails = node.diskFaults.failsUntil > time || isPlannedFailure
+        node.diskFaults.noteCommit(failed: fails, at: time)
         if node.disk.commit(fails: fails, into: &outcomes) { planCommit(node) }
         if let problem = checks.log.stored(node.disk, node.disk.takeLogWrites()) {
             return fail(problem.0, node, problem.1)
