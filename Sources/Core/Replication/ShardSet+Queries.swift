@@ -57,7 +57,7 @@ extension ShardSet {
     /// The newest version of the shard that is on a write quorum; zero if there is none or this node is not writing to
     /// the shard as its owner.
     package func committed(_ shard: UInt16) -> ShardVersion {
-        guard shard <= Shard.registry, shards[Int(shard)].isOpen, shards[Int(shard)].committed > 0 else { return .zero }
+        guard shard <= Shard.registry, shards[Int(shard)].committed > 0 else { return .zero }
         return ShardVersion(epoch: shards[Int(shard)].epoch, count: shards[Int(shard)].committed)
     }
 
