@@ -72,6 +72,8 @@ import Wire
         row(.withdrawn(endsToken: false), from: listable, to: .withdrawn, [taken, .storeCard])
         row(.withdrawn(endsToken: true), from: listable, to: .withdrawn, [taken, .storeCard, .endToken])
         row(.misdirected, from: live, to: .failed(.noStartToken), [.unsubscribe, .store])
+        row(.dropped, from: live, to: .failed(.phoneFull), [taken, .endToken, .storeCard])
+        row(.endedForSuccessor, from: live, to: .sent(.accepted), [.endToken, .store, .storeCard, .flush])
         row(.signedOut, from: live, to: .signedOut, [.recallStart, .store, .storeCard])
         row(.tokenSignedOut, from: [.showing(.token)], to: .signedOut, [.store, .storeCard, .review, .flush])
         row(.revoked(.user), from: Self.phases, to: .revoked(.user), [taken, .endToken, .storeCard])
