@@ -94,4 +94,39 @@ import Wire
         #expect(read([PlacedShard(shard: 5, entry: ShardEntry(epoch: 1, replicas: many))]) == nil)
         #expect(read([good]) { $0.removeLast() } == nil)
     }
+
+    @Test func anEpochLeapsOnlySoFar() {
+        var placement = Placement()
+        let results = [Placement.epochLeapMax + 1, Placement.epochLeapMax].map {
+            placement.place(7, ShardEntry(epoch: $0, replicas: [a]))
+        }
+        #expect(results == [false, true])
+        #expect(placement.owner(of: 7) == a && placement.owner(of: 4097) == nil)
+    }
+
+    @Test func confirmationsAndRestartsRaiseTheVersion() {
+        var placement = Placement()
+        _ = placement.place(7, ShardEntry(epoch: 1, replicas: [a], former: [b]))
+        _ = placement.confirm(7, epoch: 1)
+        _ = placement.restart(owner: a)
+        #expect(placement.version == 3)
+        #expect(placement.copied(to: a) == [7])
+    }
+
+    @Test func aStoredTableMustBeCompleteAndItsNumbersInRange() {
+        func isRead(version: UInt64 = 1, epoch: UInt64 = 1, last: UInt16 = Shard.registry) -> Bool {
+            var version = version
+            var list = (0...last).map { PlacedShard(shard: $0, entry: ShardEntry(epoch: epoch)) }
+            let bytes = Coder.encode {
+                $0.field(&version)
+                PlacedShard.code(&list, &$0)
+            }
+            var read = Placement()
+            return Coder.decode(bytes) { read.code(&$0) }
+        }
+        #expect(isRead(version: Placement.epochMax, epoch: Placement.epochMax))
+        #expect(!isRead(version: Placement.epochMax + 1))
+        #expect(!isRead(epoch: Placement.epochMax + 1))
+        #expect(!isRead(last: 5))
+    }
 }
