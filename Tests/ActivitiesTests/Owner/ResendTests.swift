@@ -54,4 +54,16 @@ import Wire
         #expect((failOver(after: 40_000) + (0..<5).flatMap { _ in next() }).count == 10)
         #expect(failOver(after: 40_000) + next() == [])
     }
+
+    @Test mutating func aNewTokenDoesNotWaitForResends() {
+        #expect(failOver(after: 0) == ["a0", "a1"])
+        let offers = (node.register("new", keys[2]) + node.commitAll()).offers
+        #expect(offers.flatMap(\.destinations).contains(CoreDriver.token("new")))
+    }
+
+    @Test mutating func aResendWithoutAResponseKeepsItsPlaceForASecond() {
+        node.adopt(keys.map(node.shard), epoch: 2, isReassertion: true)
+        node.commitAll()
+        #expect([900, 100].map { accept(node.wait(milliseconds: $0)) } == [[], ["a8", "a9"]])
+    }
 }
