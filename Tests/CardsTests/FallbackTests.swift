@@ -96,4 +96,12 @@ import Wire
         decisions(late)("its start is quiet", .start(.first, .starting))
         #expect(!late.decideFallback(for: .blocked) && !late.decideFallback(for: .refused(wasRecalled: false)))
     }
+
+    @Test func aQuietStartThatIsRefusedHasNoFallback() {
+        let row = Table(usual: .started.with { ($0.wanted.hasFallback, $0.wanted.isFirstPass) = (true, true) }) {
+            $0.decideFallback(for: .refused(wasRecalled: false))
+        }
+        row("with its alert", true)
+        row("quiet", false) { $0.card.notes = .quiet }
+    }
 }

@@ -81,6 +81,12 @@ import Wire
         row("a quiet repeat", false) { $0.card.generation = 2 }
         row("muted", false) { $0.wanted.isMuted = true }
         row("heard", false) { $0.apply(.fallbackSent) }
+
+        let early = row.usual.with { ($0.card.sentAt, $0.seen.reportedAt) = (now - 16 * second, now - 14 * second) }
+        let crossed = Table(usual: early, ask: row.ask)
+        crossed("the phone has not corrected its list", true)
+        crossed("it could not, during a failover", false) { $0.wanted.loadedAt = now }
+        crossed("or while the owner was cut off", false) { $0.now += 10 * second }
     }
 
     @Test func aRenewalWaitsUntilTheCardHasRunOut() {

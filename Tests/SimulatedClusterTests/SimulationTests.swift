@@ -111,6 +111,8 @@ import Testing
             (36_002_003, .erasure),
             // A node restarts while another still waits to retry its first commit.
             (88_000_064, .transfer),
+            // A full phone's list crosses a start that finds room, and an outage holds its next reports back.
+            (88_000_167, .lifecycle),
         ] as [(UInt64, NemesisPlan)])
     func promisesHoldInARareCase(seed: UInt64, plan: NemesisPlan) {
         var options = SimulationOptions()

@@ -18,8 +18,9 @@ extension CardRules {
         guard wanted.hasFallback, !wanted.isMuted, !hasHeardFallback else { return false }
         return switch start {
         case .blocked: wanted.isOriginalMember && !mayHaveHeardAlert && getsFallback
-        case .refused(let wasRecalled): wanted.isOriginalMember && !wasRecalled
-        case .dropped: sent.card?.hadAlert == true && now - wanted.dueAt < Tolerance.alertFreshness
+        case .refused(let wasRecalled):
+            wanted.isOriginalMember && !wasRecalled && sent.card?.notes.contains(.quiet) != true
+        case .dropped: hasSurelyDroppedAlert && now - wanted.dueAt < Tolerance.alertFreshness
         }
     }
 
@@ -32,6 +33,15 @@ extension CardRules {
         let phone: PhoneState = phone
         if hasRefusedCard(phone.presence) { return false }
         return hasActivitiesOff || !reachesCard(on: phone)
+    }
+
+    /// A list that may have crossed the start proves its loss only if the phone could have corrected that list since.
+    /// It could not if the activity was without an owner, which also shows in a decision that comes late.
+    private var hasSurelyDroppedAlert: Bool {
+        guard let card = sent.card, card.hadAlert else { return false }
+        let arrivesBy: Int64 = card.sentAt + Tolerance.startArrival
+        guard (card.sentAt..<arrivesBy).contains(seen.reportedAt) else { return true }
+        return wanted.loadedAt <= card.sentAt && now < arrivesBy + Tolerance.listTransit
     }
 
     private var wantsAlerts: Bool {
