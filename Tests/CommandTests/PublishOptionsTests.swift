@@ -34,8 +34,11 @@ import Wire
             outcome.withLock { $0 = result }
         }
         var event: Publish?
+        let (poll, deadline) = (SocketPoll(), Clock.bootMilliseconds() + 55_000)
+        _ = poll.add(port.socket)
         while outcome.withLock({ $0 == nil }) {
-            Clock.sleep(milliseconds: 1)
+            guard Clock.bootMilliseconds() < deadline else { throw Fault(.internalTrouble, "the command did not end") }
+            poll.wait(milliseconds: 10)
             _ = port.receive(budget: 8) { message in
                 guard let request = try? ProducerMessage.decode(message.frames).get() else { return }
                 if case .publish(let publish) = request { event = publish }

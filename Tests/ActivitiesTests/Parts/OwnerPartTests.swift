@@ -2,6 +2,7 @@ import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonPrimitives
+import LiveActivity
 import Testing
 import Wire
 
@@ -119,6 +120,24 @@ import Wire
         accept(CoreDriver.event("a"))
         #expect(try deduplication.repeated(CoreDriver.event("a"), keyState)?.get().isRepeated == true)
         #expect(deduplication.repeated(CoreDriver.event("b"), keyState) == nil)
+    }
+
+    @Test func aStartWithTheIDOfAnUpdateTakesItAsTheOpeningOfTheRun() {
+        let registry = makeRegistry()
+        let events = EventLayer(context: context, registry: registry, admission: AdmissionSettings())
+        let deduplication = Deduplication(
+            context: context, writer: events.writer,
+            cards: CardLayer(context: context, registry: registry, events: events))
+        var (known, fresh) = (CoreDriver.event("a"), CoreDriver.event("b"))
+        let record: EventRecord = accept(known).record
+        #expect(deduplication.openings(of: keyState, before: known).all.isEmpty)
+        (known.event, fresh.event) = (.start, .start)
+        #expect(deduplication.openings(of: keyState, before: fresh).all.isEmpty)
+        let opening = deduplication.openings(of: keyState, before: known).find(id: known.eventID)
+        #expect(opening?.instance == record.instance)
+        #expect(opening?.version == record.version.sequence)
+        #expect(opening?.dueAt == CoreDriver.start)
+        #expect(deduplication.repeated(known, keyState) != nil, "the ID is too recent to begin another run")
     }
 
     @Test func probeWindowAndItsPauseDoubleUpToTheirLimits() {

@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonCoreTypes
 import CarillonMembership
 import CarillonPrimitives
 import Testing
@@ -124,6 +125,17 @@ struct MembershipBench {
             return
         }
         #expect(rows.map(\.member.id.low) == [1, 2])
+    }
+
+    @Test(arguments: [(99, 0, 0), (100, 0, 6), (101, 1, 0)] as [(UInt64, Int, UInt32)])
+    func newsOfItselfWarnsOnceOfANewerProcessOrRaisesTheCounter(generation: UInt64, warnings: Int, counter: UInt32) {
+        var bench = trio()
+        let before: UInt32 = bench.membership.me.incarnation.counter
+        let news = MembershipBench.member(1, generation: generation, counter: before + 5)
+        for teller in [second, third] { bench.gossip([.alive(news)], from: teller) }
+        let told: Int = bench.effects.count { if case .notice(.refused(.nameTaken, _)) = $0 { true } else { false } }
+        #expect(told == warnings)
+        #expect(bench.membership.me.incarnation == Incarnation(generation: 100, counter: before + counter))
     }
 
     @Test func joinsAreRefusedWithTheirReason() {

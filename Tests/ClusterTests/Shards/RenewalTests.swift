@@ -62,6 +62,23 @@ import Wire
         #expect(owner.rows(of: shard).isEmpty)
     }
 
+    @Test func waitingWritesSurviveAnotherChangeOfEpoch() {
+        _ = place(hand.entry(2, [0, 1, 2]))
+        _ = hand.turn(owner, batch: 10) { $0.write([hand.write(1, [7])], batch: 10, now: 0) }
+        _ = hand.settle(sets, [(0, place(hand.entry(3, [0, 1, 2])))], batch: 12)
+        #expect(hand.settle(sets, [(0, tick(batch: 13))], batch: 13).contains(.committed(shard: shard, upTo: 13)))
+        #expect(sets[1].rows(of: shard).map(\.value) == [[7]])
+    }
+
+    @Test func anotherChangeOfEpochDoesNotExtendARenewal() {
+        _ = place(hand.entry(2, [0, 1, 2]))
+        let limit = ShardSettings().renewalMilliseconds
+        _ = hand.turn(owner, batch: 11) {
+            $0.place(shard, hand.entry(3, [0, 1, 2]), keepsServing: true, batch: 11, now: limit - 1)
+        }
+        #expect(tick(batch: 12, now: limit).contains(.deactivated(shard: shard)))
+    }
+
     @Test func aRenewalThatHoldsTooMuchIsAbandoned() {
         _ = place(hand.entry(2, [0, 1, 2]))
         let large = hand.write(1, [UInt8](repeating: 7, count: ShardSettings().renewalBytesMax))

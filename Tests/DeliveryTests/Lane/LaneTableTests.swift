@@ -73,6 +73,14 @@ struct LaneBench {
         #expect(bench.send()?.item.sequence == 5)
     }
 
+    @Test func anExpiredOfferIsReportedAtOnceAndReplacesNothing() {
+        var bench = LaneBench()
+        bench.offer(item(1, expiresAt: bench.now.wallMilliseconds + 1))
+        bench.offer(item(2, expiresAt: bench.now.wallMilliseconds - 1))
+        #expect(bench.reports() == ["2: expired"])
+        #expect(bench.send()?.item.sequence == 1)
+    }
+
     @Test func anImportantItemThatWaitsForAConnectionIsNotReplaced() throws {
         var bench = LaneBench()
         for sequence in 1...3 { bench.offer(item(UInt64(sequence), important: sequence == 1)) }

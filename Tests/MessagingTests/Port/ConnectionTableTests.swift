@@ -23,6 +23,18 @@ import Testing
         #expect(table.takeChanges().isEmpty)
     }
 
+    @Test func anEnvelopeDoesNotPassToTheNextConnectionOnItsDescriptor() {
+        var table = ConnectionTable()
+        table.accepted(7, from: nil, at: 0)
+        table.heard(1, of: "scores", as: [1], on: 7)
+        table.setEnvelope([[9], []], of: 1)
+        #expect(table.open[7]?.envelope == [[9], []])
+        table.heard(2, of: "scores", as: [2], on: 7)
+        table.setEnvelope([[8], []], of: 1)
+        #expect(table.open[7]?.envelope == [] && table.unheardCount == 0)
+        #expect(table.takeChanges() == [change(1), change(1, ended: true), change(2)])
+    }
+
     @Test func whoIsGoneIsNotHeard() {
         var table = ConnectionTable()
         table.accepted(7, from: nil, at: 0)
