@@ -136,7 +136,7 @@ import Wire
         open()
         stadium.deliver(withFallback(Stadium.start()))
         list(cards(5))
-        stadium.run(after: 20_000)
+        stadium.run(after: 10_000)
         #expect(fallbacks == 1)
         stadium.deliver(withFallback(Stadium.event("goal")))
         list(cards(4))
