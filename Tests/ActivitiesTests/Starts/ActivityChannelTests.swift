@@ -31,6 +31,14 @@ import Wire
         #expect(stadium.effects.receipts.last?.tally.accepted == 2)
     }
 
+    @Test mutating func aProducerAtItsLimitOfChannelsStartsWithTokens() {
+        var start = Stadium.start()
+        start.limits.channels = 0
+        stadium.publish(start)
+        stadium.run()
+        #expect(started(with: "input-push-token").sorted() == ["new", "unknown"])
+    }
+
     @Test mutating func aGoalWaitsOnlyForTheKeyIntervalAndTheChannelBudgetHolds() {
         stadium.publish(Stadium.start())
         stadium.run()
