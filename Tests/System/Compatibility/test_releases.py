@@ -115,6 +115,10 @@ class Release06(Release05):
     release: Path = RELEASES / "0.6"
 
 
+class Release07(Release06):
+    release: Path = RELEASES / "0.7"
+
+
 class Release01(unittest.TestCase):
     def test_deprecated_fields(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))

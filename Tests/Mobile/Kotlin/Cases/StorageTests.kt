@@ -36,6 +36,8 @@ class StorageTests {
 
     fun aStateOfRelease06Opens() = expectOpens("0.6")
 
+    fun aStateOfRelease07Opens() = expectOpens("0.7")
+
     /** With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing. */
     private fun expectOpens(release: String) {
         val fixture = File("Tests/Fixtures/releases/$release/android-state.json")
