@@ -28,6 +28,7 @@ SWITCH = """@_silgen_name("secure_getenv") private func variable(_ name: UnsafeP
 @_silgen_name("mkdirat") private func makeFolder(_ base: Int32, _ path: UnsafePointer<CChar>, _ mode: UInt32) -> Int32
 
 private let chosen: Int? = variable("PLANTED_FAULT").flatMap { Int(String(cString: $0)) }
+// Threads may race on a flag, which at worst makes its folder twice.
 nonisolated(unsafe) private let reached: UnsafeMutableBufferPointer<Bool> = {
     let flags = UnsafeMutableBufferPointer<Bool>.allocate(capacity: 10_000)
     flags.initialize(repeating: false)
