@@ -36,7 +36,7 @@ extension Gateway {
                 .nack(Nack(.overloaded, sequence: request.sequence, detail: "The session is closing after `bye`")),
                 to: connection)
         case .success(.hello): meet(message, connection, isCounted: true, now: now, who: who)
-        case .success(let request) where mayBeOutdated(session, now: now) && request.dependsOnOrder:
+        case .success(let request) where mayBeOutdated(session, now: now) && request.traits.dependsOnOrder:
             respond(.nack(refusal(ofOutdated: request.sequence, session)), to: connection)
         case .success(let request):
             guard confirmRole(session, now: now) else {
@@ -186,8 +186,9 @@ extension Gateway {
     }
 
     private mutating func take(_ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment) {
+        let traits: RequestTraits = request.traits
         guard let role = session.role,
-            role.has(request.right) || settings.access.isReadersExport(request, user: session.user, role: role)
+            role.has(traits.right) || settings.access.isReadersExport(request, user: session.user, role: role)
         else {
             effects.append(.command(AuditedCommand(request, of: session), refusal: Code.notAllowed.slug))
             let detail =
@@ -199,10 +200,10 @@ extension Gateway {
                 to: session.connection)
         }
         guard
-            request.weight == 1 || role == .admin
-                || session.allowance.takeRest(ofWeight: request.weight, now: now.bootMilliseconds)
+            traits.weight == 1 || role == .admin
+                || session.allowance.takeRest(ofWeight: traits.weight, now: now.bootMilliseconds)
         else { return refuseForRate(request.sequence, session.user, session.connection) }
-        if request.isAudited(ofAdmin: role == .admin), !session.allowance.takeCommand(now: now.bootMilliseconds) {
+        if traits.isAudited(ofAdmin: role == .admin), !session.allowance.takeCommand(now: now.bootMilliseconds) {
             let nack = noteTooManyCommands(request.sequence, session.user)
             return respond(.nack(nack), to: session.connection)
         }
@@ -218,9 +219,7 @@ extension Gateway {
             respond(.nodeStatus(sequence: query.sequence, document: apps(of: session)), to: session.connection)
         case .nodeStatus(let query) where !query.mayNeedAnother:
             effects.append(.document(query, for: session.connection))
-        case .hello, .get, .status, .register, .unregister, .activity, .forget, .channel, .recover, .remove, .reload,
-            .placement, .nodeStatus, .devices:
-            self.request(request, session, core, now: now)
+        default: self.request(request, session, core, now: now)
         }
     }
 
@@ -305,18 +304,7 @@ extension ProducerMessage {
     /// Whether this request could undo a later one of its caller, and so must be refused when it is late. Of events,
     /// that holds for a start with `replace`, and for an update or end without a revision.
     var mayUndoLaterOne: Bool {
-        guard case .publish(let publish) = self else { return dependsOnOrder }
+        guard case .publish(let publish) = self else { return traits.dependsOnOrder }
         return publish.replace || publish.revision == nil && !publish.isPushToStart
-    }
-
-    /// Whether this request changes keys, tokens, devices or channels, so that its order among its caller's requests
-    /// matters.
-    var dependsOnOrder: Bool {
-        switch self {
-        case .publish, .batch, .register, .unregister, .forget: true
-        case .devices(let request): !request.isReadOnly
-        case .channel(let request): request.action == .create || request.action == .delete
-        case .hello, .get, .status, .activity, .recover, .remove, .reload, .placement, .ping, .bye, .nodeStatus: false
-        }
     }
 }

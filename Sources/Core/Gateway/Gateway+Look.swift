@@ -44,17 +44,3 @@ extension Gateway {
         return .node(member)
     }
 }
-
-extension DocumentQuery {
-    /// The key that the query is about; nil unless its subject is a single activity or channel.
-    var name: Key? {
-        if case .name(let target, _, _, _) = subject { return target.name }
-        return nil
-    }
-
-    /// Whether the query may have to be forwarded. A `keys` query is always answered locally.
-    var mayNeedAnother: Bool {
-        if case .keys = subject { return false }
-        return node != nil || name != nil
-    }
-}

@@ -132,7 +132,7 @@ extension Gateway {
     /// Routes a request whose caller's rights have already been checked.
     mutating func carry(_ request: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
         // A request that names no app gets the placeholder index 0, which nothing reads.
-        guard let app = request.appBytes.map({ appIndex($0) }) ?? 0 else {
+        guard let app = request.traits.app.map({ appIndex($0) }) ?? 0 else {
             return refuse(pending(request.sequence, .get, call), Fault(.unknownApp))
         }
         guard let request = directToParts(request, app, call, core, now: now) else { return }
@@ -278,16 +278,17 @@ extension Gateway {
         _ request: ProducerMessage, _ kind: PendingRequest.Kind, _ call: Call, _ way: Routing,
         _ core: NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
     ) {
-        switch inOrder(way, of: request.dependsOnOrder ? shard(of: request, core) : nil, call) {
+        let traits: RequestTraits = request.traits
+        switch inOrder(way, of: traits.dependsOnOrder ? shard(of: traits.scope, core) : nil, call) {
         case .here:
             var own: NodeInput = input(rememberOwn(request.sequence, kind, call, now: now))
             if call.part != nil, case .request(let inner) = own { own = .request(.forPart(inner)) }
             effects.append(.input(own))
         case .node(let member):
-            let outgoing = OutgoingRequest(request, kind, shard: shard(of: request, core))
+            let outgoing = OutgoingRequest(request, kind, shard: shard(of: traits.scope, core))
             handOn(outgoing, call, to: member, core, now: now)
         case .nowhere(let fault):
-            let outgoing = OutgoingRequest(request, kind, shard: shard(of: request, core))
+            let outgoing = OutgoingRequest(request, kind, shard: shard(of: traits.scope, core))
             refuseOrAskAnother(outgoing, call, fault, core, now: now)
         }
     }
@@ -358,24 +359,6 @@ extension ActivityEnd {
         switch reason {
         case .dismissed: self = .dismissed
         case .ended: self = .ended
-        }
-    }
-}
-
-extension ProducerMessage {
-    /// The app that a request is about; nil for those that are about none.
-    fileprivate var appBytes: ArraySlice<UInt8>? {
-        switch self {
-        case .get(let get): get.target.name.appBytes
-        case .status(let query): query.target.name.appBytes
-        case .activity(let query): query.target.name.appBytes
-        case .forget(let name): name.target.name.appBytes
-        case .register(let registration), .unregister(let registration):
-            registration.target?.name.appBytes ?? Array(registration.app.utf8)[...]
-        case .channel(let channel): Array(channel.app.utf8)[...]
-        case .devices(let request): request.transfer == nil ? Array(request.app.utf8)[...] : nil
-        case .publish(let publish): publish.target.name.appBytes
-        case .recover, .remove, .reload, .placement, .hello, .batch, .ping, .bye, .nodeStatus: nil
         }
     }
 }

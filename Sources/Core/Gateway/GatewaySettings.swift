@@ -78,7 +78,7 @@ package struct GatewaySettings: Sendable {
 package struct CallerLimits: Hashable, Sendable {
     /// The most sessions that the caller may have open (the `connections` setting).
     package var sessions: Int
-    /// The most requests per second. An expensive request counts as several (`ProducerMessage.weight`).
+    /// The most requests per second. An expensive request counts as several (`RequestTraits.weight`).
     package var requestsPerSecond: Int
     /// The most keys that the caller may create.
     package var names: Int

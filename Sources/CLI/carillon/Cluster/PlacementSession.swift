@@ -52,7 +52,13 @@ struct PlacementSession {
     }
 
     private func send(_ request: PlacementRequest) throws(Fault) -> PlacementView {
-        let bytes = try Waiting.value { [client] () throws(Refusal) in try await client.placement(request) }
+        let bytes: [UInt8] = try Waiting.value { [client] () throws(Refusal) in
+            try await client.requestDocument { sequence in
+                var request: PlacementRequest = request
+                request.sequence = sequence
+                return .placement(request)
+            }
+        }
         return PlacementView(json: try NodeResponse.read(bytes).get())
     }
 

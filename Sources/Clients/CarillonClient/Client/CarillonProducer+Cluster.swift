@@ -2,26 +2,22 @@ package import Wire
 
 /// Requests of the command line that concern the whole cluster.
 extension CarillonProducer {
-    /// A document with the apps that the caller may use. A node older than 0.6 refuses the request.
-    package func apps() async throws(Refusal) -> [UInt8] {
-        let response: GatewayMessage = try await ask {
-            var query: DocumentQuery = DocumentQuery(sequence: $0)
-            query.wantsApps = true
-            return .nodeStatus(query)
-        }
+    /// Sends a request whose response is a JSON document, and returns that. `make` gets the sequence number.
+    package func requestDocument(_ make: @escaping @Sendable (Int64) -> ProducerMessage) async throws(Refusal)
+        -> [UInt8]
+    {
+        let response: GatewayMessage = try await ask(make)
         guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
         return document
     }
 
-    /// Reads or changes the placement of shards. Returns the report as a JSON object.
-    package func placement(_ request: PlacementRequest) async throws(Refusal) -> [UInt8] {
-        let response = try await ask { sequence in
-            var request = request
-            request.sequence = sequence
-            return .placement(request)
+    /// A document with the apps that the caller may use. A node older than 0.6 refuses the request.
+    package func apps() async throws(Refusal) -> [UInt8] {
+        try await requestDocument {
+            var query: DocumentQuery = DocumentQuery(sequence: $0)
+            query.wantsApps = true
+            return .nodeStatus(query)
         }
-        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
-        return document
     }
 
     /// A client for the requests about one member, `document` and `reload`, which this client's node relays to it.

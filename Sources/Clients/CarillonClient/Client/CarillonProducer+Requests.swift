@@ -121,33 +121,25 @@ extension CarillonProducer {
     /// A document about the node that answers, a JSON object (Docs/Protocol/Producer.md, `node-status`). Needs a
     /// certificate with the role reader or admin. If `node` names another member, the question is handed on to it.
     public func document(_ subject: DocumentQuery.Subject, of node: String? = nil) async throws(Refusal) -> [UInt8] {
-        let response = try await ask { .nodeStatus(DocumentQuery(sequence: $0, subject, of: node)) }
-        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
-        return document
+        try await requestDocument { .nodeStatus(DocumentQuery(sequence: $0, subject, of: node)) }
     }
 
     /// Accepts the loss of the data in a stuck shard's missing copies; nil means all stuck shards. Returns a JSON
     /// object that lists the affected shards (Docs/Protocol/Producer.md, `shard-recover`). Needs a certificate with the
     /// role admin.
     public func acceptLoss(ofShard shard: UInt16?) async throws(Refusal) -> [UInt8] {
-        let response = try await ask { .recover(ShardRecovery(sequence: $0, shard: shard)) }
-        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
-        return document
+        try await requestDocument { .recover(ShardRecovery(sequence: $0, shard: shard)) }
     }
 
     /// Makes the node reload its configuration or, with `isTrial`, only check it. Returns the result as a JSON object
     /// (Docs/Protocol/Producer.md, `reload`). Needs a certificate with the role admin.
     public func reload(isTrial: Bool = false) async throws(Refusal) -> [UInt8] {
-        let response = try await ask { .reload(Reload(sequence: $0, isTrial: isTrial)) }
-        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
-        return document
+        try await requestDocument { .reload(Reload(sequence: $0, isTrial: isTrial)) }
     }
 
     /// Removes a member that will never return. Returns a JSON object that names it (Docs/Protocol/Producer.md,
     /// `member-remove`). Needs a certificate with the role admin.
     public func removeMember(named node: String, acceptsLoss: Bool) async throws(Refusal) -> [UInt8] {
-        let response = try await ask { .remove(MemberRemoval(sequence: $0, node: node, acceptsLoss: acceptsLoss)) }
-        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
-        return document
+        try await requestDocument { .remove(MemberRemoval(sequence: $0, node: node, acceptsLoss: acceptsLoss)) }
     }
 }

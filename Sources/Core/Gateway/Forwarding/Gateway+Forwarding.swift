@@ -74,21 +74,16 @@ extension Gateway {
 
     /// The shard whose owner handles a request; nil if the request belongs to no shard, such as one for the
     /// coordinator.
-    func shard(of request: ProducerMessage, _ core: NodeCore) -> UInt16? {
-        switch request {
-        case .get(let get): core.shard(of: get.target.name)
-        case .status(let query): core.shard(of: query.target.name)
-        case .activity(let query): core.shard(of: query.target.name)
-        case .forget(let name): core.shard(of: name.target.name)
-        case .register(let registration), .unregister(let registration):
-            registration.target.map { core.shard(of: $0.name) } ?? Shard.registry
+    func shard(of scope: RequestTraits.Scope, _ core: NodeCore) -> UInt16? {
+        switch scope {
+        case .event(let key), .key(let key), .report(let key): core.shard(of: key)
+        case .deviceToken: Shard.registry
         case .devices(let request):
             request.transfer?.shard(by: core.shard) ?? request.listing?.partOf ?? request.target.flatMap {
                 core.shard(of: $0.name)
             }
                 ?? Shard.registry
-        case .nodeStatus(let query): query.name.map { core.shard(of: $0) } ?? nil
-        case .publish, .channel, .recover, .remove, .reload, .placement, .hello, .batch, .ping, .bye: nil
+        case .session, .channels, .cluster, .localNode: nil
         }
     }
 
@@ -169,7 +164,7 @@ extension Gateway {
         case .event(let publish, let inspection): take(publish, inspection, call, peer, core, now: now)
         case .frames(let frames):
             if let search = TokenSearch(frames) {
-                guard mayUse(search.activity, String(decoding: forward.user, as: UTF8.self)) else {
+                guard mayUse(search.activity.name, String(decoding: forward.user, as: UTF8.self)) else {
                     return refuseRight(search.sequence, peer)
                 }
                 return carry(search, call, core, now: now)
@@ -188,7 +183,7 @@ extension Gateway {
             case .success(let request):
                 let user = String(decoding: forward.user, as: UTF8.self)
                 // The forwarding node alone authenticated the caller, so audit the command here too, naming that node.
-                if request.isAudited(ofAdmin: settings.access.isAdmin(forwarded: user)) {
+                if request.traits.isAudited(ofAdmin: settings.access.isAdmin(forwarded: user)) {
                     let node = core.member(header.sender)?.member.name ?? ""
                     call.audited = AuditedCommand(request, of: user, through: node)
                 }
@@ -217,7 +212,8 @@ extension Gateway {
     ) {
         let user = String(decoding: call.user, as: UTF8.self)
         let mayStart = inspection.event != .start || allowsStart(publish, user)
-        guard mayUse(publish.target, user), publish.activity.map({ mayUse($0, user) }) ?? true, mayStart else {
+        guard mayUse(publish.target.name, user), publish.activity.map({ mayUse($0.name, user) }) ?? true, mayStart
+        else {
             return refuseRight(publish.sequence, peer)
         }
         let request = pending(publish.sequence, .publish, call)
@@ -227,41 +223,34 @@ extension Gateway {
         accept(publish, inspection, call, app: app, core, now: now)
     }
 
-    private func mayUse(_ target: Target, _ user: String) -> Bool {
-        settings.access.allowsForwarded(user: user, app: target.name.app, name: target.name.ownNameBytes)
+    private func mayUse(_ key: Key, _ user: String) -> Bool {
+        settings.access.allowsForwarded(user: user, app: key.app, name: key.ownNameBytes)
     }
 
     /// Checks a forwarded request against this node's access rules, so that one node's credentials do not grant access
     /// to all channels and activities.
     private func mayAsk(_ request: ProducerMessage, _ user: String) -> Bool {
-        switch request {
-        case .get(let get): return mayUse(get.target, user)
-        case .status(let query): return mayUse(query.target, user)
-        case .activity(let query): return mayUse(query.target, user)
-        case .register(let registration), .unregister(let registration):
-            return registration.target.map { mayUse($0, user) }
-                ?? settings.access.allowsForwarded(
-                    user: user, app: registration.app, devicesOf: Array(registration.user.utf8))
-        case .channel where request.right == .administer: return settings.access.isAdmin(forwarded: user)
-        case .channel(let channel):
+        let traits: RequestTraits = request.traits
+        switch traits.scope {
+        case .key(let key): return mayUse(key, user)
+        case .deviceToken(let app, let owner):
+            return settings.access.allowsForwarded(user: user, app: app, devicesOf: Array(owner.utf8))
+        case .channels where traits.right == .administer: return settings.access.isAdmin(forwarded: user)
+        case .channels(let channel):
             return [Array(channel.channel.utf8), []].prefix(channel.action == .list ? 2 : 1).contains {
                 settings.access.allowsForwarded(user: user, app: channel.app, name: $0[...])
             }
-        case .recover, .remove: return settings.access.isAdmin(forwarded: user)
-        case .forget(let forget): return mayUse(forget.target, user)
         case .devices(let request):
             if settings.access.isReadersExport(.devices(request), user: user, role: nil) { return true }
             if request.transfer != nil { return refusal(ofTransferBy: user, sequence: request.sequence) == nil }
             guard refusal(ofActivities: request, by: user, isAdmin: request.isFromAdmin) == nil else { return false }
             if let listing = request.listing { return listing.partOf != nil }
-            if let target = request.target { return mayUse(target, user) }
+            if let target = request.target { return mayUse(target.name, user) }
             let rights = settings.access.deviceRights(user: user, isAdmin: request.isFromAdmin, app: request.app)
             return rights.refusal(of: request) == nil
-        // Roles are not forwarded, so rely on the check of the caller's own node.
-        case .nodeStatus(let query): return query.mayNeedAnother
-        case .placement(let request): return request.action == .status || settings.access.isAdmin(forwarded: user)
-        case .reload(let reload): return reload.node != nil && settings.access.isAdmin(forwarded: user)
-        case .publish, .hello, .batch, .ping, .bye: return false
+        // Roles are not forwarded, so for a reader's request rely on the check of the caller's own node.
+        case .cluster, .report: return traits.right != .administer || settings.access.isAdmin(forwarded: user)
+        case .session, .event, .localNode: return false
         }
     }
 

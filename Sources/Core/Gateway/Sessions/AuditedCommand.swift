@@ -19,26 +19,11 @@ package final class AuditedCommand: Sendable {
     }
 }
 
-extension ProducerMessage {
-    /// Whether the request is audited: it changes something and is not a producer's routine work.
-    func isAudited(ofAdmin isAdmin: Bool) -> Bool {
-        switch self {
-        case .recover, .remove, .forget, .reload: true
-        case .channel(let channel): [.create, .delete, .discard, .restore].contains(channel.action)
-        case .devices(let request) where request.transfer != nil: true
-        case .placement(let request): !request.isReadOnly
-        case .register, .unregister: isAdmin
-        case .devices(let request): isAdmin && !request.isReadOnly || request.action == .erase
-        default: false
-        }
-    }
-}
-
 extension Session {
     /// The caller's identity and address, for the audit log.
     var who: Who { Who(user: user, credential: credential, role: role?.rawValue ?? "", address: address) }
 
     func audited(_ request: ProducerMessage) -> AuditedCommand? {
-        request.isAudited(ofAdmin: role == .admin) ? AuditedCommand(request, of: self) : nil
+        request.traits.isAudited(ofAdmin: role == .admin) ? AuditedCommand(request, of: self) : nil
     }
 }

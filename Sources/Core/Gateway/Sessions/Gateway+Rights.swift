@@ -21,22 +21,14 @@ extension Gateway {
 
     /// Refuses a request for an unknown app, or for a key or device that the caller may not use; nil if it is allowed.
     func refusal(of request: ProducerMessage, _ session: Session) -> Nack? {
-        switch request {
-        case .get(let get): refusal(of: get.target.name, session, get.sequence)
-        case .status(let query): refusal(of: query.target.name, session, query.sequence)
-        case .activity(let query): refusal(of: query.target.name, session, query.sequence)
-        case .forget(let forget): refusal(of: forget.target.name, session, forget.sequence)
-        case .register(let registration), .unregister(let registration):
-            if let target = registration.target {
-                refusal(of: target.name, session, registration.sequence)
-            } else {
-                refusal(ofDevice: registration, session)
-            }
-        case .channel(let channel): refusal(of: channel, session)
-        case .devices(let request): refusal(ofDevices: request, session)
+        switch request.traits.scope {
+        case .key(let key): refusal(of: key, session, request.sequence)
+        case .deviceToken(let app, let user): refusal(ofDeviceTokenOf: user, app: app, session, request.sequence)
+        case .channels(let channel): refusal(of: channel, session)
+        case .devices(let devices): refusal(ofDevices: devices, session)
         // These need only the role's rights, which Gateway+Ingest.swift has checked.
-        case .recover, .remove, .reload, .placement, .nodeStatus: nil
-        case .hello, .publish, .batch, .ping, .bye: Nack(.unknownCommand, sequence: request.sequence)
+        case .cluster, .report, .localNode: nil
+        case .session, .event: Nack(.unknownCommand, sequence: request.sequence)
         }
     }
 
@@ -59,15 +51,12 @@ extension Gateway {
 
     /// Checks a registration of a device token, which belongs to no activity. Such tokens get the starts of every
     /// producer of the app, so they need a separate right.
-    private func refusal(ofDevice registration: Registration, _ session: Session) -> Nack? {
-        guard appIndex(Array(registration.app.utf8)[...]) != nil else {
-            return Nack(unknownApp: registration.app, sequence: registration.sequence)
-        }
-        let owner = Array(registration.user.utf8)
-        let isAllowed = settings.access.allows(
-            user: session.user, role: session.role, app: registration.app, devicesOf: owner)
+    private func refusal(ofDeviceTokenOf user: String, app: String, _ session: Session, _ sequence: Int64) -> Nack? {
+        guard appIndex(Array(app.utf8)[...]) != nil else { return Nack(unknownApp: app, sequence: sequence) }
+        let owner: [UInt8] = Array(user.utf8)
+        let isAllowed: Bool = settings.access.allows(user: session.user, role: session.role, app: app, devicesOf: owner)
         let detail = "\(session.user) may not change this user's device tokens: check `devices` and `apps`"
-        return isAllowed ? nil : Nack(.notAllowed, sequence: registration.sequence, detail: detail, field: "user")
+        return isAllowed ? nil : Nack(.notAllowed, sequence: sequence, detail: detail, field: "user")
     }
 
     private func refusal(of request: ChannelRequest, _ session: Session) -> Nack? {

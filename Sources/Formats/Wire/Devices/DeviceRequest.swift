@@ -73,6 +73,48 @@ public struct DeviceRequest: Hashable, Sendable {
 }
 
 extension DeviceRequest {
+    var traits: RequestTraits {
+        RequestTraits(
+            auditCommand, right: transfer == nil ? .publish : .administer, scope: .devices(self), weight: weight,
+            dependsOnOrder: !isReadOnly, audit: audit)
+    }
+
+    private var weight: Int {
+        switch action {
+        case .listActivities: 1_000
+        case .list(_, _, let limit): 1 + limit / 10
+        default: 1 + (lines?.count ?? 0) / 25
+        }
+    }
+
+    private var audit: RequestTraits.Audit {
+        switch action {
+        case .transfer, .erase: .always
+        default: isReadOnly ? .never : .admins
+        }
+    }
+
+    private var auditCommand: String {
+        switch action {
+        case .transfer: isReadOnly ? "export" : "import"
+        case .update: "device add"
+        case .tokens: "register"
+        case .remove: "device remove"
+        case .erase: "user erase"
+        case .list: "device list"
+        case .topic: "topic show"
+        case .listActivities: "activity list"
+        case .operate(_, .restartCards): "card restart"
+        case .operate(_, .endCards): "card end"
+        case .operate(_, .checkCard): "card check"
+        case .operate(_, .moveStarts): "schedule move"
+        case .operate(_, .cancelStarts): "schedule cancel"
+        case .removeUpdateTokens, .removeDeviceTokens: "unregister"
+        }
+    }
+}
+
+extension DeviceRequest {
     private enum Word: String, CaseIterable {
         case update, tokens, remove, erase, list, topic, transfer
     }

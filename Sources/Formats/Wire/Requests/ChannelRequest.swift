@@ -71,6 +71,21 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         self.limit = limit
     }
 
+    var traits: RequestTraits {
+        let (right, audit): (Right, RequestTraits.Audit) =
+            switch action {
+            case .create: (isAdoption ? .administer : .publish, .always)
+            case .delete: (.publish, .always)
+            case .list, .show: (.publish, .never)
+            case .reconcile: (.administer, .never)
+            case .discard, .restore: (.administer, .always)
+            }
+        // The weight is high because the coordinator looks through all channels of the app.
+        return RequestTraits(
+            "channel \(action.rawValue)", right: right, scope: .channels(self), weight: 500,
+            dependsOnOrder: action == .create || action == .delete, audit: audit)
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         action = try header.requireWord("action", Action.self)

@@ -60,6 +60,32 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         self.node = node
     }
 
+    /// The key that the query is about; nil unless its subject is a single activity or channel.
+    package var name: Key? {
+        if case .name(let target, _, _, _) = subject { return target.name }
+        return nil
+    }
+
+    /// Whether the query may have to be forwarded. A `keys` query is always answered locally.
+    package var mayNeedAnother: Bool {
+        if case .keys = subject { return false }
+        return node != nil || name != nil
+    }
+
+    var traits: RequestTraits {
+        let scope: RequestTraits.Scope = name.map { .report($0) } ?? (mayNeedAnother ? .cluster : .localNode)
+        guard !wantsApps else { return RequestTraits("status", right: .speak, scope: scope, audit: .never) }
+        let weight: Int =
+            switch subject {
+            // Listing thousands of shards or scanning all tokens takes milliseconds.
+            case .status, .shards, .phone: 2_500
+            // Scanning all waiting records or the latest steps of all events also takes milliseconds.
+            case .names, .waiting, .trace: 1_000
+            case .keys, .name: 100
+            }
+        return RequestTraits("status", right: .look, scope: scope, weight: weight, audit: .never)
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         node = try header.name("node", limit: 64).map { String(decoding: $0, as: UTF8.self) }

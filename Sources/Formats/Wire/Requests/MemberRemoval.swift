@@ -17,6 +17,10 @@ public struct MemberRemoval: Hashable, Sendable, HeaderCoded {
         self.acceptsLoss = acceptsLoss
     }
 
+    var traits: RequestTraits {
+        RequestTraits("node remove", right: .administer, scope: .cluster, audit: .always, subject: node)
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         node = String(decoding: try header.requireName("node", limit: Member.nameBytesMax), as: UTF8.self)

@@ -28,6 +28,22 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
 
     package var isReadOnly: Bool { action == .status || isDryRun }
 
+    var traits: RequestTraits {
+        let names: String = nodes.joined(separator: " ")
+        let (command, subject): (String, String) =
+            switch action {
+            case .status: ("rebalance", "")
+            case .drain: ("node drain", names)
+            case .resume: ("node resume", names)
+            case .weight, .resetWeight: ("node weight", "\(names) \(weight?.description ?? "default")")
+            case .pauseRebalancing: ("rebalance pause", "")
+            case .resumeRebalancing: ("rebalance resume", "")
+            }
+        return RequestTraits(
+            command, right: action == .status ? .look : .administer, scope: .cluster, weight: 2_500,
+            audit: isReadOnly ? .never : .always, subject: subject)
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         let action = try header.requireWord("action", Action.self)

@@ -60,6 +60,31 @@ public enum ProducerMessage: Hashable, Sendable {
         case .ping(let sequence), .bye(let sequence): sequence
         }
     }
+
+    /// The right needed to send this message.
+    public var right: Right { traits.right }
+
+    /// How a node authorizes, rate-limits and audits this request.
+    package var traits: RequestTraits {
+        switch self {
+        case .hello, .ping, .bye: .session()
+        case .batch: .session(dependsOnOrder: true)
+        case .publish(let message): message.traits
+        case .get(let message): message.traits
+        case .activity(let message): message.traits
+        case .forget(let message): message.traits
+        case .status(let message): message.traits
+        case .register(let message): message.traits(command: "register")
+        case .unregister(let message): message.traits(command: "unregister")
+        case .channel(let message): message.traits
+        case .nodeStatus(let message): message.traits
+        case .placement(let message): message.traits
+        case .recover(let message): message.traits
+        case .remove(let message): message.traits
+        case .reload(let message): message.traits
+        case .devices(let message): message.traits
+        }
+    }
 }
 
 extension ProducerMessage {

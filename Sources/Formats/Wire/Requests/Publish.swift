@@ -153,3 +153,11 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         header.flag("strict", replace || timeline != nil || lifecycle.isStaleFromEvent)
     }
 }
+
+extension Publish {
+    var traits: RequestTraits {
+        RequestTraits(
+            "publish", right: .publish, scope: .event(target.name),
+            weight: 1 + (audience?.count ?? 0) / 10 + (timeline?.count ?? 0), dependsOnOrder: true, audit: .never)
+    }
+}

@@ -13,6 +13,8 @@ public struct Get: Hashable, Sendable, HeaderCoded {
         self.target = target
     }
 
+    var traits: RequestTraits { RequestTraits("get", right: .publish, scope: .key(target.name), audit: .never) }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         target = try Target(&header)
@@ -41,6 +43,8 @@ public struct StatusQuery: Hashable, Sendable, HeaderCoded {
         self.target = target
         self.id = id
     }
+
+    var traits: RequestTraits { RequestTraits("event show", right: .publish, scope: .key(target.name), audit: .never) }
 
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
@@ -71,6 +75,10 @@ public struct ActivityQuery: Hashable, Sendable, HeaderCoded {
         self.target = target
     }
 
+    var traits: RequestTraits {
+        RequestTraits("activity show", right: .publish, scope: .key(target.name), weight: 10, audit: .never)
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         target = try Target(&header)
@@ -96,6 +104,10 @@ public struct Forget: Hashable, Sendable, HeaderCoded {
     public init(sequence: Int64, target: Target) {
         self.sequence = sequence
         self.target = target
+    }
+
+    var traits: RequestTraits {
+        RequestTraits("forget", right: .publish, scope: .key(target.name), dependsOnOrder: true, audit: .always)
     }
 
     init(_ header: inout HeaderReader) throws(WireFault) {

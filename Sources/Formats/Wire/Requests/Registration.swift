@@ -84,6 +84,12 @@ public struct Registration: Hashable, Sendable {
         self.device = device
     }
 
+    func traits(command: String) -> RequestTraits {
+        RequestTraits(
+            command, right: .publish, scope: target.map { .key($0.name) } ?? .deviceToken(app: app, user: user),
+            dependsOnOrder: true, audit: .admins, token: (kind, token))
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         let kind = try header.text("kind", limit: 16)

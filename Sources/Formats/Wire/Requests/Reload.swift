@@ -16,6 +16,12 @@ public struct Reload: Hashable, Sendable, HeaderCoded {
         self.isTrial = isTrial
     }
 
+    var traits: RequestTraits {
+        RequestTraits(
+            "reload", right: .administer, scope: node == nil ? .localNode : .cluster, audit: .always,
+            subject: isTrial ? "check" : "")
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         isTrial = try header.flag("trial")

@@ -12,19 +12,3 @@ public enum Right: Hashable, Sendable, CaseIterable {
     /// channels.
     case administer
 }
-
-extension ProducerMessage {
-    /// The right needed to send this message.
-    public var right: Right {
-        switch self {
-        case .hello, .batch, .ping, .bye: .speak
-        case .placement(let request): request.action == .status ? .look : .administer
-        case .nodeStatus(let query): query.wantsApps ? .speak : .look
-        case .recover, .remove, .reload: .administer
-        case .channel(let request):
-            [.reconcile, .discard, .restore].contains(request.action) || request.isAdoption ? .administer : .publish
-        case .devices(let request) where request.transfer != nil: .administer
-        case .publish, .get, .status, .register, .unregister, .activity, .forget, .devices: .publish
-        }
-    }
-}

@@ -14,6 +14,12 @@ public struct ShardRecovery: Hashable, Sendable, HeaderCoded {
         self.shard = shard
     }
 
+    var traits: RequestTraits {
+        RequestTraits(
+            "shard recover", right: .administer, scope: .cluster, audit: .always,
+            subject: shard.map { "shard \($0)" } ?? "all stuck shards")
+    }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         shard = try header.integer("shard", in: 0...Int64(Shard.registry)).map { UInt16($0) }
