@@ -35,6 +35,22 @@ import Wire
         }
     }
 
+    @Test(arguments: [
+        ("topic[]=x&topic[]=y&user[]=a", "topic=x&topic=y&user=a"),
+        ("topic%5B0%5D=x&topic%5B1%5D=y", "topic=x&topic=y"), ("user[0]=a", "user=a"),
+        ("user[10]=b&user[2]=a&device[2]=1&device[10]=2", "user=a&device=1&user=b&device=2"),
+        ("user=a&begin=1&important=0", "user=a&begin=true&important=false"),
+    ])
+    func queriesOfPHPAndRubyMeanTheSame(theirs: String, ours: String) throws {
+        let expected: Publish = try #require(try publish("/activities/m/events?" + ours))
+        #expect(try publish("/activities/m/events?" + theirs) == expected)
+    }
+
+    @Test(arguments: ["topic[a]=x", "topic[-1]=x", "topic[0][0]=x", "topic]=x", "revision[0]=1", "begin=2", "begin="])
+    func otherBracketsAndFlagsAreRefused(query: String) {
+        #expect(throws: APIRequest.Refused.self) { try publish("/activities/m/events?" + query) }
+    }
+
     @Test func emptyOrAmbiguousNamesAreRefused() {
         for query in ["topic=", "topic=x&user=", "topic=x&user=a&device=", "user=a&user=b&device=1", "topic=%0A"] {
             #expect(throws: APIRequest.Refused.self) { try publish("/activities/m/events?" + query) }

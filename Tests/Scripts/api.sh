@@ -22,9 +22,11 @@ new_cluster
 token=$("$carillon" keys new --role admin --http ops -o json | sed -n 's/.*"token": *"\([^"]*\)".*/\1/p')
 start_node
 
-stage "validate the OpenAPI document"
-curl --silent --fail --output "$home/openapi.json" "$address/v1/openapi.json"
-"$python" -m openapi_spec_validator "$home/openapi.json"
+stage "validate the OpenAPI documents"
+for name in openapi openapi-backend; do
+    curl --silent --fail --output "$home/$name.json" "$address/v1/$name.json"
+done
+"$python" -m openapi_spec_validator "$home/openapi.json" "$home/openapi-backend.json"
 
 stage "run a match with a generated client"
 echo 'post_hooks: []' >"$home/generator.yaml"

@@ -9,6 +9,11 @@ public struct APIRequest: Sendable {
     let members: [(name: String, value: String)]
     let query: [(name: String, value: String)]
 
+    init(route: Route, members: [(name: String, value: String)], query: [(name: String, value: String)]) {
+        (self.route, self.members) = (route, members)
+        self.query = BracketedQuery.flattened(query, where: route.repeats)
+    }
+
     /// Whether the route needs no token.
     public var isOpen: Bool { route.isOpen }
     /// The longest body that the route accepts, in bytes.
@@ -114,6 +119,7 @@ public struct APIRequest: Sendable {
         case .receipts: return .success(.receipts(after: request.header["last-event-id"] ?? ""))
         case .changes: return target.map { .changes($0, after: request.header["last-event-id"] ?? "") }
         case .description: return .success(.response(HTTPResponse(200, Description.document)))
+        case .backendDescription: return .success(.response(HTTPResponse(200, BackendDescription.document)))
         case .code:
             guard let code = members.first.flatMap({ Code.named($0.value) }) else {
                 return .failure(Refused(noRouteFor: request.method, request.target))

@@ -4,6 +4,9 @@ internal import Wire
 
 /// Turns the repeatable `topic`, `user` and `device` query parameters of a publish into header fields.
 struct AudienceQuery {
+    /// The parameters that may be repeated.
+    static let names: [String] = ["topic", "user", "device"]
+
     /// The `topic` query parameter. An event in a batch uses `topics` instead.
     static let topic: Member = Member(
         name: "topic", kind: .array(.text(128)), meaning: "For a start: the devices that follow these topics.")
@@ -22,7 +25,7 @@ struct AudienceQuery {
 
     /// Stores a `topic`, `user` or `device` query parameter and returns true. Returns false for any other name.
     mutating func take(_ name: String, _ value: String) -> Bool {
-        guard name == "topic" || name == "user" || name == "device" else { return false }
+        guard Self.names.contains(name) else { return false }
         values[name, default: []].append(value)
         return true
     }
@@ -37,7 +40,7 @@ struct AudienceQuery {
             if let device = devices.first { json.member("device", device) }
             return nil
         }
-        for name in ["topic", "user", "device"] where values[name]?.contains("") == true {
+        for name in Self.names where values[name]?.contains("") == true {
             return HTTPResponse(refusing: .badField, "`\(name)` is empty: give a name, or omit it", field: name)
         }
         guard let audience = Audience(pairing: users, with: devices) else {

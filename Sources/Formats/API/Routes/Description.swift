@@ -4,27 +4,33 @@ internal import LiveActivity
 enum Description {
     static let document = Array(root.pretty.utf8) + [UInt8(ascii: "\n")]
 
-    private static var root: JSONValue {
+    /// Groups operations by path and method.
+    static func paths(_ operations: [(route: Route, json: JSONValue)]) -> JSONValue {
         var paths: [JSONValue.Member] = []
-        for route in Route.all {
-            let operation = JSONValue.Member(route.method.rawValue.lowercased(), Self.operation(route))
+        for (route, json) in operations {
+            let operation = JSONValue.Member(route.method.rawValue.lowercased(), json)
             if let index = paths.firstIndex(where: { $0.name == route.path }) {
                 paths[index].value = .object((paths[index].value.object ?? []) + [operation])
             } else {
                 paths.append(.init(route.path, .object([operation])))
             }
         }
-        return [
+        return .object(paths)
+    }
+
+    private static var root: JSONValue {
+        [
             "openapi": "3.1.0",
             "info": [
                 "title": "Carillon", "version": "1",
-                "description":
-                    "Publish iOS Live Activity updates. Docs/Protocol/HTTP.md describes the fields.",
+                "description": .string(
+                    "Publish iOS Live Activity updates. Docs/Protocol/HTTP.md describes the fields. "
+                        + "Generate a backend's client from /v1/openapi-backend.json."),
                 "license": ["name": "Apache-2.0", "identifier": "Apache-2.0"],
             ],
             "servers": [["url": "/"]],
             "security": [["token": []]],
-            "paths": .object(paths),
+            "paths": paths(Route.all.map { ($0, operation($0)) }),
             "components": [
                 "securitySchemes": ["token": ["type": "http", "scheme": "bearer"]],
                 "schemas": definitions,
@@ -62,7 +68,8 @@ enum Description {
     /// The maximum length in bytes of each path parameter, by name. Those that are not listed may have 200.
     private static let bytesMax: [String: Int64] = ["id": 255, "app": 128, "node": 64, "topic": 128]
 
-    private static func parameters(_ route: Route) -> [JSONValue] {
+    /// The route's path, header and query parameters.
+    static func parameters(_ route: Route) -> [JSONValue] {
         var all: [JSONValue] = []
         for case .member(let name) in route.parts {
             all.append([
@@ -80,17 +87,15 @@ enum Description {
         if route.publishes {
             all += (APNsHeaders.members + [WaitPreference.member]).map { parameter($0, in: "header") }
         }
-        return all
-            + route.query.map {
-                parameter($0, in: "query", repeats: route.takesEventID && ["user", "device"].contains($0.name))
-            }
+        return all + route.query.map { parameter($0, in: "query", repeats: route.repeats($0.name)) }
     }
 
     private static func parameter(_ member: Member, in place: String, repeats: Bool = false) -> JSONValue {
-        let one: Schema = Schema(member.kind)
+        var schema: Schema = Schema(member.kind)
+        if repeats, case .text = member.kind { schema = .either(.list(schema), schema) }
         return [
             "name": .string(member.name), "in": .string(place), "required": .bool(member.isRequired),
-            "description": .string(member.meaning), "schema": (repeats ? .either(.list(one), one) : one).json,
+            "description": .string(member.meaning), "schema": schema.json,
         ]
     }
 

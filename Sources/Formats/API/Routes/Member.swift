@@ -16,6 +16,9 @@ struct Member: Sendable, Hashable {
         case object([Member])
     }
 
+    /// The spellings of a flag in a query. PHP writes digits.
+    private static let flags: [String: Bool] = ["true": true, "false": false, "1": true, "0": false]
+
     let name: String
     let kind: Kind
     let meaning: String
@@ -52,10 +55,10 @@ struct Member: Sendable, Hashable {
             }
             json.member(name, number)
         case .flag:
-            guard value == "true" || value == "false" else {
+            guard let flag = Self.flags[value] else {
                 return HTTPResponse(refusing: .badField, "`\(name)` must be true or false", field: name)
             }
-            json.member(name, value == "true")
+            json.member(name, flag)
         case .word(let words):
             guard words.contains(value) else {
                 let all = words.joined(separator: ", ")

@@ -78,18 +78,20 @@ extension Route {
         Route(
             .post, channel + "/events", "Publish an event to a channel", .command("publish"),
             query: eventMembers + [.text("activity", 200, "An activity that gets the event too.")], body: .payload,
-            success: 202),
+            success: 202, backend: .channels("publishToChannel")),
         Route(
             .post, activity + "/events", "Publish an event to an activity", .command("publish"),
             query: eventMembers + [AudienceQuery.topic],
-            body: .payload, success: 202),
-        Route(.post, app + "/events", "Publish a batch of events", .events, body: .lines, success: 202),
+            body: .payload, success: 202, backend: .activities("publishToActivity")),
+        Route(
+            .post, app + "/events", "Publish a batch of events", .events, body: .lines, success: 202,
+            backend: .activities("publishBatch")),
         Route(
             .get, channel + "/events/{id}", "Get the outcome of a channel event", .command("status"),
-            query: [instance]),
+            query: [instance], backend: .channels("getChannelOutcome")),
         Route(
             .get, activity + "/events/{id}", "Get the outcome of an activity event", .command("status"),
-            query: [instance]),
+            query: [instance], backend: .activities("getActivityOutcome")),
         Route(.get, "/v1/receipts", "Stream delivery receipts", .receipts),
     ]
 
@@ -99,17 +101,23 @@ extension Route {
             query: [
                 .text("after", 200, "Return names after this one, in byte order."),
                 .integer("limit", 1...500, "The page size, 1 to 500."),
-            ]),
+            ], backend: .channels("listChannels")),
         Route(
             .put, channel, "Create a channel, or get the existing one", .command("channel", ["action": "create"]),
             query: [
                 .word("storage", ["none", "newest"], "What APNs keeps for devices that are offline."),
                 .text("channel_id", 256, "Admins only: the ID of an existing APNs channel to adopt, URL-encoded."),
                 tokenEnvironment,
-            ]),
-        Route(.get, channel, "Show a channel", .command("channel", ["action": "show"]), query: [tokenEnvironment]),
-        Route(.delete, channel, "Delete a channel", .command("channel", ["action": "delete"])),
-        Route(.get, channel + "/state", "Get the latest state of a channel", .command("get"), query: [instance]),
+            ], backend: .channels("createChannel")),
+        Route(
+            .get, channel, "Show a channel", .command("channel", ["action": "show"]), query: [tokenEnvironment],
+            backend: .channels("getChannel")),
+        Route(
+            .delete, channel, "Delete a channel", .command("channel", ["action": "delete"]),
+            backend: .channels("deleteChannel")),
+        Route(
+            .get, channel + "/state", "Get the latest state of a channel", .command("get"), query: [instance],
+            backend: .channels("getChannelState")),
         Route(.get, channel + "/changes", "Stream the latest state of a channel", .changes),
         Route(
             .post, channel + "/lint", "Lint a channel payload against the app's schema", .lint,
@@ -118,22 +126,28 @@ extension Route {
     ]
 
     private static let activities: [Route] = [
-        Route(.get, activity, "Get the subscribers, starts and funnel of an activity", .command("activity")),
-        Route(.get, activity + "/state", "Get the latest state of an activity", .command("get"), query: [instance]),
+        Route(
+            .get, activity, "Get the subscribers, starts and funnel of an activity", .command("activity"),
+            backend: .activities("getActivity")),
+        Route(
+            .get, activity + "/state", "Get the latest state of an activity", .command("get"), query: [instance],
+            backend: .activities("getActivityState")),
         Route(.get, activity + "/changes", "Stream the latest state of an activity", .changes),
         Route(
             .post, activity + "/lint", "Lint an activity payload against the app's schema",
             .lint, body: .payload),
-        Route(.delete, activity + "/state", "Delete the state and tokens of an activity", .command("forget")),
+        Route(
+            .delete, activity + "/state", "Delete the state and tokens of an activity", .command("forget"),
+            backend: .activities("forgetActivity")),
         Route(
             .post, activity + "/tokens", "Register one update token, or many", .command("register"),
-            body: .records(tokenMembers)),
+            body: .records(tokenMembers), backend: .activities("registerUpdateToken")),
         Route(
             .post, activity + "/tokens/remove", "Remove update tokens by token, user or device", .command("unregister"),
             body: .members(
                 removal(tokenMembers) + [
                     .word("reason", ["dismissed", "ended"], "The activity state that the app reports.")
-                ])),
+                ]), backend: .activities("removeUpdateTokens")),
         Route(
             .post, app + "/devices/tokens", "Register a device token", .command("register"),
             body: .members(deviceMembers)),
@@ -195,5 +209,6 @@ extension Route {
         Route(.post, "/v1/requests", "Send one request of the producer protocol", .envelope, body: .envelope),
         Route(.get, "/v1/errors/{slug}", "Explain an error or warning code", .code),
         Route(.get, "/v1/openapi.json", "Get this OpenAPI document", .description),
+        Route(.get, "/v1/openapi-backend.json", "Get the OpenAPI document for client generators", .backendDescription),
     ]
 }

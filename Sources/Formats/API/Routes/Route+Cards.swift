@@ -19,20 +19,23 @@ extension Route {
             query: [
                 .text("prefix", 200, "Only names that begin with this."),
                 .word("status", ActivityListing.Status.allCases.map(\.rawValue), "Only activities with this status."),
-            ] + paging),
-        operation("cards", "restart", "Quietly start the card of a user or device again", holder),
-        operation("cards", "end", "End the card of a user or device", holder),
+            ] + paging, backend: .activities("listActivities")),
+        operation("cards", "restart", "Quietly start the card of a user or device again", holder, id: "restartCards"),
+        operation("cards", "end", "End the card of a user or device", holder, id: "endCards"),
         operation(
             "cards", "check", "Ask whether a phone should keep a card, and get its latest state",
-            [user, device.required, instance, generation.required]),
+            [user, device.required, instance, generation.required], id: "checkCard"),
         operation(
-            "schedule", "move", "Change the time of scheduled starts", [newTime.required, startID, withTimeline]),
-        operation("schedule", "cancel", "Cancel scheduled starts", [startID]),
+            "schedule", "move", "Change the time of scheduled starts", [newTime.required, startID, withTimeline],
+            id: "moveSchedule"),
+        operation("schedule", "cancel", "Cancel scheduled starts", [startID], id: "cancelSchedule"),
     ]
 
-    private static func operation(_ command: String, _ action: String, _ summary: String, _ body: [Member]) -> Route {
+    private static func operation(
+        _ command: String, _ action: String, _ summary: String, _ body: [Member], id: String
+    ) -> Route {
         Route(
             .post, "\(activity)/\(command)/\(action)", summary, .command(command, ["action": action]),
-            body: .members(body))
+            body: .members(body), backend: .activities(id))
     }
 }

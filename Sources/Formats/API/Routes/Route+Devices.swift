@@ -60,21 +60,24 @@ extension Route {
     static let devices: [Route] = [
         Route(
             .post, base + "/devices", "Create or change devices; only the given fields change",
-            .command("devices", ["action": "update"]), body: .records(profile)),
+            .command("devices", ["action": "update"]), body: .records(profile), backend: .devices("updateDevice")),
         Route(
             .post, base + "/devices/remove", "Sign out a device, or all devices of a user",
             .command("devices", ["action": "remove"]),
             body: .members([
                 user, device,
                 .flag("end", "End the activities that have update tokens. Only the app can end one on a channel."),
-            ])),
+            ]), backend: .devices("signOut")),
         Route(
             .post, base + "/users/erase", "Permanently erase a user's data", .command("devices", ["action": "erase"]),
-            body: .members([.text("user", 128, user.meaning, required: true)])),
+            body: .members([.text("user", 128, user.meaning, required: true)]), backend: .devices("eraseUser")),
         Route(
             .get, base + "/devices", "List devices", .command("devices", ["action": "list"]),
-            query: [user, device, .text("topic", 128, "Only devices that follow this topic.")] + paging),
-        Route(.get, base + "/topics/{topic}", "Get the size of a topic", .command("devices", ["action": "topic"])),
+            query: [user, device, .text("topic", 128, "Only devices that follow this topic.")] + paging,
+            backend: .devices("listDevices")),
+        Route(
+            .get, base + "/topics/{topic}", "Get the size of a topic", .command("devices", ["action": "topic"]),
+            backend: .devices("getTopic")),
     ]
 
     /// Converts the fields of a token registration to those of a removal, in which only `kind` is required. A token, a

@@ -45,8 +45,10 @@ final class Route: Sendable {
         case budget
         /// Any request of the producer protocol. Both it and its response are encoded as a `FrameEnvelope`.
         case envelope
-        /// The OpenAPI document.
+        /// The OpenAPI document of all routes.
         case description
+        /// The OpenAPI document of the routes that have a `backend` operation.
+        case backendDescription
         /// The explanation of an error code.
         case code
     }
@@ -69,11 +71,13 @@ final class Route: Sendable {
     let work: Work
     /// The HTTP status of a successful response.
     let success: Int
+    /// The route's tag and operation ID in the backend's OpenAPI document. Nil if a backend does not need the route.
+    let backend: BackendOperation?
 
     @inline(never)
     init(
         _ method: Method, _ path: String, _ summary: String, _ work: Work, query: [Member] = [], body: Body = .none,
-        success: Int = 200
+        success: Int = 200, backend: BackendOperation? = nil
     ) {
         self.method = method
         self.path = path
@@ -85,12 +89,13 @@ final class Route: Sendable {
         self.body = body
         self.work = work
         self.success = success
+        self.backend = backend
     }
 
     /// Whether the route needs no token.
     var isOpen: Bool {
         switch work {
-        case .description, .code: true
+        case .description, .backendDescription, .code: true
         case .command, .events, .lint, .schema, .receipts, .changes, .budget, .envelope: false
         }
     }
@@ -106,6 +111,9 @@ final class Route: Sendable {
         if case .events = work { return true }
         return takesEventID
     }
+
+    /// Whether the query parameter `name` may be given more than once.
+    func repeats(_ name: String) -> Bool { takesEventID && AudienceQuery.names.contains(name) }
 
     /// Longest body in bytes.
     var bodyBytesMax: Int {

@@ -19,6 +19,7 @@ extension Schema {
             "attributes": .anyObject.named("Attributes"), "alert": alert,
             "localized-alerts": .map(alert).named("LocalizedAlerts"), "stale-date": seconds, "dismissal-date": seconds,
             "relevance-score": .number, "input-push-token": .integer, "input-push-channel": .text,
+            "sound": .anything.meaning("Only for a fallback notification. A card plays `alert.sound`."),
         ])
     static let payload: Schema = .object(
         "Payload", ["aps": aps.meaning("Null fields, also those of an alert, are dropped with a warning.")])
@@ -47,7 +48,11 @@ extension Schema {
             "reason": .text, "destinations": .integer, "reached": .integer, "superseded": .integer, "expired": .integer,
             "failed": .integer, "gone": .integer, "unknown": .integer, "fallbacks": .integer,
             "activity_instance": .integer, "activity_epoch": .integer, "activity_version": .integer,
-            "activity_repeated": .flag, "activity_outcome": outcome,
+            "activity_repeated": .flag, "activity_outcome": outcome, "may_have_arrived": .flag, "demoted": .flag,
+            "at_ms": .integer, "activity_reason": .text, "activity_may_have_arrived": .flag, "activity_demoted": .flag,
+            "activity_at_ms": .integer, "activity_destinations": .integer, "activity_reached": .integer,
+            "activity_superseded": .integer, "activity_expired": .integer, "activity_failed": .integer,
+            "activity_gone": .integer, "activity_unknown": .integer, "activity_fallbacks": .integer,
         ])
     static let eventOutcome: Schema = .object(
         "EventOutcome", ["app": .text, "instance": .integer, "id": .text, "outcome": outcome],

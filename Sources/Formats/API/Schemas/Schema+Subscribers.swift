@@ -100,7 +100,11 @@ extension Schema {
 
     static let channel: Schema = .object(
         "Channel", ["state": .text],
-        optional: ["channel": .text, "channel_id": .text, "storage": .text, "reason": .text])
+        optional: [
+            "channel": .text, "channel_id": .text, "storage": .text, "reason": .text, "instance": .integer,
+            "created_at_ms": .integer,
+        ])
     static let channelPage: Schema = .object(
-        "ChannelPage", ["channels": .list(channel)], optional: ["more": .flag, "unanswered_creates": .integer])
+        "ChannelPage", ["channels": .list(channel)],
+        optional: ["more": .flag, "unanswered_creates": .integer, "action": .text, "app": .text])
 }
