@@ -5,7 +5,7 @@ internal import LiveActivity
 /// A control command that a script posts to the Phones page, because it cannot reach the simulator's socket.
 enum PhoneScript {
     private static let commands: [String] = [
-        "add-phone", "phones", "set-phone", "use-phone", "device", "start-activity",
+        "add-phone", "phones", "set-phone", "use-phone", "device", "start-activity", "node",
     ]
 
     /// It needs no form secret, because a browser never adds a bearer token to another site's request.
@@ -23,6 +23,15 @@ enum PhoneScript {
             return .failure(Fault(.simulatorCommand, "over HTTP, the commands are \(known), without `url`"))
         }
         return .success(json)
+    }
+
+    /// Answers `node` itself, and passes the other commands to the simulator.
+    static func run(
+        _ command: JSONValue, reach: SimulatorAccess.Reach, control: (JSONValue) -> Result<JSONValue, Fault>
+    ) -> Result<JSONValue, Fault> {
+        guard command["command"]?.string == "node" else { return control(command) }
+        let apps: [JSONValue] = reach.apps.map { ["app": .string($0.name), "bundle_id": .string($0.bundleID)] }
+        return .success(["ok": true, "reaches_real_phones": .bool(reach.hasRealPhones), "apps": .array(apps)])
     }
 
     static func response(_ result: Result<JSONValue, Fault>) -> HTTPResponse {

@@ -19,17 +19,30 @@ package struct SimulatorAccess: Sendable {
         }
     }
 
+    /// What a test needs to know of the node before it adds phones or deletes data.
+    package struct Reach: Sendable {
+        /// The apps that send only to the simulator.
+        let apps: [(name: String, bundleID: String)]
+        /// Whether any app of the node can send to Apple or Google.
+        package let hasRealPhones: Bool
+
+        package init(apps: [(name: String, bundleID: String)], hasRealPhones: Bool) {
+            (self.apps, self.hasRealPhones) = (apps, hasRealPhones)
+        }
+    }
+
     /// With their current schemas.
     let apps: @Sendable () -> [SimulatedPhones.App]
+    let reach: Reach
     let control: Control
     /// Whether a visitor may use the simulated phones, which requires the right to see every payload of `apps`.
     let admits: @Sendable (AccessTokens.Owner) -> Bool
 
     package init(
-        apps: @escaping @Sendable () -> [SimulatedPhones.App], control: Control,
+        apps: @escaping @Sendable () -> [SimulatedPhones.App], reach: Reach, control: Control,
         admits: @escaping @Sendable (AccessTokens.Owner) -> Bool
     ) {
-        (self.apps, self.control, self.admits) = (apps, control, admits)
+        (self.apps, self.reach, self.control, self.admits) = (apps, reach, control, admits)
     }
 }
 
@@ -79,11 +92,13 @@ final class SimulatorSite {
         lastNumber += 1
         let overview = SimulatedPhones(apps: access.apps(), formKey: formKey)
         let thread = LoopThread(name: "simulator", wakeup: results.wakeup)
+        let reach: SimulatorAccess.Reach = access.reach
         let hasStarted: Bool = thread.startIfPossible { [results, control = access.control.send, number = lastNumber] in
             var phones: SimulatedPhones = overview
             if let command = form?.command, case .failure(let fault) = control(command) { phones.refusal = fault }
             phones.listing =
-                script?.flatMap(control) ?? control(["command": "phones", "limit": .count(SimulatedPhones.shownMax)])
+                script?.flatMap { PhoneScript.run($0, reach: reach, control: control) }
+                ?? control(["command": "phones", "limit": .count(SimulatedPhones.shownMax)])
             _ = results.post((number: number, phones: phones))
         }
         guard hasStarted else { throw Fault(.overloaded) }
