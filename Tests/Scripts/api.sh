@@ -2,7 +2,8 @@
 # Checks the HTTP interface against its own description: openapi-spec-validator reads the document, schemathesis makes
 # requests from it, good ones and bad ones, and looks at every answer. A node and the simulator run for it on loopback.
 # A client from openapi-python-client also runs a whole match.
-# Arguments go to schemathesis, for example --max-examples 500. CARILLON_BINARY names a program that is built already.
+# Arguments go to schemathesis, for example --max-examples 500; --short leaves it out. CARILLON_BINARY names a program
+# that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 python="$PWD/.build/python-api/bin/python"
@@ -34,6 +35,8 @@ echo 'post_hooks: []' >"$home/generator.yaml"
     --meta none --output-path "$home/generated"
 PYTHONPATH="$home:$PYTHONPATH" CARILLON_TOKEN="$token" \
     "$python" Tests/System/Clients/generated_match.py "$address" "$carillon"
+
+if [ "$*" = --short ]; then exit; fi
 
 stage "send generated requests"
 # On an empty node, because schemathesis reuses the names that it finds, and then discards those with a slash.
