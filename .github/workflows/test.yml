@@ -54,9 +54,11 @@ jobs:
       - name: Test the guides, the libraries, the API and the console
         run: |
           export CARILLON_BINARY="$PWD/.build/release/carillon"
-          for script in first-curl clients libraries sample guides released-guides api console android; do
+          for script in first-curl clients libraries sample guides released-guides console android; do
             "Tests/Scripts/$script.sh"
           done
+          Tests/Scripts/api.sh --short
+          Tests/Scripts/generated.sh go
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

@@ -23,6 +23,7 @@ RULES: dict[str, tuple[str, ...]] = {
     "script Tests/Scripts/libraries.sh": (
         "*/Python/*", "*/TypeScript/*", "Tests/System/Clients/*", ".github/workflows/*",
     ),
+    "script Tests/Scripts/generated.sh": ("Tests/System/Generated/*", "Docs/Examples/Go/*"),
     "script Tests/Scripts/sample.sh": ("Docs/Examples/Backend/*", "Docs/Examples/iOS/*", "Tests/Mobile/Sample/*"),
     "script Tests/Scripts/android.sh": ("Sources/Clients/Kotlin/*", "Tests/Mobile/Kotlin/*", "Docs/Examples/Android/*"),
     "script Tests/Scripts/console.sh": ("*/Pages/Assets/*", "*/Pages/Simulator/*", "Tests/Browser/*"),

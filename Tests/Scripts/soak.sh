@@ -8,7 +8,7 @@
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
-#                 retention, generated requests, Kubernetes, packaging
+#                 retention, generated requests and clients, Kubernetes, packaging
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
@@ -23,6 +23,7 @@ if [ "$*" = --scenarios ]; then
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
     Tests/Scripts/libraries.sh -p 'bench_*.py'
     Tests/Scripts/api.sh
+    Tests/Scripts/generated.sh java ruby php
     Tests/Scripts/sample.sh check_in_real_time
     # These say why they were skipped.
     Deploy/kubernetes.sh all || [ $? -eq 77 ]
