@@ -21,7 +21,7 @@ RULES: dict[str, tuple[str, ...]] = {
     "python Tests/System/Apps/test_backends.py": ("Tests/harness/*",),
     "python Tests/System/Apps/test_app_phones.py": ("*/APNsSimulator/Apps/*", "*/SimulatorAppPhones.swift"),
     "script Tests/Scripts/libraries.sh": (
-        "*/Python/*", "*/TypeScript/*", "Tests/System/Clients/*", ".github/workflows/*",
+        "*/Python/*", "*/TypeScript/*", "Tests/System/Clients/*", ".github/workflows/*", "Docs/Testing.md",
     ),
     "script Tests/Scripts/generated.sh": ("Tests/System/Generated/*", "Docs/Examples/Go/*"),
     "script Tests/Scripts/sample.sh": ("Docs/Examples/Backend/*", "Docs/Examples/iOS/*", "Tests/Mobile/Sample/*"),

@@ -16,7 +16,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 stage "tools"
-need_packages git openssl
+need_packages git openssl curl jq
 need_typescript
 command -v biome >/dev/null || need_conda biome 'biome=2.4'
 command -v actionlint >/dev/null || need_conda actionlint 'actionlint=1.7'

@@ -22,6 +22,7 @@ if [ "$*" = --scenarios ]; then
     need_python
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
     Tests/Scripts/libraries.sh -p 'bench_*.py'
+    CARILLON_ROUNDS=120 Tests/Scripts/libraries.sh -p test_pytest_plugin.py
     Tests/Scripts/api.sh
     Tests/Scripts/generated.sh java ruby php
     Tests/Scripts/sample.sh check_in_real_time
