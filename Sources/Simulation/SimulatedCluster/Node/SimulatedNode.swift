@@ -36,10 +36,7 @@ final class SimulatedNode {
     var startGate = StartGate(startedAtMilliseconds: 0)
     /// The requests of producers that wait for `startGate`.
     var unread: [UInt64] = []
-    /// How many turns in a row have ended with the next one already due.
-    private(set) var restlessTurns = 0
-    /// The core's update tokens at the end of the last turn.
-    private var tokenCount = 0
+    private var rest: RestCheck = RestCheck()
     var lines = ProducerLines()
     /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
     var halves: [UInt64: Key.Kind] = [:]
@@ -182,11 +179,11 @@ final class SimulatedNode {
         return min(first, gateway.nextDeadline ?? .max)
     }
 
-    /// Counts a turn that has ended with the next one already due. Any other turn resets the count, and so does
-    /// one that has read more tokens: a large audience takes many turns.
+    var restlessTurns: Int { rest.restlessTurns }
+
     func countTurn(isNextDue: Bool) {
-        restlessTurns = isNextDue && core.owner.status.tokenCount <= tokenCount ? restlessTurns + 1 : 0
-        tokenCount = core.owner.status.tokenCount
+        let (tokens, waiting): (Int, Int) = (core.owner.status.tokenCount, core.owner.status.waitingCount)
+        rest.countTurn(isNextDue: isNextDue, tokens: tokens, waiting: waiting)
     }
 
     func announce(_ lease: SendingLease, at time: Int64) {

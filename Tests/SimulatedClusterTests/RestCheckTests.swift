@@ -1,0 +1,19 @@
+import Testing
+
+@testable import CarillonSimulatedCluster
+
+/// I25 tells a backlog from a spinning core.
+@Suite struct RestCheckTests {
+    private func restlessTurns(waiting counts: [Int]) -> Int {
+        var check = RestCheck()
+        for count in counts { check.countTurn(isNextDue: true, tokens: 0, waiting: count) }
+        return check.restlessTurns
+    }
+
+    @Test func aShrinkingBacklogIsNoSpin() { #expect(restlessTurns(waiting: (1...100).reversed()) == 1) }
+
+    @Test func aQueueThatStaysOrRefillsIsOne() {
+        #expect(restlessTurns(waiting: Array(repeating: 5, count: 30)) == 30)
+        #expect(restlessTurns(waiting: (0..<60).map { 5 - $0 % 2 }) == 30)
+    }
+}
