@@ -27,6 +27,8 @@ final class Future {
     var isReportedLost: Bool = false
     /// Whether the backup lacks the request that replaced or moved it, so that only a named revival may send it.
     var awaitsRevival: Bool = false
+    /// Whether it was sent while `awaitsRevival`, and the import has not named it since.
+    var isRevivedUnnamed: Bool = false
     var hasFired: Bool = false
     /// The tokens on which it has alerted.
     var alerted: Set<String> = []

@@ -34,7 +34,8 @@ final class FutureLedger {
         if let replacedAt = future.replacement?.acknowledgedAt, replacedAt + clockError < future.dueAt {
             return "\(future.name) is sent although it was replaced or cancelled at \(replacedAt)"
         }
-        if future.awaitsRevival { return "\(future.name) was revived by an import that did not name it" }
+        // The push can overtake the import's response that names it.
+        if future.awaitsRevival { future.isRevivedUnnamed = true }
         return push.hasAlert && !future.alerted.insert(push.address).inserted ? "\(future.name) alerts twice" : nil
     }
 
@@ -44,7 +45,7 @@ final class FutureLedger {
             return "\(plan.id) of \(name) is named, and nobody published it"
         }
         guard isLost else {
-            future.awaitsRevival = false
+            (future.awaitsRevival, future.isRevivedUnnamed) = (false, false)
             return nil
         }
         future.isReportedLost = true
@@ -53,7 +54,10 @@ final class FutureLedger {
 
     /// `wasAttempted` says whether a start has a record of its devices. One that faults cut short is not repeated.
     func problemAtRest(wasAttempted: (Future) -> Bool) -> String? {
-        futures.first { !isSettled($0) && !($0.isStart && wasAttempted($0)) }.map {
+        if let revived = futures.first(where: \.isRevivedUnnamed) {
+            return "\(revived.name) was revived by an import that did not name it"
+        }
+        return futures.first { !isSettled($0) && !($0.isStart && wasAttempted($0)) }.map {
             "\($0.name) was neither sent, nor replaced, nor reported as lost"
         }
     }
