@@ -19,6 +19,7 @@ import Wire
             .successorRegistered(generation: nil), .listedRunning(hasToken: false), .tokenOverdue,
             .reportedClosed(.ended), .listedClosed(.dismissed, endsToken: false), .withdrawn(endsToken: true),
             .signedOut, .tokenSignedOut, .revoked(.device), .restarted, .movedAway, .erased, .clockCorrected,
+            .heirStarted(generation: 3),
             .misdirected,
             .dropped, .endedForSuccessor,
         ]

@@ -59,6 +59,8 @@ enum CardEvent: Equatable {
     case restarted
     /// The phone has a new user or device ID, whose record has inherited this one.
     case movedAway
+    /// The phone has been sent this generation under its next user or device ID.
+    case heirStarted(generation: UInt16)
     case erased
 
     /// The card's times are far in the future, because they came from a clock that was ahead.

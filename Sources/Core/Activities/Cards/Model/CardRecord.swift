@@ -82,13 +82,14 @@ struct CardRecord: Hashable {
         case .restarted: return restart(now)
         // Keep a retired card, since the phone may return to this user and device ID, as when it signs out again.
         case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
+        case .heirStarted(let highest) where phase == .withdrawn: return skipGenerations(upTo: highest)
         case .erased: return erase(now)
 
         case .clockCorrected where card != nil: return setCard(card?.redated(to: now))
         // Each of these is ignored in the phases that no case above names. A new event must be decided here.
         case .chosen, .blocked, .adopted, .inherited, .offered, .answerLost, .tokenRegistered, .successorRegistered,
             .subscribed, .listedRunning, .tokenOverdue, .listedClosed, .withdrawn, .misdirected, .dropped,
-            .endedForSuccessor, .signedOut, .tokenSignedOut, .clockCorrected:
+            .endedForSuccessor, .signedOut, .tokenSignedOut, .heirStarted, .clockCorrected:
             return []
         }
     }
@@ -254,6 +255,12 @@ struct CardRecord: Hashable {
         guard let highest = former.card?.generation, highest > generation else { return [] }
         card?.generation = highest
         return retire(as: .withdrawn, now)
+    }
+
+    private mutating func skipGenerations(upTo highest: UInt16) -> CardEffects {
+        guard var retired = card, highest > retired.generation else { return [] }
+        retired.generation = highest
+        return setCard(retired.retired(as: retired.fate))
     }
 
     private mutating func inherit(_ former: CardRecord, _ keepsCard: Bool, _ now: Int64) -> CardEffects {

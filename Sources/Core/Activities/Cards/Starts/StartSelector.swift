@@ -132,14 +132,30 @@ struct StartSelector {
         else { return nil }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
-        // Exceed the generations that the phone lists too. The record may lack one, as after a restore, and the app
-        // keeps only the card with the highest.
-        let highest: UInt16 = max(facts.sent.generation, facts.seen.highestGeneration)
+        let generation: UInt16 = nextGeneration(facts, in: request.plan)
         var notes: Card.Notes = collector.isReturningGuest(facts.name) ? .afterSignOut : []
-        if isQuiet, highest == 0, facts.wanted.hasFallback { notes.insert(.quiet) }
+        if isQuiet, generation == 1, facts.wanted.hasFallback { notes.insert(.quiet) }
         return StartChoice(
-            ordinal: ordinal, device: device, token: token, purpose: purpose, generation: min(highest, .max - 2) + 1,
-            isQuiet: isQuiet, isMuted: facts.wanted.isMuted, notes: notes)
+            ordinal: ordinal, device: device, token: token, purpose: purpose, generation: generation, isQuiet: isQuiet,
+            isMuted: facts.wanted.isMuted, notes: notes)
+    }
+
+    /// Chooses the generation of the device's next start, and reserves it under the phone's former names too.
+    ///
+    /// It exceeds the generations that the phone lists, because the record may lack one, as after a restore, and the
+    /// app keeps only the card with the highest. A failover of the registry can take back the phone's move to this
+    /// name, so either name can be started again later, and must then exceed the other.
+    private func nextGeneration(_ facts: CardFacts, in plan: StartPlan) -> UInt16 {
+        var highest: UInt16 = max(facts.sent.generation, facts.seen.highestGeneration)
+        guard let own = facts.sent.card, !facts.formerNames.isEmpty else { return min(highest, .max - 2) + 1 }
+        let formers: [Int] = StartTargets(recipients: facts.formerNames).names(app: facts.name.app)
+            .filter { $0 != facts.name && !registry.hasStartToken($0) }.compactMap(plan.ledger.ordinal)
+        for card in formers.compactMap(plan.ledger.card) where card.sentAt > own.sentAt {
+            highest = max(highest, card.generation)
+        }
+        let next: UInt16 = min(highest, .max - 2) + 1
+        for former in formers { editor.apply(.heirStarted(generation: next), at: former, in: plan) }
+        return next
     }
 
     private func apply(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, of request: StartRequest)
