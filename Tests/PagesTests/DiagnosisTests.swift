@@ -93,6 +93,27 @@ import Wire
         #expect(!why(["names": [["event": "end", "outcome": "expired"]]]).isWell)
     }
 
+    @Test func aTokenThatJoinedAnEndedRunIsNamed() {
+        let joined = "A token that was registered 4.0 s ago joined instance 1 of r, which had ended"
+        let next: JSONValue = [
+            "name": "r", "event": "update", "instance": 2, "is_tokenless": true, "late_token_instance": 1,
+            "late_token_at_ms": 1_000,
+        ]
+        let token: JSONValue = ["kind": "update", "device": "d", "is_late": true, "registered_at_ms": 1_000]
+        for found in [
+            why(["time_ms": 5_000, "names": [next]]),
+            why(["is_whole": true, "time_ms": 5_000, "found": [["name": next, "token": token]]]),
+        ] {
+            #expect(!found.isWell && found.text.hasPrefix(joined) && found.text.contains("`begin=true`"))
+        }
+        let ended: JSONValue = [
+            "name": "r", "event": "end", "outcome": "apns_accepted", "late_token_instance": 1,
+            "late_token_at_ms": 1_000,
+        ]
+        let found = why(["time_ms": 5_000, "names": [ended]])
+        #expect(found.isWell && found.text.contains(joined))
+    }
+
     @Test func startWithoutTokenIsNamedAsTheCause() {
         let start: JSONValue = ["name": "r", "event": "start", "outcome": "failed", "reason": "no-start-token"]
         let update: JSONValue = ["name": "r", "event": "update", "is_tokenless": true, "start_counts": [:]]

@@ -18,7 +18,7 @@ extension Gateway {
         {
             effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
         }
-        if case .devices(.updated(_, _, let refusals)) = reply,
+        if case .devices(.updated(_, _, let refusals, _)) = reply,
             let fault = refusals.first(where: { $0.fault.code == .producerLimit })?.fault,
             let limit = CallerLimit(rawValue: fault.place)
         {

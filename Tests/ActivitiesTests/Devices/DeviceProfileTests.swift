@@ -23,7 +23,7 @@ import Wire
     }
 
     private mutating func refusals(_ input: OwnerInput) -> [String]? {
-        guard case .devices(.updated(_, _, let refused))? = send(input).replies.first else { return nil }
+        guard case .devices(.updated(_, _, let refused, _))? = send(input).replies.first else { return nil }
         return refused.map { "\($0.index) \($0.fault.code.slug)" }
     }
 

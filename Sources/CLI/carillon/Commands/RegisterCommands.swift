@@ -167,6 +167,15 @@ enum RegisterCommands {
     }
 
     private static func show(_ registered: Registered, _ program: Program) {
+        var members: [JSONValue.Member] = [
+            .init("instance", .count(registered.instance)), .init("tokens", .count(registered.tokens)),
+            .init("changed", .bool(registered.changed)),
+        ]
+        if registered.ended {
+            members.append(.init("ended", true))
+            let detail: String = "the token joined instance \(registered.instance), and its card gets that end"
+            program.console.warn(Fault(.ended, detail))
+        }
         program.console.show(
             Table([.number("INSTANCE"), .number("TOKENS"), .text("CHANGED")]).with([
                 [
@@ -174,9 +183,6 @@ enum RegisterCommands {
                     .init(registered.changed ? "yes" : "no"),
                 ]
             ]),
-            json: [
-                "instance": .count(registered.instance), "tokens": .count(registered.tokens),
-                "changed": .bool(registered.changed),
-            ])
+            json: .object(members))
     }
 }

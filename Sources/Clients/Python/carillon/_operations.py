@@ -164,12 +164,20 @@ class Operations:
         instance: _Instance = ..., generation: int | None = None, environment: Environment | None = None,
         timeout_s: _Timeout = None,
     ) -> Steps[None]:
-        """Subscribes a card's update token to an activity. The card gets the latest state."""
+        """Subscribes a card's update token to an activity. The card gets the latest state.
+
+        If the activity's run has ended, the card gets that end, and a warning is logged.
+        """
         fields = {
             "activity": activity, "token": token, "user": user, "device": device, "instance": instance,
             "generation": generation, "environment": environment,
         }
-        yield from self._call(self._request("register", fields), timeout_s)
+        result = yield from self._call(self._request("register", fields), timeout_s)
+        if result.get("ended"):
+            _log.warning(
+                "The token joined run %s of %s, which has ended, so its card gets that end. For a card of the next "
+                "run, publish with `begin` before you register it.", result["instance"], activity,
+            )
 
     def remove_tokens(
         self, activity: str, *, token: str | None = None, user: str | None = None, device: str | None = None,

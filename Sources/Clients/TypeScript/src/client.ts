@@ -187,9 +187,19 @@ export class Carillon {
     return (await this.#call<{ size: number }>(request, new Call(options))).size;
   }
 
-  /** Subscribes a card's update token to an activity. The card gets the latest state. */
+  /**
+   * Subscribes a card's update token to an activity. The card gets the latest state. If the activity's run has ended,
+   * the card gets that end, and a warning is logged.
+   */
   async registerToken(activity: string, token: string, options: TokenRegistration & CallOptions = {}): Promise<void> {
-    await this.#postCard(activity, "tokens", { ...options, token });
+    const fields = { ...options, token };
+    const { instance, ended } = await this.#postCard<{ instance: number; ended?: boolean }>(activity, "tokens", fields);
+    if (ended) {
+      console.warn(
+        `The token joined run ${instance} of ${activity}, which has ended, so its card gets that end. ` +
+          "For a card of the next run, publish with `begin` before you register it.",
+      );
+    }
   }
 
   /** Unsubscribes an update token, or those of a user or device. */

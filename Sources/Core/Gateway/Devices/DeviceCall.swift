@@ -120,8 +120,8 @@ final class DeviceCall {
 
     private func document(of response: DeviceResponse) -> JSONValue {
         switch response {
-        case .updated(let accepted, let created, let refusals):
-            (result.accepted, result.created) = (accepted, created)
+        case .updated(let accepted, let created, let refusals, let hasEnded):
+            (result.accepted, result.created, result.ended) = (accepted, created, hasEnded)
             for refusal in refusals {
                 let (line, fault) = (lineNumbers[refusal.index], refusal.fault)
                 if refusal.isSkip { result.ignore(line: line, fault) } else { result.refuse(line: line, fault) }

@@ -32,7 +32,12 @@ extension GatewayMessage {
                 counts: EventReport.Counts(status.tally))
             report.isDemoted = status.isDemoted
             self = .outcome(sequence: sequence, report)
-        case .registered(let changed, let instance, let tokens), .unregistered(let changed, let instance, let tokens):
+        case .registered(let changed, let instance, let tokens, let hasEnded):
+            var response: Registered = Registered(
+                sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed)
+            response.ended = hasEnded
+            self = .registered(response)
+        case .unregistered(let changed, let instance, let tokens):
             self = .registered(
                 Registered(
                     sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed))

@@ -12,9 +12,9 @@ extension Schema {
         optional: ["retry_ms": .integer])
     static let bulkResult: Schema = .object(
         "BulkResult", ["accepted": .integer, "created": .integer, "refused": .integer, "errors": .list(lineError)],
-        optional: ["ignored": .list(lineError).meaning("What was not stored of accepted lines.")])
+        optional: ["ignored": .list(lineError).meaning("What was not stored of accepted lines."), "ended": .flag])
     static let registered: Schema = .object(
-        "Registered", ["instance": .integer, "tokens": .integer], optional: ["changed": .flag])
+        "Registered", ["instance": .integer, "tokens": .integer], optional: ["changed": .flag, "ended": .flag])
     static let removed: Schema = .object(
         "RemovedDevices", ["devices": .integer, "tokens_removed": .integer, "changed": .flag])
     private static let token: Schema = .object(

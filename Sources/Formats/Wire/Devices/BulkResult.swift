@@ -18,6 +18,8 @@ public struct BulkResult: Hashable, Sendable {
     public package(set) var accepted: Int = 0
     /// How many devices or update tokens are new.
     public package(set) var created: Int = 0
+    /// Whether any of the update tokens belongs to an instance that has ended (`Registered.ended`).
+    public package(set) var ended: Bool = false
     /// How many items were refused.
     public private(set) var refused: Int = 0
     /// The errors of the refused items, in line order: the first `errorsMax` at most.
@@ -45,6 +47,7 @@ public struct BulkResult: Hashable, Sendable {
     package mutating func add(_ batch: BulkResult, numbers: [Int]) {
         accepted += batch.accepted
         created += batch.created
+        ended = ended || batch.ended
         for error in batch.errors where numbers.indices.contains(error.line - 1) {
             refuse(line: numbers[error.line - 1], error.fault)
         }
@@ -59,6 +62,7 @@ public struct BulkResult: Hashable, Sendable {
             .init("errors", .array(Self.entries(errors))),
         ]
         if !ignored.isEmpty { fields.append(.init("ignored", .array(Self.entries(ignored)))) }
+        if ended { fields.append(.init("ended", true)) }
         return .object(fields)
     }
 
@@ -77,6 +81,7 @@ public struct BulkResult: Hashable, Sendable {
 
     package init(_ json: JSONValue) {
         (accepted, created) = (json.number("accepted"), json.number("created"))
+        ended = json["ended"]?.bool == true
         func fault(_ entry: JSONValue) -> Fault {
             Fault(Code.named(entry.word("code")) ?? .malformed, entry.word("detail"), at: entry.word("field"))
         }

@@ -10,6 +10,9 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
     public var tokens: UInt32
     /// Whether the request changed anything. False for registering a known token, or removing an unknown one.
     public var changed: Bool
+    /// Whether the registered update token belongs to an instance that has ended, so that its card gets that end. A
+    /// card of the next instance must be registered after that instance's first event.
+    public var ended: Bool = false
 
     /// Makes the message.
     public init(sequence: Int64, instance: UInt32, tokens: UInt32, changed: Bool) {
@@ -24,6 +27,7 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
         instance = try header.count("instance")
         tokens = try header.count("tokens")
         changed = try header.flag("changed")
+        ended = try header.flag("ended")
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -31,5 +35,6 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
         header.integer("instance", Int64(instance))
         header.integer("tokens", Int64(tokens))
         header.flag("changed", changed)
+        header.flag("ended", ended)
     }
 }

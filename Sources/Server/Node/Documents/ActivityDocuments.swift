@@ -198,6 +198,8 @@ struct ActivityDocuments {
         json.count("on_channel", row.onChannelCount)
         json.count("refused", row.refusedCount)
         if let time = row.nextEntryAt { json.member("next_entry_at_ms", time) }
+        if let instance = row.lateTokenInstance { json.count("late_token_instance", instance) }
+        if let time = row.lateTokenAt { json.member("late_token_at_ms", time) }
         if row.isCancelled { json.member("is_cancelled", true) }
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             json.count("lost_count", row.lostPlans.count)
@@ -347,6 +349,7 @@ struct ActivityDocuments {
         json.member("registered_at_ms", token.registeredAtMilliseconds)
         json.member("is_behind", token.isBehind)
         if token.destination.provider == .fcm { json.member("is_subscriber", token.destination.kind == .token) }
+        if token.isLate { json.member("is_late", true) }
         if token.isOnChannel { json.member("is_on_channel", true) }
         json.member("quarantine", token.fault?.name ?? "")
         if isSimulated(settings.apps[Int(token.destination.app)]) { json.member("is_simulated", true) }

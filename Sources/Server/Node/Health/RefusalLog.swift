@@ -19,7 +19,8 @@ struct RefusalLog {
     mutating func note(_ reply: Reply, now: Moment, caller: () -> String) {
         switch reply {
         case .refused(let fault, _): note(fault, caller, now: now)
-        case .devices(.updated(_, _, let refusals)): for refusal in refusals { note(refusal.fault, caller, now: now) }
+        case .devices(.updated(_, _, let refusals, _)):
+            for refusal in refusals { note(refusal.fault, caller, now: now) }
         case .acknowledged(let ack): note(ack, caller, now: now)
         case .acknowledgedBoth(let channel, let activity):
             note(channel.matchesEarlierRun ? channel : activity, caller, now: now)

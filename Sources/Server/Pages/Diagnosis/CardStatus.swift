@@ -9,7 +9,7 @@ struct CardStatus {
     private let device: Device
     private let card: JSONValue
     private let start: JSONValue?
-    /// The device's token for this activity, preferring one that is not quarantined; nil if the search found none.
+    /// The device's token for this activity, preferring the latest that is not quarantined; nil if there is none.
     private let token: JSONValue?
     private let now: Int64
 
@@ -19,7 +19,8 @@ struct CardStatus {
         (self.key, self.device, self.now) = (key.seen(on: device.platform), device, now)
         card = rows.compactMap { $0["card"] }.first ?? [:]
         start = rows.compactMap { $0["start"] }.first
-        token = tokens.first { $0.text("quarantine").isEmpty } ?? tokens.first
+        let usable: [JSONValue] = tokens.filter { $0.text("quarantine").isEmpty }
+        token = usable.max { $0.metric("registered_at_ms") < $1.metric("registered_at_ms") } ?? tokens.first
     }
 
     private var reason: String { card.text("reason") }

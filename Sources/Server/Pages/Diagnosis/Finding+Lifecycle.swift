@@ -40,6 +40,21 @@ extension Finding {
             advice: "Check the spelling, and that the app registers its push-to-start or FCM token under that name.")
     }
 
+    /// The finding that a token has joined a run after its end; nil if none has. `token` is that token, if known. It
+    /// is a cause only if the next run is under way without that card, since a late token alone is normal.
+    static func lateToken(_ token: JSONValue? = nil, of key: KeyRow, now: Int64) -> Finding? {
+        guard let instance = key.details["late_token_instance"]?.integer else { return nil }
+        let time: Int64 = token?["registered_at_ms"]?.integer ?? key.details.metric("late_token_at_ms")
+        return Finding(
+            isCause: key.event != "end" && key.isTokenless,
+            fact: """
+                A token that was registered \(Format.duration(now - time)) ago joined instance \(instance) of \
+                \(key.link), which had ended, so its card got that end.
+                """,
+            advice: "If the card was meant for the next run, the app must start another. Publish a run's first event, "
+                + "with `begin=true`, before you register its tokens.")
+    }
+
     static func fullPhone(_ key: KeyRow) -> Finding {
         Finding(
             fact: """

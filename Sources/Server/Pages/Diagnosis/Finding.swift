@@ -31,7 +31,8 @@ extension Finding {
     static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
         if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
         let problems: [Finding?] = [
-            lostChannel(of: key), failedStart(of: key, events: events) ?? problem(of: key), channelProblem(of: key),
+            lostChannel(of: key), lateToken(of: key, now: now),
+            failedStart(of: key, events: events) ?? problem(of: key), channelProblem(of: key),
             staleness(of: key, at: key.details["stale_at_ms"]?.integer, now: now),
         ]
         var facts: Set<HTML> = []
@@ -78,6 +79,8 @@ extension Finding {
         let platform: Platform = token.isFCMToken ? .android : .ios
         if let rejection = Self.rejection(of: token, app: app, on: platform) {
             self = rejection
+        } else if token["is_late"]?.bool == true, let key, let late = Self.lateToken(token, of: key, now: now) {
+            self = late
         } else if let key = key?.seen(on: platform) {
             let first = Finding(fact: "The first update for this token is still pending.")
             let isBehind: Bool = token["is_behind"]?.bool == true

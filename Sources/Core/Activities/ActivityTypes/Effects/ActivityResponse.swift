@@ -55,6 +55,8 @@ package struct ActivityToken: Hashable, Sendable {
     package var fault: TokenFault?
     /// Whether the token's device was started on a channel, and so needs no update token.
     package var isOnChannel: Bool = false
+    /// Whether the update token joined its instance after the end.
+    package var isLate: Bool = false
 
     package init(
         destination: Destination, attributesType: [UInt8], name: DeviceName, registeredAtMilliseconds: Int64,

@@ -5,7 +5,8 @@ package import Wire
 /// The response to a `DeviceInput`.
 package enum DeviceResponse: Hashable, Sendable {
     /// The batch is stored, apart from the updates in `refused`. `created` counts the devices that are new.
-    case updated(accepted: Int, created: Int, refused: [DeviceRefusal])
+    /// `hasEnded` means that an update token belongs to an instance that is over.
+    case updated(accepted: Int, created: Int, refused: [DeviceRefusal], hasEnded: Bool = false)
     /// How many registered devices were affected, and how many push-to-start and ordinary notification tokens they
     /// lost.
     case removed(devices: Int, tokens: Int)

@@ -116,6 +116,19 @@ extension KeyState {
         if newest == nil { instance = max(instance, registered) }
     }
 
+    /// Whether an instance is over: a later one has begun, or its end is due.
+    package func isOver(_ asked: UInt32, now: Moment) -> Bool {
+        newest != nil && asked < instance || asked == instance && hasEnded && scheduledEnd(now: now) == nil
+    }
+
+    /// Records for `why` that a new token has joined an instance, if that is over.
+    package func recordIfLate(tokenOf joined: UInt32, now: Moment) {
+        guard isOver(joined, now: now), joined >= lateTokens?.instance ?? 0 else { return }
+        let first: Int64? = lateTokens?.instance == joined ? lateTokens?.firstAt : nil
+        let time: Int64 = now.wallMilliseconds
+        lateTokens = LateTokens(instance: joined, firstAt: first ?? time, latestAt: time)
+    }
+
     /// How many tokens follow the newest instance.
     package var tokenCount: Int { subscribers.tokenCount(of: instance) }
 

@@ -32,6 +32,7 @@ package final class KeyState {
         var openingsRow: [UInt8]?
         var channelOrigin: Int64?
         var silencedEventID: [UInt8]?
+        var lateTokens: LateTokens?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -207,6 +208,12 @@ package final class KeyState {
     package var silencedEventID: [UInt8]? {
         get { rare?.silencedEventID }
         set { (newValue == nil ? rare : madeRare())?.silencedEventID = newValue }
+    }
+
+    /// The tokens that joined the newest instance, or the one before, after its end. It is not stored.
+    package internal(set) var lateTokens: LateTokens? {
+        get { rare?.lateTokens.flatMap { $0.instance >= instance - 1 ? $0 : nil } }
+        set { madeRare().lateTokens = newValue }
     }
 
     package internal(set) var deletion: ChannelDeletion {

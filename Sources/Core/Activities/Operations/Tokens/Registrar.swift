@@ -86,14 +86,18 @@ package final class Registrar {
         guard let shard = context.writableShard(of: key, origin) else { return }
         var refused: [DeviceRefusal] = []
         var created = 0
+        var hasEnded: Bool = false
         for (index, input) in batch.enumerated() {
             do throws(Refusal) {
-                if case .registered(true, _, _) = try admit(input) { created += 1 }
+                guard case .registered(let isNew, _, _, let isOver) = try admit(input) else { continue }
+                if isNew { created += 1 }
+                hasEnded = hasEnded || isOver
             } catch {
                 refused.append(DeviceRefusal(index: index, fault: error.fault))
             }
         }
-        let response = DeviceResponse.updated(accepted: batch.count - refused.count, created: created, refused: refused)
+        let response: DeviceResponse = .updated(
+            accepted: batch.count - refused.count, created: created, refused: refused, hasEnded: hasEnded)
         context.buffer.respondAfterWrites(shard, origin, .devices(response))
     }
 
@@ -140,6 +144,7 @@ package final class Registrar {
         if known == nil { phones.noteCreation(by: input) }
         add(input, to: keyState, instance: instance, mayBeLate: mayBeLate, role: role)
         splits.noteToken(of: keyState)
+        keyState.recordIfLate(tokenOf: instance, now: now)
         return registered(true, keyState, instance)
     }
 
@@ -301,7 +306,9 @@ package final class Registrar {
     }
 
     private func registered(_ isNew: Bool, _ keyState: KeyState, _ instance: UInt32) -> Reply {
-        .registered(isNew: isNew, instance: instance, tokens: keyState.wholeTokenCount(of: instance))
+        .registered(
+            isNew: isNew, instance: instance, tokens: keyState.wholeTokenCount(of: instance),
+            hasEnded: keyState.isOver(instance, now: now))
     }
 
     /// The instance that a registered token belongs to; nil if `KeyState.takesTokens` refuses it. A known token keeps

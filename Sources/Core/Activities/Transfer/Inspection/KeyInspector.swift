@@ -228,6 +228,7 @@ package final class KeyInspector {
         (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
         (row.isCancelled, row.nextEntryAt) = (cards.isCancelled(keyState), keyState.nextEntryMilliseconds)
         row.endsAt = keyState.scheduledEnd(now: now)
+        (row.lateTokenInstance, row.lateTokenAt) = (keyState.lateTokens?.instance, keyState.lateTokens?.latestAt)
         row.lostPlans = cards.lostPlans(of: keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
@@ -373,7 +374,11 @@ extension ArraySlice<UInt8> {
 }
 
 extension ActivityToken {
-    init(_ token: TokenEntry) { self.init(token.destination, token.row, isBehind: token.isBehind) }
+    init(_ token: TokenEntry) {
+        self.init(token.destination, token.row, isBehind: token.isBehind)
+        guard let late = token.keyState.lateTokens else { return }
+        isLate = token.instance == late.instance && token.followsSinceMilliseconds >= late.firstAt
+    }
 
     init(_ destination: Destination, _ row: TokenRow, isBehind: Bool = false) {
         self.init(

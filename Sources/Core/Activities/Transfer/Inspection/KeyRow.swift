@@ -37,6 +37,9 @@ package struct KeyRow: Hashable, Sendable {
     package var nextEntryAt: Int64?
     /// When the key's scheduled end is due, in milliseconds since 1970; nil unless that is still to come.
     package var endsAt: Int64?
+    /// The ended instance that a new token has joined most recently, and when, in milliseconds since 1970.
+    package var lateTokenInstance: UInt32?
+    package var lateTokenAt: Int64?
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
     /// The scheduled events and timeline entries that a recovery or restore has dropped, the earliest first.
