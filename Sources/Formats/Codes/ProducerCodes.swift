@@ -215,6 +215,17 @@ extension Code {
         "Publish the same timeline to the channel too, with `begin` in each run's first event, and end the channel "
             + "before the next run.")
 
+    /// A warning: an event has a `fallback` that no device can get.
+    public static let fallbackUnreachable: Code = Code(
+        "CRL-P160", "fallback-unreachable",
+        "The fallback can reach nobody: the run has no start, or no device that was started has an ordinary token.",
+        "Publish a start that names the users or topics, and register their devices' ordinary push tokens.")
+
+    /// A warning: the app's schema has several types, and none of them decodes an event's state.
+    public static let fitsNoType: Code = Code(
+        "CRL-P161", "fits-no-type", "None of the schema's types can decode the state, so phones will drop the event.",
+        "Correct the state. To have such events refused, map names to types with `attributes_types`.")
+
     /// The codes of area P: the producer protocol.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
@@ -223,6 +234,6 @@ extension Code {
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
-        ownChannelNotReached, idOfEarlierRun, alertBlank,
+        ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType,
     ]
 }

@@ -39,6 +39,21 @@ import Testing
         #expect(report.worst == .warning && report.findings[0].detail.hasSuffix("dismissal-date"))
     }
 
+    @Test func anUpdateThatFitsNoneOfSeveralTypesIsAcceptedWithAWarning() throws {
+        let schemas = SchemaSet([
+            ActivitySchema(name: "Ride", contentState: [.init("eta", .date), .init("stops", .array(.date))]),
+            ActivitySchema(name: "Order", contentState: [.init("steps", .array(.date))]),
+        ])
+        func report(_ state: String) -> PayloadReport {
+            lint(update(#""relevance-score":1"#, state: state), schemas: schemas)
+        }
+        #expect(report(#"{"steps":[]}"#).findings.isEmpty && report(#"{"eta":1,"stops":[]}"#).findings.isEmpty)
+        let misfit = report(#"{"note":"x"}"#)
+        #expect(misfit.isAcceptable && misfit.layout != nil && misfit.findings.map(\.code) == [.fitsNoType])
+        let detail = try #require(misfit.findings.first).detail
+        #expect(detail.contains("For Order: ") && detail.contains("steps") && detail.contains("`attributes_types`"))
+    }
+
     @Test func warningsCannotHideASchemaError() {
         let schemas = SchemaSet([ActivitySchema(name: "A", contentState: [.init("a", .array(.date))])])
         let keys = (0..<40).map { #""k\#($0)":1"# }.joined(separator: ",")

@@ -6,7 +6,7 @@ import re
 from datetime import UTC, datetime, timedelta
 
 from carillon import Channel, RefusedError, UnavailableError
-from cases import ALERT, HTTP, START, Case, each, nodes
+from cases import ALERT, HTTP, START, Case, Log, each, nodes
 from harness import ROOT, Server, wait_for
 
 REFERENCE = (ROOT / "Docs/Reference/Errors.md").read_text()
@@ -16,7 +16,7 @@ NOT_MET = {
     "malformed", "unsupported-version", "unknown-command", "connection-refused", "client-closed", "bad-endpoint",
     "channel-other-environment", "timeline-in-payload",
 }
-NEEDS_ANOTHER_APP = {"start-without-link"}
+NEEDS_ANOTHER_APP = {"start-without-link", "fits-no-type"}
 
 
 def advised_instance(error):
@@ -153,6 +153,43 @@ class Advice(Case):
         wait_for("the next card", lambda: nodes.card(phone)["token"] != first)
 
     @each()
+    def test_a_lost_card(self, variant):
+        client, name = variant.connect(), f"lost/{variant.name}"
+        phone, start = self.rider(client, name)
+        client.start(name, {"step": 0}, **start)
+        first = wait_for("the card", lambda: nodes.card(phone).get("token"))
+        client.register_token(name, first, user=name, device="d")
+        client.remove_tokens(name, token=first)
+        self.advised("superseded", "`cards/restart`", client.start, name, {"step": 0}, **start)
+        self.assertEqual(client.restart_cards(name, user=name), 1)
+        wait_for("the next card", lambda: nodes.card(phone)["token"] != first)
+
+    @each()
+    def test_a_token_for_an_ended_run(self, variant):
+        client, name = variant.connect(), f"late/{variant.name}"
+        client.update(name, {"step": 0})
+        client.end(name, None)
+        with Log() as lines:
+            client.register_token(name, nodes.add_phone(tokens="activity")[1])
+        self.assertEqual(len([line for line in lines if f"run 1 of {name}, which has ended" in line]), 1, lines)
+        self.assertIn(f"joined instance 1 of {name}, which had ended", nodes.run(f"why {name}"))
+        client.update(name, {"step": 1}, begin=True)
+        phone, token = nodes.add_phone(tokens="activity")
+        with Log() as lines:
+            client.register_token(name, token)
+        self.assertEqual(lines, [])
+        wait_for("the state", lambda: nodes.card(phone).get("state") == {"step": 1})
+
+    @each()
+    def test_a_fallback_for_nobody(self, variant):
+        client, name, state = variant.connect(), f"nobody/{variant.name}", {"step": 1}
+        ack = client.update(name, state, fallback=True, alert=ALERT)
+        self.warned("fallback-unreachable", "a start that names the users", ack)
+        client.register_devices([{"user": name, "device": "d", "ordinary_token": variant.name.encode().hex()}])
+        client.start(name, state, **START, users=[name])
+        self.assertEqual(client.update(name, state, fallback=True, alert=ALERT).warnings, ())
+
+    @each()
     def test_conflicting_events(self, variant):
         client, name = variant.connect(), f"conflict/{variant.name}"
         client.update(name, {"step": 1}, id="1")
@@ -208,7 +245,8 @@ class Advice(Case):
     def test_warnings(self, variant):
         client, name, state = variant.connect(), f"warning/{variant.name}", {"step": 1}
         self.warned("audience-ignored", "needs an activity and an alert", client.update(name, state, fallback=True))
-        self.assertEqual(client.update(name, state, fallback=True, alert=ALERT).warnings, ())
+        [warning] = client.update(name, state, fallback=True, alert=ALERT).warnings
+        self.assertEqual(warning.rule, "fallback-unreachable")
         start = START | {"users": [name]}
         ack = client.start(f"{name}/1", state, **start, channel_id="dW5rbm93biBjaGFubmVsIQ==")
         self.warned("input-push-channel-unknown", "Use a channel ID", ack)

@@ -115,6 +115,10 @@ extension Ack {
 
 extension Acknowledgement {
     var warnings: [WireFinding] {
+        hasUselessFallback ? runWarnings + [WireFinding(warning: .fallbackUnreachable, at: "fallback")] : runWarnings
+    }
+
+    private var runWarnings: [WireFinding] {
         if matchesEarlierRun { return [WireFinding(warning: .idOfEarlierRun, at: "id")] }
         if reopensActivity { return [WireFinding(warning: .activityReopened, at: "instance")] }
         return dropsScheduledEvent ? [WireFinding(warning: .scheduleDropped, at: "not_before_ms")] : []

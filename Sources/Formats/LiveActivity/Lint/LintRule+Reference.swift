@@ -69,7 +69,8 @@ extension LintRule {
         ## Schemas
 
         The device decodes `content-state` and `attributes` with a default `JSONDecoder`. A schema describes what
-        decodes. A node uses the app's `schema_file`, and `attributes_types` selects the type for each event.
+        decodes. A node uses the app's `schema_file`, and `attributes_types` selects the type for each event. If
+        that leaves several types, an update or end that fits none is accepted with the warning `fits-no-type`.
 
         `carillon lint` reports every `schema-unknown-key`. A node reports only a key that differs from a property in
         case, `_` or `-`, because another version of the app may read any other. `schema-date-in-number` needs a value

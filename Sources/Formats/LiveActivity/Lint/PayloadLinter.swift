@@ -6,7 +6,7 @@ public struct PayloadLinter: Sendable {
     /// Applies the rules that need only the payload, without a schema or history.
     public var inspector: PayloadInspector
     /// The app's types; nil if they are unknown, in which case decoding is not checked. A start names its type. An
-    /// update or end names none, so it is checked only if the set has exactly one.
+    /// update or end names none, so if the set has several, it only gets a warning when it fits none of them.
     public var schemas: SchemaSet?
     /// Whether to warn about payload keys that are not in the schema. They may be intended for a newer app version.
     public var warnsOfUnknownKeys: Bool
@@ -70,7 +70,9 @@ public struct PayloadLinter: Sendable {
     private func check(
         _ report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>, _ advice: SchemaCheck.Advice
     ) {
-        guard let type = type(of: &report, schemas, payload) else { return }
+        guard let type = type(of: &report, schemas, payload) else {
+            return checkAnyType(&report, schemas, payload, advice)
+        }
         if let range = report.contentStateRange {
             let findings = type.contentStateTable.findings(in: payload, at: range, root: "aps.content-state", advice)
             for finding in findings { report.add(finding) }
@@ -79,6 +81,26 @@ public struct PayloadLinter: Sendable {
             let findings = type.attributesTable.findings(in: payload, at: range, root: "aps.attributes", advice)
             for finding in findings { report.add(finding) }
         }
+    }
+
+    /// Warns if none of several types decodes the state of an update or end, and names the first error of the type that
+    /// has the fewest.
+    private func checkAnyType(
+        _ report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>, _ advice: SchemaCheck.Advice
+    ) {
+        guard report.event != .start, report.isAcceptable, let range = report.contentStateRange else { return }
+        for type in schemas.types where type.contentStateTable.decodes(payload.extracting(range)) { return }
+        var closest: (name: String, errors: [Finding])?
+        for type in schemas.types {
+            let errors: [Finding] = type.contentStateTable
+                .findings(in: payload, at: range, root: "aps.content-state", advice).filter { $0.severity == .error }
+            if errors.count < closest?.errors.count ?? .max { closest = (type.name, errors) }
+        }
+        guard let closest, let error = closest.errors.first else { return }
+        let detail: String =
+            "no type in the schema decodes the state, so phones will drop it; `attributes_types` would select one. "
+            + "For \(closest.name): \(error.detail.isEmpty ? error.code.meaning : error.detail)"
+        report.add(Finding(.fitsNoType, .warning, at: error.offset, path: error.path, detail: detail))
     }
 
     /// Returns the activity type against which to check the payload: the one that a start names, or else the app's only

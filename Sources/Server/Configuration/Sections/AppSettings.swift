@@ -139,8 +139,8 @@ extension AppSettings: NamedSection {
             "attributes_types", \.attributesTypes, of: .attributesType,
             """
             Maps events to types in schema_file; the first match wins. "NAME" matches all events, and "PREFIX=NAME" \
-            those whose name has that prefix. "*" selects the file's only type; if it has several, only start events, \
-            which name their type, are checked.
+            those whose name has that prefix. "*" selects the file's only type; if it has several, starts are \
+            checked against the type that they name, and other events get a warning if they fit none.
             """),
         .integer(
             "stale_after_s", \.staleAfterSeconds, 0...2_592_000,

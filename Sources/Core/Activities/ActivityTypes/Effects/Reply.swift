@@ -65,6 +65,8 @@ package struct Acknowledgement: Hashable, Sendable {
     package var matchesEarlierRun: Bool = false
     /// Whether the event is an update that replaced a scheduled event, which will now never be sent.
     package var dropsScheduledEvent: Bool = false
+    /// Whether the event asks for fallback notifications that no device can get.
+    package var hasUselessFallback: Bool = false
     /// The event's outcome so far. It is `accepted` unless `isRepeated` is true.
     package var outcome: EventOutcome
 

@@ -74,7 +74,8 @@ extension CardLayer {
             return Fault(.dismissed)
         }
         guard context.featureLevel.supports(.audiences) else { return running }
-        return Fault(.superseded, "the activity is already running, and this start adds nobody; \(remedy)")
+        let advice: String = self.remedy(forLostCardOn: devices, app: event.app, in: keyState) ?? remedy
+        return Fault(.superseded, "the activity is already running, and this start adds nobody; \(advice)")
     }
 
     /// The running instance's earlier start with the same event ID, for detecting a retry; nil if there is none.

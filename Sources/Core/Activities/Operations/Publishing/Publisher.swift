@@ -227,6 +227,7 @@ package final class Publisher {
             eventID: event.eventID, version: stored.record.version, instance: instance, replicaCount: replicaCount,
             isRepeated: false, outcome: .accepted)
         (response.reopensActivity, response.dropsScheduledEvent) = (reopens, dropsSchedule)
+        response.hasUselessFallback = cards.hasUselessFallback(event, in: keyState)
         if context.settings.traces {
             let id = TraceID(stored, of: keyState)
             response.keyHash = id.key
