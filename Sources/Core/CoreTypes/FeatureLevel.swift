@@ -8,6 +8,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     case release04 = 4
     case release05 = 5
     case release06 = 6
+    case release08 = 8
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
@@ -23,6 +24,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
         case .release04: 4
         case .release05: 5
         case .release06: 6
+        case .release08: 8
         }
     }
 
@@ -72,6 +74,8 @@ extension FeatureLevel {
         case partitionParity
         /// The admin commands that drain a node, set its weight or pause rebalancing.
         case placementCommands
+        /// `put`, its `end`, and `alert_id` in a timeline.
+        case put
         /// The higher defaults of the `limits` settings.
         case raisedLimits
         /// Starts with `replace`.
@@ -96,6 +100,7 @@ extension FeatureLevel {
             case .android, .cardControl, .partitions: .release04
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
+            case .put: .release08
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }

@@ -26,6 +26,7 @@ package enum StoredLayout {
         case .release02, .release03, .release04: number
         case .release05: max(number, 7)
         case .release06: max(number, 8)
+        case .release08: max(number, 9)
         }
     }
 
