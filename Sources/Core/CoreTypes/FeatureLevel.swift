@@ -51,6 +51,8 @@ extension FeatureLevel {
         case channelOrigins
         /// Device profiles, the topics that devices follow, sign-outs and the erasure of users.
         case deviceProfiles
+        /// Storing with an update token the tokens that its device has given up.
+        case formerTokens
         /// Reloading a node's configuration through another node.
         case forwardedReload
         /// Holding starts back from a phone that already shows five cards. An older member would not report when the
@@ -98,6 +100,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
+            case .formerTokens: .release08
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .put: .release08

@@ -126,13 +126,20 @@ package final class TokenTable {
         if let hidden = find(destination) { drop(hidden) }
         entries.updateValue((), forKey: ByDestination(token: entry))
         if !row.device.isEmpty, !row.isReplaced {
-            let owner = TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
-            if let former = self[owner] { owners.removeValue(forKey: ByOwner(token: former)) }
-            owners.updateValue((), forKey: ByOwner(token: entry))
+            index(entry, as: TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device))
         }
         byUser.add(entry, on: row.deviceName(app: destination.app))
         count(entry, 1)
         return entry
+    }
+
+    /// Makes the entry its device's latest token, unless the device has given it up for the one that is.
+    private func index(_ entry: TokenEntry, as owner: TokenOwner) {
+        if let latest = self[owner] {
+            guard !latest.row.formerTokens.contains(TokenRow.mark(of: entry.destination)) else { return }
+            owners.removeValue(forKey: ByOwner(token: latest))
+        }
+        owners.updateValue((), forKey: ByOwner(token: entry))
     }
 
     private func notes(of producer: [UInt8]) -> TokenEntry.Notes {

@@ -16,6 +16,8 @@ package final class UpdateTokens {
 
     package private(set) var largeActivities: LargeActivities = LargeActivities()
 
+    private var former: FormerTokens = FormerTokens()
+
     private let context: OwnerContext
     private let registry: DeviceRegistry
 
@@ -68,6 +70,34 @@ package final class UpdateTokens {
             active[TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)] != nil
         }
         return hasToken(instance) && !hasToken(instance - 1)
+    }
+
+    /// Whether the device has given up this token for another one, which it still has. The token then replaces nothing.
+    /// Both are sent to, because it is the live one after all if their first registrations were reordered.
+    package func isGivenUp(_ token: Destination, by owner: TokenOwner) -> Bool {
+        guard !owner.device.isEmpty else { return false }
+        let refused: [TokenRow] = quarantine.destinations(of: owner).filter { $0 != token }.compactMap {
+            quarantine[$0]?.row
+        }
+        let successors: [TokenRow] = refused + (active[owner].map { [$0.row] } ?? [])
+        guard !successors.isEmpty else { return false }
+        var earlier: TokenOwner = owner
+        earlier.instance &-= 1
+        let marks: [UInt32] = former[owner] + (active[earlier]?.row.formerTokens ?? [])
+        return (marks + successors.flatMap(\.formerTokens)).contains(TokenRow.mark(of: token))
+    }
+
+    /// The `formerTokens` for the row of the device's new token, once the tokens that it replaces are removed.
+    package func predecessors(of token: Destination, on owner: TokenOwner) -> [UInt32] {
+        guard !owner.device.isEmpty, context.featureLevel.supports(.formerTokens) else { return [] }
+        return former[owner].filter { $0 != TokenRow.mark(of: token) }.suffix(TokenRow.formerTokensMax)
+    }
+
+    /// Remembers a removed token and its predecessors for the device's next token.
+    private func remember(_ token: Destination, _ row: TokenRow, of keyState: KeyState) {
+        guard !row.device.isEmpty, !token.provider.subscribesAtStart else { return }
+        let owner = TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
+        former.add(row.formerTokens + [TokenRow.mark(of: token)], of: owner)
     }
 
     package func knownInstance(_ destination: Destination, _ keyState: KeyState) -> UInt32? {
@@ -173,9 +203,10 @@ package final class UpdateTokens {
 
     /// Forgets a quarantined token and deletes its rows. Does nothing if it is not in quarantine.
     package func removeQuarantined(_ destination: Destination) {
-        guard let keyState = quarantine[destination]?.keyState else { return }
+        guard let token = quarantine[destination] else { return }
         leaveQuarantine(destination)
-        context.buffer.write(keyState, .token, tokenKey(destination), nil)
+        context.buffer.write(token.keyState, .token, tokenKey(destination), nil)
+        remember(destination, token.row, of: token.keyState)
     }
 
     /// The update token that a device has registered for an activity that was started on it.
@@ -215,6 +246,10 @@ package final class UpdateTokens {
         }
         if entry.isBehind { context.buffer.write(entry.keyState, .behind, tokenKey(destination), nil) }
         entry.keyState.remove(entry, now: now)
+        // The tokens of forgotten keys and earlier instances leave by the million, and get no successor.
+        if entry.keyState.isUsed, entry.instance ?? 0 >= entry.keyState.instance {
+            remember(destination, entry.row, of: entry.keyState)
+        }
         return entry.keyState
     }
 

@@ -126,8 +126,7 @@ package final class Registrar {
         if isUnowned || events.signOutEnds.isReplacing(destination), let keyState = events.keys.states[key] {
             return registered(false, keyState, instance)
         }
-        let role = cards.succession.role(of: input, in: events.keys.states[key], instance: instance)
-        let mayBeLate = events.tokens.mayBeLate(input, events.keys.states[key], instance)
+        let (role, mayBeLate): (CardSuccession.Role, Bool) = standing(of: input, in: instance)
         try checkLimits(input, instance: instance, events.keys.states[key], mayBeLate: mayBeLate)
         guard !belongsToOtherProducer(destination, for: input.producer) else {
             throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
@@ -146,6 +145,19 @@ package final class Registrar {
         splits.noteToken(of: keyState)
         keyState.recordIfLate(tokenOf: instance, now: now)
         return registered(true, keyState, instance)
+    }
+
+    /// Which card a new token is for, and whether it may be older than the device's current token and so must not
+    /// replace that.
+    private func standing(of input: RegisterInput, in instance: UInt32) -> (role: CardSuccession.Role, mayBeLate: Bool)
+    {
+        guard let keyState = events.keys.states[input.key] else { return (.ordinary, false) }
+        let role: CardSuccession.Role = cards.succession.role(of: input, in: keyState, instance: instance)
+        let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
+        // A `generation` proves that a token is the successor's. Without one, that is only assumed.
+        guard role != .successor || input.generation == nil, events.tokens.isGivenUp(input.destination, by: owner)
+        else { return (role, events.tokens.mayBeLate(input, keyState, instance)) }
+        return (role == .outdated ? .outdated : .givenUp, true)
     }
 
     /// Checks the caller's limits and the node's memory limit.
@@ -193,7 +205,7 @@ package final class Registrar {
         let former: TokenOwner? =
             events.tokens.active[destination]?.owner ?? events.tokens.quarantine[destination]?.owner
         events.signOutEnds.cancel(for: destination)
-        events.tokens.leaveQuarantine(destination)
+        events.tokens.removeQuarantined(destination)
         cards.noteCreator(keyState, input.producer)
         if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.keyState) }
         events.settler.removeToken(destination)
@@ -218,10 +230,11 @@ package final class Registrar {
         row.producer = input.producer
         row.environment = environment
         row.isReplaced = role == .outdated
+        if role != .givenUp { row.formerTokens = events.tokens.predecessors(of: destination, on: owner) }
         let token = events.tokens.addToken(destination, keyState, row)
         guard !row.isReplaced else { return signOuts.stop(token, ends: true) }
         retention.noteUse(keyState)
-        cards.reports.noteToken(token, of: instance, input)
+        if role != .givenUp { cards.reports.noteToken(token, of: instance, input) }
         context.buffer.write(keyState.shard, token.stored)
         events.settler.welcome(token)
         events.settler.settleWhatIsOver(keyState)

@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
+import CarillonPrimitives
 package import Wire
 
 /// The stored form of a registered update token.
@@ -8,6 +9,8 @@ package struct TokenRow: Hashable {
     static let layoutVersion: UInt8 = 2
     /// Longest token in characters.
     package static let addressBytesMax = 512
+    /// The most marks in `formerTokens`.
+    package static let formerTokensMax: Int = 8
 
     /// The key of the activity that the token subscribes to, encoded as `Key.nameBytes`.
     package var activity: [UInt8]
@@ -20,8 +23,16 @@ package struct TokenRow: Hashable {
     package var environment: Destination.Environment?
     /// Whether the token's card has been replaced or taken away, so that the token is kept only to be sent an end.
     package var isReplaced: Bool = false
+    /// The marks of the tokens that the device had for this activity before, oldest first. If one of them is registered
+    /// again, it does not replace this one.
+    package var formerTokens: [UInt32] = []
     /// The producer that registered the token on this node; not stored.
     package var producer: [UInt8] = []
+
+    /// A short hash by which `formerTokens` knows a token. A collision only keeps a replaced token in use.
+    package static func mark(of token: Destination) -> UInt32 {
+        UInt32(truncatingIfNeeded: FNV1a.hash(token.address) >> 16)
+    }
 
     /// Encodes the key of a token's row: the token's kind, the app's name and the token itself.
     package static func key(_ destination: Destination, app: String) -> [UInt8] {
@@ -78,9 +89,14 @@ package struct TokenRow: Hashable {
         coder.bytes(&user, limit: 255)
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.fault(&fault, environment: &environment)
-        guard coder.isReading ? coder.remaining > 0 : isReplaced else { return }
+        guard coder.isReading ? coder.remaining > 0 : isReplaced || !formerTokens.isEmpty else { return }
         coder.field(&isReplaced)
-        coder.require(isReplaced)
+        if coder.isReading ? coder.remaining > 0 : !formerTokens.isEmpty {
+            coder.list(&formerTokens, limit: Self.formerTokensMax, smallest: 4, blank: 0) { $1.field(&$0) }
+            coder.require(!formerTokens.isEmpty)
+        } else {
+            coder.require(isReplaced)
+        }
     }
 
     package init(

@@ -9,6 +9,8 @@ package enum TokenRole {
     case successor
     /// A late token of a card that has been replaced or taken away, or that is another user's.
     case outdated
+    /// A token that the device has given up for its current one. It says nothing about the card.
+    case givenUp
 }
 
 /// An app's request to remove an update token, or all tokens of its device.
