@@ -11,8 +11,8 @@ extension CardLayer {
     /// The most starts, recipients or devices that are examined for one event.
     private static let examinedMax: Int = 64
 
-    /// Whether an accepted event, or an entry of its timeline, has a `fallback` that no device can get: the instance has
-    /// no start, or none of the devices that its starts name has an ordinary token.
+    /// Whether an accepted event, or an entry of its timeline, has a `fallback` that no device can get: the instance
+    /// has no start, or none of the devices that its starts name has an ordinary token.
     package func hasUselessFallback(_ event: PublishInput, in keyState: KeyState) -> Bool {
         let isWanted: Bool = event.wantsFallback || event.timeline?.contains(where: \.fallback) == true
         guard isWanted || event.audience?.fallback == true, !keyState.isChannel else { return false }
