@@ -41,7 +41,8 @@ let core: [Target] = folder(
     module("Replication", ["CoreTypes"]),
     module("Coordination", ["CoreTypes"]),
     module("Cluster", ["Membership", "Consensus", "Replication", "Coordination", "Channels", "Owner"]),
-    module("Gateway", ["Cluster"]))
+    module("Gateway", ["Cluster"]),
+    module("Pipeline", ["Gateway"]))
 
 // No pkgConfig: a `link` line in each module map is enough and prints no warnings.
 let bindings: [Target] =
@@ -66,7 +67,7 @@ let server: [Target] = folder(
     module("Overview", ["LiveActivity"]),
     module("Pages", ["API", "Overview"], embeds: ["console.css", "console.js", "icon.svg"]),
     module("Migration", ["Cluster", "Storage"]),
-    module("Node", ["APNs", "Configuration", "Gateway", "HTTPClient", "Messaging", "Migration", "Web"]))
+    module("Node", ["APNs", "Configuration", "HTTPClient", "Messaging", "Migration", "Pipeline", "Web"]))
 
 // The kit's warnings are no errors, because a newer SDK's warning must not break an app's build. Its folder is also a
 // package of its own, whose manifest must declare the same target.
@@ -81,7 +82,7 @@ let simulation: [Target] = folder(
     "Simulation",
     module("SimulatedAPNs", ["LiveActivity", "Primitives", "Randomness"]),
     module("SimulatedFCM", ["LiveActivity", "Primitives", "Randomness"]),
-    module("SimulatedCluster", ["Gateway", "SimulatedAPNs", "SimulatedFCM"]),
+    module("SimulatedCluster", ["Pipeline", "SimulatedAPNs", "SimulatedFCM"]),
     module("HTTP2Server", ["HTTP2"]),
     module("APNsSimulator", ["HTTP2Server", "HTTPClient", "SimulatedAPNs", "SimulatedFCM"]),
     module("LocalCluster", ["APNsSimulator", "CarillonClient", "Configuration"]))
@@ -115,12 +116,12 @@ let decoders: [String] = ["APNs", "APNsSimulator", "Configuration", "Gateway", "
 var suites: [Target] =
     [
         "API", "APNsSimulator", "Cards", "CarillonClient", "CarillonKit", "Codes", "Configuration", "Delivery",
-        "Gateway", "LiveActivity", "Loops", "Messaging", "Pages", "SimulatedAPNs", "SimulatedCluster", "SimulatedFCM",
-        "Storage", "Telemetry", "Terminal",
+        "Gateway", "LiveActivity", "Loops", "Messaging", "Pages", "Pipeline", "SimulatedAPNs", "SimulatedCluster",
+        "SimulatedFCM", "Storage", "Telemetry", "Terminal",
     ].map { tests($0, [$0]) } + [
         tests("Activities", ["CoreFixtures"]),
         tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),
-        tests("CardStory", ["API", "CarillonKit", "Gateway", "SimulatedFCM"]),
+        tests("CardStory", ["API", "CarillonKit", "Pipeline", "SimulatedFCM"]),
         tests("Cluster", ["Cluster", "CoreFixtures"], copies: ["Golden"]),
         tests("Command", ["carillon"]),
         tests("Decoder", decoders, excludes: ["Fuzzer", "Inputs"]),

@@ -28,7 +28,7 @@ container_packages=(podman runc netavark aardvark-dns nftables iptables conmon c
 
 # Swift suites without real deadlines, whose tests can run in parallel
 pure_suites='^(Activities|API|Cards|CardStory|Cluster|Codes|Decoder|Delivery|Gateway|'
-pure_suites+='LiveActivity|Pages|Simulated(APNs|Cluster|FCM)|Tidy|Wire)Tests\.'
+pure_suites+='LiveActivity|Pages|Pipeline|Simulated(APNs|Cluster|FCM)|Tidy|Wire)Tests\.'
 
 source Deploy/stages.sh
 source Deploy/compile.sh

@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonMembership
+import CarillonPipeline
 import CarillonPrimitives
 import CarillonRows
 import LiveActivity
@@ -15,19 +16,20 @@ import Wire
 @testable import CarillonOwner
 @testable import CarillonReplication
 
-/// One node of a story's cluster: a real core and gateway, and an instant disk. Its leases, elections and suspicions
+/// One node of a story's cluster: a real pipeline, and an instant disk. Its leases, elections and suspicions
 /// never time out, so the cluster can sleep between two requests. Shards therefore stay with a node that has crashed.
 @MainActor final class StoryMember {
     private static let never = 24 * 24 * Time.hour
 
     let name: String
-    private(set) var core: NodeCore?
-    var gateway = Gateway(StoryMember.gatewaySettings("none"))
+    /// Nil while the node is down.
+    private(set) var pipeline: Pipeline?
+    var inbox = StoryIO.Inbox()
     private(set) var disk: [[UInt8]: StoreWrite] = [:]
     /// When the last push to each destination is answered. A lane has one request in flight.
     var lanes: [Destination: Int64] = [:]
-    /// Whether it has had an input since its last turn.
-    var needsTurn = false
+    /// Whether it gets a turn even without input.
+    var isDue = false
     private let number: Int
     private let settings: NodeCoreSettings
 
@@ -45,6 +47,9 @@ import Wire
         (self.number, self.name, self.settings) = (number, name, settings)
     }
 
+    var core: NodeCore? { pipeline?.core }
+    var needsTurn: Bool { pipeline.map { isDue || !inbox.isEmpty || $0.hasInputLeft || $0.hasOffers } ?? false }
+
     /// Returns the faults of rows that it cannot read.
     func start(now: Moment) -> [String] {
         let description = NodeDescription(name: name, control: name, data: name, producers: name)
@@ -54,11 +59,14 @@ import Wire
         }
         let id = [UInt8](repeating: UInt8(6 + number), count: 16)
         let faults = core.finishRestore(randomBytes: id + Array(repeating: 7, count: 48), now: now)
-        (self.core, gateway) = (core, Gateway(Self.gatewaySettings(name)))
+        var limits = TurnLimits()
+        limits.sleepMillisecondsMax = nil
+        pipeline = Pipeline(
+            core: core, gateway: Gateway(Self.gatewaySettings(name)), gatherMilliseconds: 0, limits: limits)
         return faults.map { "\($0)" }
     }
 
-    func crash() { (core, lanes, needsTurn) = (nil, [:], false) }
+    func crash() { (pipeline, lanes, inbox) = (nil, [:], StoryIO.Inbox()) }
 
     func store(_ writes: [StoreWrite]) {
         for write in writes { disk[[write.kind.rawValue] + write.key] = write.value == nil ? nil : write }
@@ -66,12 +74,12 @@ import Wire
 
     /// Gives the gateway's queue the past of a busy second, so that it gathers `request` and those that follow soon.
     func serveOtherPhones(before request: ProducerMessage, now: Moment) {
-        guard gateway.phoneQueue.count == 0 else { return }
-        gateway.phoneQueue = PhoneQueue(gatherMilliseconds: 10)
+        guard let pipeline, pipeline.gateway.phoneQueue.count == 0 else { return }
+        pipeline.gateway.phoneQueue = PhoneQueue(gatherMilliseconds: 10)
         let other = PhoneQueue.Entry(request: request, call: Call(caller: .session(0), user: []), since: 0)
         for time in stride(from: now.bootMilliseconds - 1_000, through: now.bootMilliseconds, by: 50) {
-            for _ in 0..<2 { gateway.phoneQueue.add(other, isToken: false) }
-            _ = gateway.phoneQueue.takeAll(now: time)
+            for _ in 0..<2 { pipeline.gateway.phoneQueue.add(other, isToken: false) }
+            _ = pipeline.gateway.phoneQueue.takeAll(now: time)
         }
     }
 
@@ -111,9 +119,9 @@ import Wire
 
     /// When an activity, a request or a delayed copy needs a turn, in milliseconds since boot.
     var workDeadline: Int64 {
-        guard let core else { return .max }
+        guard let pipeline, let core else { return .max }
         let copies = core.shards?.peers.filter { !$0.sections.isEmpty }.map(\.sectionsDue).min()
-        return min(core.owner.nextDeadline ?? .max, gateway.nextDeadline ?? .max, copies ?? .max)
+        return min(core.owner.nextDeadline ?? .max, pipeline.gateway.nextDeadline ?? .max, copies ?? .max)
     }
 
     /// Those of `carillon init`, with renewal.

@@ -3,6 +3,7 @@ import CarillonActivityTypes
 import CarillonCoordination
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonPipeline
 import CarillonPrimitives
 import CarillonReplication
 import LiveActivity
@@ -12,7 +13,7 @@ import Wire
 @testable import CarillonGateway
 @testable import CarillonOwner
 
-/// A story's cluster of real cores and gateways, with an instant mesh. To get through days, a node takes a turn only
+/// A story's cluster of real pipelines, with an instant mesh. To get through days, a node takes a turn only
 /// when it has work or an activity's timer is due.
 @MainActor final class StoryNode {
     static let app = "shop"
@@ -31,7 +32,6 @@ import Wire
     private let shards: Set<UInt16>
     private let members: [StoryMember]
     private var waiting: [Int64: (member: StoryMember, respond: (GatewayMessage?) -> Void)] = [:]
-    private var mesh: [(to: String, deliver: (StoryMember, NodeCore) -> Void)] = []
     /// Whether the cluster has served since the last crash.
     private var hasSettled = false
     private var lastNumber: Int64 = 0
@@ -176,17 +176,10 @@ import Wire
     func ask(_ message: ProducerMessage, as user: String, respond: @escaping (GatewayMessage?) -> Void) {
         lastInputAt = timeline.now
         wake()
-        guard let member = draw(from: members.filter { $0.core != nil }), let core = member.core else {
-            return respond(nil)
-        }
+        guard let member = draw(from: members.filter { $0.core != nil }) else { return respond(nil) }
         waiting[message.sequence] = (member, respond)
         if members.count > 1, user != "backend" { member.serveOtherPhones(before: message, now: now) }
-        let visitor = Visitor(user: user, credential: user, role: .producer)
-        let (connection, now) = (Connection(number: user == "backend" ? 1 : 2), now)
-        if member.gateway.greet(visitor, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
-            member.gateway.take(.success(message), from: connection, core, now: now) { visitor }
-        }
-        member.needsTurn = true
+        member.inbox.requests.append((message, user))
         settle()
     }
 
@@ -202,22 +195,15 @@ import Wire
             campaignAt = timeline.now + 200
             draw(from: members)?.campaign(now: now)
         }
-        for member in members { member.needsTurn = true }
+        for member in members { member.isDue = true }
         settle()
     }
 
     /// Runs until no node has an input left, and sets the alarm.
     private func settle() {
         let now = now
-        while !mesh.isEmpty || members.contains(where: \.needsTurn) {
+        while members.contains(where: \.needsTurn) {
             for member in members where member.needsTurn { turn(member, now: now) }
-            let messages = mesh
-            mesh = []
-            for (name, deliver) in messages {
-                guard let member = members.first(where: { $0.name == name }), let core = member.core else { continue }
-                deliver(member, core)
-                member.needsTurn = true
-            }
         }
         hasSettled = isServing
         setAlarm()
@@ -251,86 +237,33 @@ import Wire
     }
 
     private func turn(_ member: StoryMember, now: Moment) {
-        member.needsTurn = false
-        guard let core = member.core else { return }
-        _ = carryOutEffects(of: member, core)
-        repeat {
-            member.gateway.watch(core, now: now)
-            core.endTurn(now: now)
-        } while carryOutEffects(of: member, core)
+        guard let pipeline = member.pipeline else { return }
+        member.isDue = false
+        var io = StoryIO(member: member, pipeline: pipeline, now: now)
+        _ = pipeline.turn(&io, now: now)
+        for output in io.outputs { deliver(output, of: member, pipeline.core) }
     }
 
-    /// Returns whether the core has had an input.
-    private func carryOutEffects(of member: StoryMember, _ core: NodeCore) -> Bool {
-        var hadInput = false
-        while true {
-            var (effects, wishes): ([NodeEffect], [GatewayEffect]) = ([], [])
-            member.gateway.takeEffects(into: &wishes)
-            core.takeEffects(into: &effects)
-            if effects.isEmpty, wishes.isEmpty { return hadInput }
-            for input in wishes.compactMap({ carryOut($0, core) }) + effects.compactMap({ carryOut($0, member, core) })
-            {
-                core.handle(input, now: now)
-                hadInput = true
-            }
-        }
-    }
+    // MARK: The mesh and APNs
 
-    private func carryOut(_ effect: GatewayEffect, _ core: NodeCore) -> NodeInput? {
-        switch effect {
-        case .input(let input): return input
-        case .response(let response, _):
-            let message = response.message
+    private func deliver(_ output: StoryIO.Output, of member: StoryMember, _ core: NodeCore) {
+        switch output {
+        case .control(let message, let header, let name): running(name)?.inbox.control.append((message, header))
+        case .data(let message, let header, let name): running(name)?.inbox.data.append((message, header))
+        case .response(let message):
             if let number = message.sequence { waiting.removeValue(forKey: number)?.respond(message) }
-        case .send(let message, let peer): post(message, from: core, to: peer)
-        case .tell(let response, let call):
-            if let peer = core.member(of: call) { post(.forwarded(response), from: core, to: peer) }
-        default: break
-        }
-        return nil
-    }
-
-    private func carryOut(_ effect: NodeEffect, _ member: StoryMember, _ core: NodeCore) -> NodeInput? {
-        switch effect {
-        case .store(let batch, let writes, _):
-            member.store(writes)
-            return .stored(batch: batch)
-        case .sendControl(let message, .member(let peer)): post(message, core.header(to: peer), to: peer.name)
-        case .sendControl(let message, .seed(let name, _)): post(message, core.header(to: nil), to: name)
-        case .sendReplication(let message, let peer): post(.replication(message), from: core, to: peer)
-        case .reply(let origin, let reply): member.gateway.reply(origin, reply)
-        case .receipt(let receipt): member.gateway.tell(receipt, now: now)
-        case .offer(let item, let destinations) where !item.isRecall:
-            for destination in destinations { dispatch(item, to: destination, member, core) }
-        case .manage(let intent, _, let operation):
+        case .push(let item, let destination): dispatch(item, to: destination, member, core)
+        case .manage(let intent, let operation):
             var response = ChannelAnswer.listed([])
             if case .create = operation { response = .created(channelID: Array("C\(timeline.now)x\(intent)".utf8)) }
             if case .delete = operation { response = .deleted }
             let input = NodeInput.channel(.answered(intent: intent, response: response))
             tell(input, to: member, core, after: timeline.draw(50...400))
-        case .directoryIsOld, .runIsOver: timeline.fail("\(member.name) has stopped: \(effect)")
-        default: break
+        case .stop(let effect): timeline.fail("\(member.name) has stopped: \(effect)")
         }
-        return nil
     }
 
-    // MARK: The mesh and APNs
-
-    private func post(_ message: ControlMessage, _ header: MeshHeader, to name: String) {
-        mesh.append((name, { [now] _, core in core.handle(.control(message, header), now: now) }))
-    }
-
-    private func post(_ message: DataMessage, from sender: NodeCore, to peer: Member) {
-        let (header, now) = (sender.header(to: peer), now)
-        func deliver(to member: StoryMember, _ core: NodeCore) {
-            switch message {
-            case .replication(let message): core.handle(.replication(message, header), now: now)
-            case .forward(let request): member.gateway.take(request, header, core, now: now)
-            case .forwarded(let response): member.gateway.take(response, header, core, now: now)
-            }
-        }
-        mesh.append((peer.name, deliver))
-    }
+    private func running(_ name: String) -> StoryMember? { members.first { $0.name == name && $0.core != nil } }
 
     private func dispatch(_ item: PushItem, to destination: Destination, _ member: StoryMember, _ core: NodeCore) {
         let arrival = max(timeline.now, member.lanes[destination] ?? 0) + timeline.draw(10...100)
@@ -345,8 +278,7 @@ import Wire
         timeline.after(delay) { [self] in
             guard member.core === core else { return }
             wake()
-            core.handle(input, now: now)
-            member.needsTurn = true
+            member.inbox.results.append(input)
             settle()
         }
     }

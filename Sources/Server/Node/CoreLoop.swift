@@ -4,6 +4,7 @@ internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonDelivery
 internal import CarillonGateway
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import CarillonStorage
 internal import CarillonTelemetry
@@ -14,7 +15,7 @@ internal import Messaging
 internal import Wire
 
 /// The thread that owns the ZeroMQ ports and `NodeCore`. It handles messages, store commits and lane reports in
-/// turns, and blocks only to wait for more of them. Pipeline.swift shows one turn.
+/// turns, and blocks only to wait for more of them. `Pipeline` orders a turn, and `NodeIO` does its I/O.
 ///
 /// Invariants:
 /// - The actor's executor is the core thread, so only that thread touches the core, the gateway and the ports. Calls
@@ -68,77 +69,30 @@ actor CoreLoop {
     nonisolated let handle: LoopHandle
     nonisolated var unownedExecutor: UnownedSerialExecutor { handle.thread.asUnownedSerialExecutor() }
 
-    let core: NodeCore
-    /// Keeps the callers' sessions, checks their requests and routes them to the owner.
-    var gateway: Gateway
-    var readiness: Readiness
-    var pacer: TurnPacer
-    var memory: MemoryMeter = MemoryMeter()
-
-    let poll: LoopPoll
-    let producers: ProducerListener
-    /// The core thread's end of the HTTP listeners; nil when the node has none.
-    let web: WebEnd?
-    let mesh: MeshTransport
-    let store: StoreLink
-    let dispatcher: Dispatcher
     nonisolated let webhooks: Webhooks
-
-    let history: EventHistory
-    let health: HealthMonitor
-    let documents: Documents
-    let notices: NoticeLog
-    var refusals: RefusalLog
-    let audit: AuditLog
+    private let audit: AuditLog
+    private let pipeline: Pipeline
+    private(set) var io: NodeIO
     private let reloader: Reloader
-
-    /// Reused buffers for the effects of the core and the gateway.
-    var effects: [NodeEffect] = []
-    var gatewayEffects: [GatewayEffect] = []
     private var phase: Phase = .running
 
     init(_ parts: consuming sending Parts) {
-        let (settings, log, apns) = (parts.settings, parts.log, parts.apns)
-        let startedAt = Clock.bootMilliseconds()
-        let allowLists = [parts.allowList, parts.identity?.nodes].compactMap { $0 }
         handle = LoopHandle(thread: parts.thread, whenOver: parts.whenOver)
-        core = parts.core
-        web = parts.web
-        audit = parts.audit
         webhooks = parts.webhooks
+        audit = parts.audit
         reloader = Reloader(
-            settings: settings, schemas: parts.schemas, nodeName: parts.nodeName, rules: parts.rules, apns: apns,
-            log: log, readSettings: parts.readSettings)
-        gateway = Gateway(reloader.gatewaySettings)
-        pacer = TurnPacer(gatherMilliseconds: settings.delivery.gatherMilliseconds)
-        let hasProbes = settings.node(parts.nodeName)?.probes.isEmpty == false
-        readiness = Readiness(name: parts.nodeName, waits: hasProbes && !settings.isClusterOfOne)
-        core.use(reloader.gatewaySettings.access, now: Moment.now())
-        poll = LoopPoll(wakeup: parts.thread.wakeup, port: parts.port, mesh: parts.mesh)
-        producers = ProducerListener(
-            port: parts.port, web: web, allowList: parts.allowList, book: parts.book, core: core, log: log,
-            startedAtMilliseconds: startedAt)
-        mesh = MeshTransport(mesh: parts.mesh, members: parts.members, core: core, log: log, settings: settings)
-        store = StoreLink(store: parts.store, commits: parts.mailboxes.commits, log: log, settings: settings.storage)
-        dispatcher = Dispatcher(
-            apns: apns, reports: parts.mailboxes.reports, tasks: handle.tasks, wakeup: parts.thread.wakeup,
-            settings: settings)
-        refusals = RefusalLog(log: log)
-        history = EventHistory(core: core, apns: apns)
-        notices = NoticeLog(core: core, nodeName: parts.nodeName, log: log, settings: settings)
-        health = HealthMonitor(
-            core: core, reloader: reloader, producers: producers, mesh: mesh, store: parts.store, apns: apns,
-            allowLists: allowLists, log: log, begunAnewAt: parts.hasBegunAnew ? startedAt : nil)
-        let status = StatusDocument(
-            core: core, reloader: reloader, poll: poll, producers: producers, mesh: mesh, store: store,
-            dispatcher: dispatcher, history: history, health: health, webhooks: webhooks, log: log,
-            startedAtMilliseconds: startedAt)
-        let keys = KeysDocument(port: parts.port, book: parts.book, ownKey: parts.identity?.own, allowLists: allowLists)
-        documents = Documents(core: core, reloader: reloader, history: history, status: status, keys: keys, web: web)
+            settings: parts.settings, schemas: parts.schemas, nodeName: parts.nodeName, rules: parts.rules,
+            apns: parts.apns, log: parts.log, readSettings: parts.readSettings)
+        pipeline = Pipeline(
+            core: parts.core, gateway: Gateway(reloader.gatewaySettings),
+            gatherMilliseconds: Int64(parts.settings.delivery.gatherMilliseconds))
+        pipeline.useMailboxes(capacity: parts.settings.limits.dispatchQueue)
+        parts.core.use(reloader.gatewaySettings.access, now: Moment.now())
+        io = NodeIO(parts, pipeline: pipeline, reloader: reloader, handle: handle)
     }
 
     /// A summary of the data that the node restored from disk at startup; nil until it serves some of that data.
-    var recovery: RecoveryReport? { notices.recovery }
+    var recovery: RecoveryReport? { io.notices.recovery }
 
     // MARK: Running
 
@@ -159,45 +113,39 @@ actor CoreLoop {
             handle.thread.runJobs()
             if wasFinishing { finishIfDone() }
         }
-        producers.close()
-        mesh.close()
+        io.producers.close()
+        io.mesh.close()
         handle.didEnd()
     }
 
-    /// Sleeps until there is input or the next deadline is due.
-    func wait() {
-        let now = Moment.now()
-        let gathers = producers.gather(until: gateway.gathering.until, isServing: gateway.stage == .serving, now: now)
-        let milliseconds = min(sleepMilliseconds(now: now), gathers ?? .max)
-        // The producers' socket is ignored while its requests are left unread, or it would end every wait at once.
-        poll.wait(milliseconds: milliseconds, ignoresProducers: gathers != nil || !producers.acceptsRequests(now: now))
+    private func turn() {
+        wait()
+        let now: Moment = Moment.now()
+        io.prepareTurn(now: now)
+        let restEnd: Int64? = pipeline.turn(&io, now: now)
+        io.maintain(now: now)
+        for request in io.takeReloads() { reload(for: request.origin, isTrial: request.isTrial) }
+        if let restEnd { Clock.sleep(milliseconds: restEnd - Clock.bootMilliseconds()) }
     }
 
-    /// The longest sleep in milliseconds, which bounds the delay of work that has no deadline of its own.
-    private static let sleepMilliseconds: Int64 = 250
-
-    /// How long the loop may sleep, in milliseconds.
-    private func sleepMilliseconds(now: Moment) -> Int {
-        // Offers are waiting for room in an APNs thread's mailbox. Room appears within about a millisecond, but nothing
-        // signals it, so poll.
-        if dispatcher.hasOffers { return 1 }
+    /// Sleeps until there is input or the next turn is due.
+    private func wait() {
+        let now: Moment = Moment.now()
+        var next: Int64 = pipeline.nextTurn(now: now.bootMilliseconds)
         // A finishing loop ends after a turn without work, so start that turn soon.
-        if case .finishing = phase { return 1 }
-        let longest = min(Self.sleepMilliseconds, producers.connectionLook)
-        let deadline = min(core.nextDeadline ?? .max, gateway.nextDeadline ?? .max)
-        guard deadline > now.bootMilliseconds else { return 0 }
-        return Int(min(longest, deadline - now.bootMilliseconds))
+        if case .finishing = phase { next = min(next, now.bootMilliseconds + 1) }
+        io.wait(milliseconds: next - now.bootMilliseconds, now: now)
     }
 
     // MARK: Stopping
 
     /// Begins an orderly stop. `handle` is signalled when the handoff of shards is complete or impossible.
     func handOff(isFinal: Bool) {
-        gateway.beginStop(isFinal: isFinal, core)
-        carryOutGateway(now: Moment.now())
+        pipeline.gateway.beginStop(isFinal: isFinal, pipeline.core)
+        pipeline.performGatewayEffects(&io, now: Moment.now())
     }
 
-    func refuseEvents() { gateway.refuseEvents() }
+    func refuseEvents() { pipeline.gateway.refuseEvents() }
 
     /// Refuses new events, and ends the loop once the lanes report nothing more and every submitted batch is durable.
     /// After `milliseconds` it ends regardless.
@@ -208,7 +156,8 @@ actor CoreLoop {
 
     private func finishIfDone() {
         guard case .finishing(let deadline) = phase else { return }
-        if store.isIdle && dispatcher.isIdle || Clock.bootMilliseconds() >= deadline { phase = .stopped }
+        let isIdle: Bool = io.store.isIdle && io.senders.isIdle && !pipeline.hadReports
+        if isIdle || Clock.bootMilliseconds() >= deadline { phase = .stopped }
     }
 
     // MARK: Reloading
@@ -221,7 +170,7 @@ actor CoreLoop {
     }
 
     /// Reloads at an admin's request, and responds with the report.
-    func reload(for origin: UInt64, isTrial: Bool) {
+    private func reload(for origin: UInt64, isTrial: Bool) {
         Task.detached(executorPreference: handle.reloads) { [self] in
             let report = await reload(isTrial: isTrial)
             await tell(report, origin)
@@ -229,10 +178,10 @@ actor CoreLoop {
     }
 
     private func tell(_ report: ReloadReport, _ origin: UInt64) {
-        gateway.finish(
+        pipeline.gateway.finish(
             origin, document: report.document(node: reloader.nodeName),
             refusal: report.isTaken ? nil : report.faults.first?.code.slug)
-        carryOutGateway(now: Moment.now())
+        pipeline.performGatewayEffects(&io, now: Moment.now())
     }
 
     /// Reads the configuration and the files that it names, and applies them unless `isTrial`. Reading may be slow, so
@@ -253,20 +202,22 @@ actor CoreLoop {
     private func finishReading(_ number: UInt64, _ reading: ConfigurationReader.Reading?, _ report: ReloadReport)
         -> Bool
     {
-        documents.clearCache()
+        io.documents.clearCache()
         return reloader.finishReading(number, reading, report) { keys in
             let (settings, rules) = (reloader.settings, reloader.gatewaySettings)
             handle.didReload(settings)
-            gateway.use(rules)
-            if let reading { web?.use(reading.phoneKeys) }
+            pipeline.gateway.use(rules)
+            pipeline.useMailboxes(capacity: settings.limits.dispatchQueue)
+            if let reading { io.web?.use(reading.phoneKeys) }
+            let core: NodeCore = pipeline.core
             core.use(rules.access, now: Moment.now())
-            producers.use(settings)
-            mesh.use(settings)
-            notices.use(settings)
-            dispatcher.use(settings, keys)
-            core.use(settings.ceilings + dispatcher.fcm.ceilings)
+            io.producers.use(settings)
+            io.mesh.use(settings)
+            io.notices.use(settings)
+            io.senders.use(keys)
+            core.use(settings.ceilings + io.senders.fcm.ceilings)
             var apps: OwnerSettings = OwnerSettings(settings)
-            apps.firebaseProjects = dispatcher.fcm.projectNames
+            apps.firebaseProjects = io.senders.fcm.projectNames
             core.useApps(of: apps, now: Moment.now())
             // Wake the loop, so that the next turn carries out the core's effects.
             handle.thread.wakeup.signal()

@@ -21,7 +21,7 @@ extension CoreLoop {
             ticket: 1, sequence: 1, timestampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
-        let reports = dispatcher.reports
+        let reports = io.senders.reports
         reports.post([LaneReport(item, to: channel, .accepted)])
         finish(withinMilliseconds: 20_000)
         return reports

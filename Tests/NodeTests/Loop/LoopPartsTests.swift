@@ -55,27 +55,6 @@ import Wire
         #expect(link.queueFullCount == 1)
     }
 
-    @Test func dispatcherKeepsOffersThatDoNotFitUntilTheyAreWithdrawn() throws {
-        var settings = world.settings
-        (settings.limits.dispatchQueue, settings.delivery.loops) = (2, 1)
-        // The service is not started, so nothing empties its mailbox.
-        let dispatcher = Dispatcher(
-            apns: try ProviderService(settings: APNsSettings(settings)), reports: Mailbox(capacity: 1),
-            tasks: TaskThread(name: "tasks"), wakeup: Wakeup(), settings: settings)
-        let item = PushItem(
-            ticket: 7, sequence: 1, timestampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
-            expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
-            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
-        dispatcher.add(item, Array("ABCDE".utf8).map { Destination(kind: .channel, app: 0, address: [$0]) })
-        dispatcher.dispatch(hadBacklog: false)
-        dispatcher.dispatch(hadBacklog: true)
-        #expect(dispatcher.queueFullCount == 1)
-        dispatcher.withdraw([8])
-        #expect(dispatcher.hasBacklog)
-        dispatcher.withdraw([7])
-        #expect(!dispatcher.hasBacklog)
-    }
-
     @Test func reloaderIgnoresAReloadThatALaterOneOvertook() throws {
         let (settings, schemas, file) = (world.settings, try AppSchemas(world.settings), Lock(world.settings))
         let reloader = Reloader(
@@ -104,7 +83,7 @@ import Wire
         var gateway = Gateway(GatewaySettings(world.settings, node: "n1", try AppSchemas(world.settings)))
         let reads = [Int64(1_000), 4_000].map { time in
             let now = Moment(wallMilliseconds: time, bootMilliseconds: time)
-            return listener.beginBatch(isReadable: true, &gateway, now: now) != nil
+            return listener.beginBatch(isReadable: true, &gateway, now: now)
         }
         #expect(reads == [false, true])
         listener.sendReceipt([[1]], to: Array("gone".utf8))

@@ -5,7 +5,7 @@ struct ImportTable: Sendable {
         "Codes", "LiveActivity", "Wire", "API", "Cluster", "Delivery", "Gateway", "SimulatedAPNs", "Overview",
         "Pages", "Randomness", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "ActivityTypes",
         "Channels", "Rows", "Devices", "Keys", "Events", "Cards", "Operations", "Transfer", "Owner",
-        "Primitives", "DeviceCSV", "SimulatedFCM",
+        "Primitives", "DeviceCSV", "SimulatedFCM", "Pipeline",
     ]
 
     /// The kinds of targets, from the inside out; a target imports its own layer and those within.

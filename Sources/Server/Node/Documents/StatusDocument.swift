@@ -5,6 +5,7 @@ internal import CarillonConfiguration
 import CarillonDelivery
 internal import CarillonGateway
 import CarillonOwner
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import CarillonTelemetry
 import CarillonTransfer
@@ -26,7 +27,8 @@ struct StatusDocument {
     private let producers: ProducerListener
     private let mesh: MeshTransport
     private let store: StoreLink
-    private let dispatcher: Dispatcher
+    private let senders: SenderLink
+    private let pipeline: Pipeline
     private let history: EventHistory
     private let health: HealthMonitor
     private let webhooks: Webhooks
@@ -35,7 +37,8 @@ struct StatusDocument {
 
     init(
         core: NodeCore, reloader: Reloader, poll: LoopPoll, producers: ProducerListener, mesh: MeshTransport,
-        store: StoreLink, dispatcher: Dispatcher, history: EventHistory, health: HealthMonitor, webhooks: Webhooks,
+        store: StoreLink, senders: SenderLink, pipeline: Pipeline, history: EventHistory, health: HealthMonitor,
+        webhooks: Webhooks,
         log: Logger, startedAtMilliseconds: Int64
     ) {
         self.core = core
@@ -44,7 +47,8 @@ struct StatusDocument {
         self.producers = producers
         self.mesh = mesh
         self.store = store
-        self.dispatcher = dispatcher
+        self.senders = senders
+        self.pipeline = pipeline
         self.history = history
         self.health = health
         self.webhooks = webhooks
@@ -194,7 +198,7 @@ struct StatusDocument {
         let age = core.ageOfNewestUnsent(now: now)
         let counters = LoopCounters(
             receipts: producers.receipts, receiptsDropped: producers.receiptsDropped, storeFull: store.queueFullCount,
-            dispatchFull: dispatcher.queueFullCount, meshUndecodable: mesh.undecodable, impostors: mesh.impostors,
+            dispatchFull: pipeline.queueFullCount, meshUndecodable: mesh.undecodable, impostors: mesh.impostors,
             turns: poll.turns)
         return Readings(
             ageOfNewestUnsent: age, gateway: gateway.counters, sessions: gateway.sessionCount, credit: gateway.credit,
@@ -202,7 +206,7 @@ struct StatusDocument {
             owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
             admission: core.owner.status.admissionCounters, node: core.counters, membership: core.membershipCounters,
             consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
-            ackNanoseconds: history.responseNanoseconds, apns: dispatcher.statistics(), store: store.statistics(),
+            ackNanoseconds: history.responseNanoseconds, apns: senders.statistics(), store: store.statistics(),
             lostLogLines: log.droppedLines)
     }
 }

@@ -2,6 +2,7 @@ internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonGateway
 internal import CarillonMembership
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import CarillonTelemetry
 internal import Codes
@@ -17,8 +18,6 @@ final class MeshTransport {
     private static let controlStep = 64
     /// The time limit for one call of `takeControl`, during which producers wait. Only a misbehaving peer reaches it.
     private static let controlNanoseconds: Int64 = 5_000_000
-    /// How many data frames, of about 128 KiB each, are read before waiting control messages are handled again.
-    private static let dataFrames = 2
     /// How often connections to former members are closed, in milliseconds.
     private static let sweepMilliseconds: Int64 = 5000
 
@@ -91,11 +90,11 @@ final class MeshTransport {
         }
     }
 
-    /// Passes the next few data frames to `handle`; returns whether more may be waiting.
-    func takeData(_ budget: inout MeshBudget, now: Moment, _ handle: (MeshHeader, [DataMessage]) -> Void) -> Bool {
-        guard let mesh else { return false }
-        let taken = mesh.receiveData(budget: Self.dataFrames) { message in
-            budget.spend(bytes: message.bytes.count)
+    /// Passes up to `count` data frames to `handle`. Their cost is their size.
+    func takeData(atMost count: Int, now: Moment, _ handle: (MeshHeader, [DataMessage]) -> Void) -> ReadStep {
+        var bytes: Int = 0
+        let taken: Int? = mesh?.receiveData(budget: count) { message in
+            bytes += message.bytes.count
             switch MeshFrame.decodeData(message.bytes, as: meshMinor) {
             case .failure(let fault): complain(fault, about: message.name, now: now)
             case .success(let (header, messages)):
@@ -103,7 +102,7 @@ final class MeshTransport {
                 handle(header, messages)
             }
         }
-        return taken == Self.dataFrames
+        return ReadStep(cost: bytes, hasMore: taken == count)
     }
 
     // MARK: Checking the sender
@@ -194,13 +193,11 @@ final class MeshTransport {
         }
     }
 
-    /// Sends the data messages queued in this turn. Forwarded requests that could not be sent are refused at once, so
-    /// that their callers can retry.
-    func flush(_ gateway: inout Gateway) {
-        guard let mesh else { return }
+    /// Sends the data messages queued in this turn. Returns the forwarded requests that could not be sent.
+    func flush() -> [UInt64] {
+        guard let mesh else { return [] }
         outbox.flush { member, bytes in mesh.sendData(bytes, to: member.name) == .sent }
-        guard !outbox.unsent.isEmpty else { return }
-        gateway.unsent(outbox.takeUnsent())
+        return outbox.takeUnsent()
     }
 
     // MARK: Connections

@@ -1,6 +1,7 @@
 internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonGateway
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import CarillonTelemetry
 internal import Codes
@@ -19,18 +20,12 @@ internal import Wire
 /// - A closed connection's session ends only after its last messages were read, unless the socket does not run empty
 ///   before the next check of connections is due.
 final class ProducerListener {
-    /// The state of reading requests from the producers' socket during one turn.
-    struct Batch {
-        fileprivate let allowed: AllowList.Snapshot?
-        fileprivate let isLookDue: Bool
-        fileprivate var budget: IngestBudget = IngestBudget()
-        fileprivate var waitsMore: Bool = true
-    }
-
     /// The longest and the shortest interval between checks of libzmq's buffers. Checks are more frequent while some
     /// connection has sent no message, because nothing else can notice what such a connection does.
     private static let connectionLookMilliseconds: Int64 = 100
     private static let strangerLookMilliseconds: Int64 = 10
+    /// A call of `receive` reads no more messages once it has this many bytes.
+    private static let stepBytes: Int = 128 << 10
 
     private let port: ProducerPort
     private let web: WebEnd?
@@ -41,6 +36,8 @@ final class ProducerListener {
     private let log: Logger
     /// The version of the certificate allow-list against which the sessions' roles were last checked.
     private var judgedGeneration: UInt64 = 0
+    /// The allow-list for the batch that is being read.
+    private var allowed: AllowList.Snapshot?
     private var connectionsLookedAt: Int64 = 0
     /// Decides when the loop begins to read callers' requests.
     private var startGate: StartGate
@@ -79,51 +76,41 @@ final class ProducerListener {
         return isGathering ? Int(until - now.bootMilliseconds) : nil
     }
 
-    /// Prepares to read requests from the producers' socket in this turn; returns nil if none should be read now.
-    func beginBatch(isReadable: Bool, _ gateway: inout Gateway, now: Moment) -> Batch? {
-        let isLookDue = now.bootMilliseconds >= connectionsLookedAt + connectionLook
+    /// Prepares to read requests from the producers' socket in this turn; returns false if none should be read now.
+    func beginBatch(isReadable: Bool, _ gateway: inout Gateway, now: Moment) -> Bool {
         // Let requests keep accumulating only while no connection needs attention, because a connection's messages must
         // be read before it is checked or its session is ended.
-        if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue, port.isCalm { return nil }
+        if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue(now), port.isCalm { return false }
         guard startGate.opens(core, now: now), isReadable || isGathering else {
             followConnections(&gateway, now: now)
-            return nil
+            return false
         }
-        let allowed = allowList?.snapshot
+        allowed = allowList?.snapshot
         judgeAgain(allowed, &gateway)
-        return Batch(allowed: allowed, isLookDue: isLookDue)
+        return true
     }
 
-    /// Passes the next few requests to the gateway; returns false once the socket is empty or the budget is spent.
-    func receive(_ batch: inout Batch, _ gateway: inout Gateway, now: Moment) -> Bool {
-        guard batch.waitsMore, batch.budget.hasRoom else { return false }
-        // Read the clock again, because the process may have been paused since this turn began.
-        gateway.noteTime(Moment.now())
+    /// Passes up to `step` requests to the gateway.
+    func receive(atMost step: Int, _ gateway: inout Gateway, now: Moment) -> ReadStep {
         var lines = 0
-        let count = port.receive(budget: IngestBudget.step, bytesMax: IngestBudget.stepBytes) { message in
+        let count = port.receive(budget: step, bytesMax: Self.stepBytes) { message in
             gateway.nanoseconds = Clock.monotonicNanoseconds()
             let connection = Connection(
                 number: message.connection, route: message.identity, isLockstep: message.isFromRequestSocket)
             let request = ProducerMessage.decode(message.frames)
             if case .success(.devices(let devices)) = request { lines += ProducerMessage.devices(devices).lineCost }
-            gateway.take(request, from: connection, core, now: now) {
-                visitor(message, batch.allowed)
-            }
+            gateway.take(request, from: connection, core, now: now) { visitor(message, allowed) }
         }
-        // The items of batch requests count against the budget too. They are rounded down to a multiple of
-        // `IngestBudget.step`, because the budget checks its deadline only at such multiples.
-        batch.budget.spend(count + lines - lines % IngestBudget.step)
-        batch.waitsMore = count == IngestBudget.step
-        return true
+        // The items of batch requests count against the budget too. They are rounded down to a multiple of `step`,
+        // because the budget checks its deadline only at such multiples.
+        return ReadStep(cost: count + lines - lines % step, hasMore: count == step)
     }
 
-    /// Finishes this turn's reading of requests. Returns true if there were so many that control messages from other
-    /// nodes should be handled again now.
-    func endBatch(_ batch: Batch, _ gateway: inout Gateway, now: Moment) -> Bool {
+    /// Finishes this turn's reading of requests.
+    func endBatch(_ total: ReadStep, _ gateway: inout Gateway, now: Moment) {
         // Read a closed connection's last messages before ending its session, unless the socket never runs empty.
-        if !batch.waitsMore || batch.isLookDue { followConnections(&gateway, now: now) }
-        gateway.gathering.took(batch.budget.taken, isAll: !batch.waitsMore, now: now.bootMilliseconds)
-        return batch.budget.isLargeBatch
+        if !total.hasMore || isLookDue(now) { followConnections(&gateway, now: now) }
+        gateway.gathering.took(total.cost, isAll: !total.hasMore, now: now.bootMilliseconds)
     }
 
     /// Makes the gateway recheck its sessions' roles when the allow list has changed.
@@ -167,6 +154,8 @@ final class ProducerListener {
         return min(max(Self.strangerLookMilliseconds, Int64(counts.open / 10)), Self.connectionLookMilliseconds)
     }
 
+    private func isLookDue(_ now: Moment) -> Bool { now.bootMilliseconds >= connectionsLookedAt + connectionLook }
+
     /// Updates `book` with the connections that have opened or closed, and ends the sessions of the closed ones.
     /// Suspends a producer that has set a forbidden routing ID.
     private func followConnections(_ gateway: inout Gateway, now: Moment) {
@@ -192,7 +181,7 @@ final class ProducerListener {
 
     /// Closes connections whose certificate was revoked, and those that use too much memory.
     func watchConnections(now: Moment) {
-        guard now.bootMilliseconds >= connectionsLookedAt + connectionLook else { return }
+        guard isLookDue(now) else { return }
         connectionsLookedAt = now.bootMilliseconds
         guard startGate.isOpen else { return }
         if book.withLock({ $0.hidden.isCountDue(now: now.bootMilliseconds) }) { port.countHidden() }

@@ -2,6 +2,7 @@ internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonDelivery
 internal import CarillonGateway
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import CarillonWeb
 internal import Codes
@@ -69,13 +70,9 @@ final class WebEnd {
         batch.removeAll(keepingCapacity: true)
     }
 
-    /// Passes the next request to the gateway, where it has the same rights and limits as one over ZeroMQ. Returns
-    /// false once the queue is empty or the budget is spent.
-    func receive(_ budget: inout IngestBudget, _ gateway: inout Gateway, _ core: NodeCore, now: Moment) -> Bool {
-        guard budget.taken == 0 || budget.hasRoom, let (message, caller) = waiting.removeFirst() else { return false }
-        // Read the clock again, because the process may have been paused since this turn began.
-        if budget.isBetweenSteps { gateway.noteTime(Moment.now()) }
-        budget.spend(max(1, message.lineCost))
+    /// Passes the next request to the gateway, where it has the same rights and limits as one over ZeroMQ.
+    func receive(_ gateway: inout Gateway, _ core: NodeCore, now: Moment) -> ReadStep {
+        guard let (message, caller) = waiting.removeFirst() else { return ReadStep(cost: 0, hasMore: false) }
         let credential: String = caller.credential
         let connection = connection(of: caller, credential) { gateway.hasSession($0) }
         gateway.nanoseconds = Clock.monotonicNanoseconds()
@@ -87,7 +84,7 @@ final class WebEnd {
                 visitor
             }
         }
-        return true
+        return ReadStep(cost: max(1, message.lineCost), hasMore: hasRequests)
     }
 
     /// Sends a response to the HTTP caller whose route is `identity`, and returns whether its thread's mailbox had

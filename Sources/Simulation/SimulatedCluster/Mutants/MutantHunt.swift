@@ -60,34 +60,34 @@ package struct MutantHunt: Sendable {
 
     private static let consensus = [
         MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
-        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 16),
+        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 1),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 14),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 3),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 38)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 40)
     ]
 
     private static let coordinator = [
         MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 3),
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
-        MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 1),
+        MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
         // This mutant breaks liveness, which I6 and I10 check.
         MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 21),
         MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 4),
+            [.versionsAreUnique], hint: 11),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
-        MutantHunt(.clockStepIgnored, .clocks, [.timestampsGrow, .leaseBeforeWrite], hint: 2),
+        MutantHunt(.clockStepIgnored, .clocks, [.timestampsGrow, .leaseBeforeWrite], hint: 22),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
@@ -98,17 +98,17 @@ package struct MutantHunt: Sendable {
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsReplicated], hint: 2),
-        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 8),
+        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 10),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsReplicated], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 56),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 3),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
-        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 5),
+        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 25),
+        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 50),
     ]
 
     private static let owner = [
@@ -119,7 +119,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
-        MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
+        MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 3),
         MutantHunt(.reassertionRings, .none, [.alertsOnce], hint: 3),
         MutantHunt(.stampFromClockOnly, .none, [.timestampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.timestampsGrow], hint: 1),
@@ -130,22 +130,22 @@ package struct MutantHunt: Sendable {
         MutantHunt(
             .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
-        MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 27),
+        MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 12),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
         MutantHunt(.startSentAgain, .none, [.alertsOnce], hint: 12),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsReplicated], hint: 2),
-        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
+        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 4),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 12),
-        MutantHunt(.importantNotHeld, .followers, [.subscribersAreServed], hint: 1),
-        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .subscribersAreServed], hint: 1),
+        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 13),
+        MutantHunt(.importantNotHeld, .followers, [.subscribersAreServed], hint: 2),
+        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .subscribersAreServed], hint: 2),
         MutantHunt(.newChannelLacksNothing, .none, faults: [.lostChannels], [.lastStateArrives], hint: 1),
         MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.alertsOnce], hint: 2),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
-        MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 1),
+        MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 2),
         MutantHunt(.receiptWithheld, .none, [.responsesAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.responsesAreTrue], hint: 14),

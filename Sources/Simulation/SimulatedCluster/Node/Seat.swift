@@ -6,6 +6,7 @@ internal import CarillonCoreTypes
 internal import CarillonDelivery
 internal import CarillonGateway
 internal import CarillonMembership
+internal import CarillonPipeline
 internal import CarillonReplication
 internal import LiveActivity
 internal import Wire
@@ -29,6 +30,8 @@ struct Seat: Sendable {
     /// Whether the node starts with `--restored`.
     var isRestored: Bool = false
     var isPatient: Bool = true
+    /// Whether the node has `TurnLimits.tight` and a small mailbox for offers.
+    var hasTightTurns: Bool = false
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -125,13 +128,21 @@ struct Seat: Sendable {
     /// How often data directories are marked in the plan `disks`, which restores backups.
     static var markMilliseconds: Int64 { 1_000 }
 
-    /// The node's core, before its rows are restored.
-    func makeCore(random: UInt64) -> NodeCore {
-        NodeCore(settings: settings, description: description, random: random)
+    /// How many offers the mailbox of the sending loop holds.
+    var mailboxCapacity: Int { hasTightTurns ? 6 : 128 }
+
+    /// The node's core and gateway, before its rows are restored.
+    func makePipeline(random: UInt64, producers: [Producer]) -> Pipeline {
+        let pipeline: Pipeline = Pipeline(
+            core: NodeCore(settings: settings, description: description, random: random),
+            gateway: makeGateway(producers: producers), gatherMilliseconds: 10,
+            limits: hasTightTurns ? .tight : TurnLimits())
+        pipeline.useMailboxes(capacity: mailboxCapacity)
+        return pipeline
     }
 
     /// A new gateway for the node, which allows each producer to publish to its own name.
-    func makeGateway(producers: [Producer]) -> Gateway {
+    private func makeGateway(producers: [Producer]) -> Gateway {
         let grants = producers.map { producer in
             let user = String(decoding: StartDevice.user(producer.index), as: UTF8.self)
             return (

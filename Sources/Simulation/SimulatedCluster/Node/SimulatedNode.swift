@@ -2,56 +2,47 @@ internal import CarillonCluster
 internal import CarillonDelivery
 internal import CarillonGateway
 import CarillonOwner
+internal import CarillonPipeline
 import CarillonPrimitives
 import CarillonTransfer
 internal import Wire
 
-/// A message in the mailbox of a simulated node's core thread.
-enum CoreMail: Sendable {
-    /// For the core itself.
-    case input(NodeInput)
-    /// The signal to stop in order, or to leave for good.
-    case stop(isFinal: Bool)
-    /// A producer's request that came in here.
-    case client(UInt64)
-    /// A request forwarded by another node.
-    case forward(Forward, MeshHeader)
-    /// The answer to a request that this node forwarded, or a receipt.
-    case forwarded(Forwarded, MeshHeader)
-}
-
 /// One machine: its core, store and sending threads with their mailboxes, its disk and its clocks. It belongs to a
 /// single world, which passes it by reference. Events, faults and the network name it by its `index`.
 final class SimulatedNode {
-    /// How many letters fill the mailbox of a sending loop, so that its core releases nothing more.
-    private static let mailMax = 64
-
     let index: Int
     /// Counts the node's starts. Anything scheduled for an earlier run is dropped.
     private(set) var run = 0
     private(set) var isUp = false
-    private(set) var core: NodeCore
-    var gateway: Gateway
+    private(set) var pipeline: Pipeline
     var outbox = MeshOutbox()
     var startGate = StartGate(startedAtMilliseconds: 0)
-    /// The requests of producers that wait for `startGate`.
-    var unread: [UInt64] = []
+    /// The core takes no turn before this time, because `TurnSpacing` lets it rest.
+    var restsUntil: Int64 = 0
     private var rest: RestCheck = RestCheck()
     var lines = ProducerLines()
     /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
     var halves: [UInt64: Key.Kind] = [:]
+    /// The room that each request of this turn found, by origin (plan `limits`).
+    var roomByOrigin: [UInt64: RequestRoom] = [:]
     /// The shards of the partitions that have made offers in this run, by ticket.
     var partitions: [UInt64: UInt16] = [:]
     /// When it last told another node that it does not coordinate, or left a request for a lease unread.
     var turnedAwayAt: Int64 = 0
     /// How many names this run had forgotten at the end of its last turn.
     var forgotten: UInt64 = 0
+    /// The keys that it could forget at the end of this turn (plan `memory`).
+    var forgettable: [Producer] = []
     private(set) var loop: SendingLoop
     var disk = SimulatedDisk()
     var clock: SimulatedClock
     var hiddenPause = HiddenPause()
-    var inbox: [CoreMail] = []
+    var inbox: CoreInbox = CoreInbox()
     private var mail: [SendingMail] = []
+    /// How many offers `mail` has, and may have.
+    private(set) var queuedOffers: Int = 0
+    private(set) var mailboxCapacity: Int = 0
+    var offerChecks: OfferChecks = OfferChecks()
     var coreThread = SimulatedThread()
     var loopThread = SimulatedThread()
     /// All threads are paused until this time.
@@ -86,15 +77,16 @@ final class SimulatedNode {
     /// When the sending loop chose the first item of its next flush.
     private(set) var choseAt: Int64 = 0
 
-    init(index: Int, core: NodeCore, gateway: Gateway, loop: SendingLoop, clock: SimulatedClock) {
+    init(index: Int, pipeline: Pipeline, loop: SendingLoop, clock: SimulatedClock) {
         self.index = index
-        self.core = core
-        self.gateway = gateway
+        self.pipeline = pipeline
         self.loop = loop
         self.clock = clock
     }
 
     var name: String { Seat.name(index) }
+    var core: NodeCore { pipeline.core }
+    var gateway: Gateway { pipeline.gateway }
 
     /// The ID in the core's own record; nil while it has none.
     var id: NodeID? { core.identity?.id }
@@ -121,8 +113,8 @@ final class SimulatedNode {
         startedAt = time
         clock.wake(at: time)
         let now = now(time)
-        core = seat.makeCore(random: dice.next())
-        gateway = seat.makeGateway(producers: producers)
+        pipeline = seat.makePipeline(random: dice.next(), producers: producers)
+        (mailboxCapacity, offerChecks) = (seat.mailboxCapacity, OfferChecks())
         let budgets = core.settings.admission
         loop = SendingLoop(seed: dice.next(), now: now, mutant: seat.mutant, budgets: budgets)
         if seat.plan.isStory {
@@ -130,7 +122,7 @@ final class SimulatedNode {
         }
         outbox = MeshOutbox()
         startGate = StartGate(startedAtMilliseconds: now.bootMilliseconds)
-        unread = []
+        restsUntil = 0
         lines = ProducerLines(seed: UInt64(truncatingIfNeeded: now.bootMilliseconds))
         forgotten = 0
         coreThread.forgetPause()
@@ -156,8 +148,7 @@ final class SimulatedNode {
     func crash() {
         isUp = false
         disk.crash()
-        inbox = []
-        mail = []
+        (inbox, mail, queuedOffers) = (CoreInbox(), [], 0)
         forgetTurns()
     }
 
@@ -167,17 +158,6 @@ final class SimulatedNode {
     }
 
     // MARK: The core's thread
-
-    func takeInbox() -> [CoreMail] {
-        defer { inbox.removeAll(keepingCapacity: true) }
-        return inbox
-    }
-
-    /// When the core or the gateway next has something to do, in milliseconds since boot.
-    var nextDeadline: Int64? {
-        guard let first = core.nextDeadline else { return gateway.nextDeadline }
-        return min(first, gateway.nextDeadline ?? .max)
-    }
 
     var restlessTurns: Int { rest.restlessTurns }
 
@@ -193,7 +173,7 @@ final class SimulatedNode {
     }
 
     func loseLine(_ line: UInt64, of producer: Int, now: Moment) {
-        gateway.ended(line)
+        pipeline.gateway.ended(line)
         lines.close(for: producer, now: now.bootMilliseconds)
     }
 
@@ -205,21 +185,20 @@ final class SimulatedNode {
 
     // MARK: The sending loop
 
+    var hasMail: Bool { !mail.isEmpty }
+
     func postToLoop(_ letter: SendingMail) {
         mail.append(letter)
-        if mail.count >= Self.mailMax { core.lanesAreFull = true }
-        core.owner.lanesAreBehind = mail.count > 1
+        if case .offers(let offers) = letter { queuedOffers += offers.count }
     }
 
-    /// Lets the loop read its mailbox and run. Returns true if the core was waiting for room in that mailbox.
-    func runLoop(at time: Int64) -> Bool {
-        let (now, wasFull) = (now(time), core.lanesAreFull || core.owner.lanesAreBehind)
-        (core.lanesAreFull, core.owner.lanesAreBehind) = (false, false)
-        mailReadAt = time
+    /// Lets the loop read its mailbox and run.
+    func runLoop(at time: Int64) {
+        let now: Moment = now(time)
+        (mailReadAt, queuedOffers) = (time, 0)
         for letter in mail { loop.take(letter, now: now) }
         mail.removeAll(keepingCapacity: true)
         loop.run(now: now)
-        return wasFull
     }
 
     func hear(_ news: AppleNews, at time: Int64) {

@@ -6,6 +6,13 @@ import CarillonPrimitives
 import CarillonTransfer
 internal import Codes
 
+/// The room that a node had when a request reached its core. Its reply is seen only at the end of the turn.
+struct RequestRoom: Sendable {
+    /// Also true for an update or end of a known key, which needs no more.
+    let hasMemory: Bool
+    let hasKeys: Bool
+}
+
 /// The plan `limits`: nodes have room for fewer names and tokens than there are. A take-over may exceed the limits,
 /// because acknowledged data must not be lost, which I14 and I17 check.
 extension World {
@@ -21,18 +28,21 @@ extension World {
         }
     }
 
-    /// I26: a refusal at a limit has no retry time, and a node that claims to have no room for names is full.
-    mutating func checkRefusal(_ node: SimulatedNode, _ reply: Reply) {
+    /// I26: a refusal at a limit has no retry time, and a node that claims to lack room for names or memory is full.
+    mutating func checkRefusal(_ node: SimulatedNode, _ origin: UInt64, _ reply: Reply) {
+        let room: RequestRoom? = node.roomByOrigin[origin]
         if case .refused(let fault, _) = reply, fault.code == .memoryLimit {
-            scheme.shortage.refusals += 1
             report.limitsMet += 1
+            if room?.hasMemory == true { fail(.responsesAreTrue, node, "refuses wrongly for memory") }
         }
         guard scheme.plan == .limits, case .refused(let fault, let retry) = reply,
             ProducerResponse.isForLimit(fault.code, fault.detail)
         else { return }
         report.limitsMet += 1
         let owner = node.core.owner
-        let hasRoom = fault.detail.contains("limits.keys") && owner.status.keyCount < owner.settings.keysMax
+        // A request may wait for its shard to load, which adds names, so it must also find room now.
+        let hasKeys: Bool = room?.hasKeys != false && owner.status.keyCount < owner.settings.keysMax
+        let hasRoom: Bool = fault.detail.contains("limits.keys") && hasKeys
         if retry != nil || hasRoom { fail(.responsesAreTrue, node, "refuses wrongly: \(fault.detail)") }
     }
 

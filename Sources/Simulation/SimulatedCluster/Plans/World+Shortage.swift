@@ -10,8 +10,6 @@ internal import Wire
 struct MemoryShortage: Sendable {
     var node: Int = 0
     var until: Int64 = .min
-    /// How many requests were refused for lack of memory.
-    var refusals: Int = 0
     /// When each node last measured its memory.
     var measuredAt: [Int: Int64] = [:]
 }
@@ -34,23 +32,24 @@ extension World {
         node.core.noteMemory(used: isFull ? 1 << 30 : 1 << 20, limit: 1 << 30, now: now)
     }
 
-    /// I22 and I26: no activity is created while a node is known to be full, and memory is no reason to refuse an
-    /// update or end, or anything at other times.
+    /// I22: no activity is created while a node is known to be full. Records the room that the request finds.
     mutating func applyWithinMemory(_ input: NodeInput, _ node: SimulatedNode, _ now: Moment) {
-        let (isFull, keys) = (node.core.memory.room.bytes == 0, node.core.owner.status.keyCount)
-        let refusals: Int = scheme.shortage.refusals
+        let (owner, isFull): (OwnerCore, Bool) = (node.core.owner, node.core.memory.room.bytes == 0)
+        let keys: Int = owner.status.keyCount
         var (isForActivity, mustGoOn) = (false, !isFull)
         switch input {
         case .request(.publish(let event)):
             isForActivity = event.key.kind == .activity
-            if event.event != .start, node.core.owner.inspector.view(of: event.key, now: now) != nil { mustGoOn = true }
+            if event.event != .start, owner.inspector.view(of: event.key, now: now) != nil { mustGoOn = true }
         case .request(.register): isForActivity = true
         default: break
         }
-        apply(input, node, now)
-        if isFull, isForActivity, node.core.owner.status.keyCount > keys {
+        if case .request(let request) = input, let origin = owner.subject(of: request)?.origin {
+            node.roomByOrigin[origin] = RequestRoom(hasMemory: mustGoOn, hasKeys: keys < owner.settings.keysMax)
+        }
+        node.core.handle(input, now: now)
+        if isFull, isForActivity, owner.status.keyCount > keys {
             fail(.queuesAreBounded, node, "creates an activity although a node's memory is full")
         }
-        if mustGoOn, scheme.shortage.refusals > refusals { fail(.responsesAreTrue, node, "refuses wrongly for memory") }
     }
 }

@@ -73,9 +73,11 @@ final class SendingLoop {
     func take(_ mail: SendingMail, now: Moment) {
         let now = lease.corrected(now)
         switch mail {
-        case .offer(var item, let places):
-            if shrinksAudiences, places.count > 1 { item.isBulk = true }
-            for place in places {
+        case .offers(let offers):
+            for offer in offers {
+                let place: Destination = offer.destination
+                var item: PushItem = offer.shared.item
+                if shrinksAudiences, offers.count(where: { $0.shared === offer.shared }) > 1 { item.isBulk = true }
                 if place.provider == .fcm, fcm == nil { fcm = FCMLoop(seed: seed, now: now) }
                 (place.provider == .fcm ? fcm?.sender : sender)?.lanes.offer(item, to: place, now: now)
             }

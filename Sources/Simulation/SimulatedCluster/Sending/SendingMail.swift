@@ -2,7 +2,7 @@ internal import CarillonDelivery
 
 /// A message from a node's core to its sending loop. Messages are processed in order.
 enum SendingMail: Sendable {
-    case offer(PushItem, [Destination])
+    case offers([LaneOffer])
     case withdraw([UInt64])
     case lease(SendingLease)
 }

@@ -1,5 +1,6 @@
 internal import CarillonDelivery
 internal import CarillonGateway
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import Codes
 internal import LiveActivity
@@ -45,14 +46,13 @@ extension World {
         trace(node, "is asked \(Self.text(of: request.frames()))")
         let hello: [ProducerMessage] = node.lines.greet(on: line) ? [.hello(Hello(sequence: 0, client: "story"))] : []
         for message in hello + [request] {
-            node.gateway.take(
+            node.pipeline.gateway.take(
                 ProducerMessage.decode(message.frames()), from: Connection(number: line), node.core, now: now
             ) {
                 Visitor(
                     user: Seat.user(caller), credential: Seat.credential(caller), role: isAdmin ? .admin : .producer)
             }
         }
-        carryOutGateway(node, now)
     }
 
     mutating func respond(_ frames: [[UInt8]], to story: Story, _ connection: Connection, _ node: SimulatedNode) {

@@ -20,6 +20,8 @@ package struct SimulationOptions: Sendable {
     package var splitThreshold: Int?
     /// Whether a story has Android phones; nil lets the seed choose.
     package var hasAndroid: Bool?
+    /// Whether the limits of a turn are so small that a world reaches them; nil lets the seed choose.
+    package var hasTightTurns: Bool?
     /// Whether nodes wait for late members and resume stalled copies.
     package var isPatient: Bool = true
     /// Gets a line for everything that happens; nil: none is made.

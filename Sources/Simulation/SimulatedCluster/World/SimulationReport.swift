@@ -35,6 +35,10 @@ package struct SimulationReport: Sendable {
     package var androidMessages: Int = 0
     /// Pushes that partitions of split activities have offered.
     package var partitionOffers: Int = 0
+    /// Offers that reached a sending loop before an older one of another key.
+    package var overtakes: Int = 0
+    /// Turns after which the core rested, so that requests would gather.
+    package var spacedTurns: Int = 0
     /// Requests that were refused at a limit of names or tokens.
     package var limitsMet = 0
     /// Times that a key in use was forgotten because of its age.

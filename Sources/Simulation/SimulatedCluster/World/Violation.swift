@@ -76,6 +76,8 @@ package struct Violation: Hashable, Sendable {
         case backupsAreComplete = "I37"
         /// Everything that was acknowledged for the future fires once, or was replaced, or was reported as lost.
         case futuresAreKept = "I38"
+        /// A key's offers reach the sending threads once each, and in the order of their release.
+        case offersKeepOrder = "I39"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

@@ -2,6 +2,7 @@ internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonDelivery
 internal import CarillonGateway
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import Codes
 internal import LiveActivity
@@ -26,7 +27,6 @@ extension World {
         if node.lines.greet(on: line) { take(.hello(Hello(sequence: 0, client: "world")), from: producer, node, now) }
         attempts[origin]?.line = line
         take(request, from: producer, node, now)
-        carryOutGateway(node, now)
     }
 
     private mutating func take(_ request: ProducerMessage, from producer: Int, _ node: SimulatedNode, _ now: Moment) {
@@ -39,7 +39,7 @@ extension World {
             checks.receipts.asked(request.sequence, of: mark, over: node.lines[producer] ?? 0)
         }
         let connection = Connection(number: node.lines[producer] ?? 0)
-        node.gateway.take(read, from: connection, node.core, now: now) {
+        node.pipeline.gateway.take(read, from: connection, node.core, now: now) {
             Visitor(user: Seat.user(producer), credential: Seat.credential(producer), role: .producer)
         }
     }
@@ -117,35 +117,9 @@ extension World {
 
     private static func text(_ bytes: [UInt8]?) -> String { String(decoding: bytes ?? [], as: UTF8.self) }
 
-    // MARK: What the gateway wants done
-
-    mutating func carryOutGateway(_ node: SimulatedNode, _ now: Moment) {
-        var wanted: [GatewayEffect] = []
-        node.gateway.takeEffects(into: &wanted)
-        while !wanted.isEmpty, violation == nil {
-            for effect in wanted { carryOut(effect, node, now) }
-            node.gateway.takeEffects(into: &wanted)
-        }
-    }
-
-    private mutating func carryOut(_ effect: GatewayEffect, _ node: SimulatedNode, _ now: Moment) {
-        switch effect {
-        case .response(let response, let connection): hearResponse(response.frames, connection, node)
-        case .receipt(let response, let connection): hearReceipt(response.frames, connection, node)
-        case .input(let input):
-            noteHalf(input, node)
-            if scheme.plan == .limits { applyWithinLimits(input, node, now) } else { apply(input, node, now) }
-        case .send(let message, let member): sendData(message, member, node)
-        case .tell(let response, let call):
-            guard let member = node.core.member(of: call) else { return }
-            sendData(.forwarded(response), member, node)
-        case .served, .step, .session, .command, .overLimit, .document, .look, .reload, .decision: break
-        }
-    }
-
     // MARK: Answers and receipts
 
-    private mutating func hearResponse(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
+    mutating func hearResponse(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
         hash.mix(parts: frames)
         if let story { return respond(frames, to: story, connection, node) }
         guard case .success(let message) = GatewayMessage.decode(frames) else {
@@ -181,7 +155,7 @@ extension World {
         checks.receipts.written(half(mark, isChannel: places.first?.kind == .channel))
     }
 
-    private mutating func hearReceipt(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
+    mutating func hearReceipt(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
         hash.mix(parts: frames)
         if let story { return respond(frames, to: story, connection, node) }
         guard case .success(.receipt(let report)) = GatewayMessage.decode(frames),
@@ -213,7 +187,7 @@ extension World {
         case .acknowledgedBoth(let channel, let activity):
             check(channel, to: origin, isChannel: true, isHalf: true, node)
             check(activity, to: origin, isChannel: false, isHalf: true, node)
-        default: checkRefusal(node, reply)
+        default: checkRefusal(node, origin, reply)
         }
     }
 

@@ -20,8 +20,7 @@ extension World {
         if let problem = checks.started(node.core, on: node.index, isFromBackup: node.id == node.outdated) {
             fail(problem.0, node, problem.1)
         }
-        carryOutCore(node, now)
-        endTurn(node, now)
+        runTurn(node)
     }
 
     /// A node dies, its connections break, and it starts again later.

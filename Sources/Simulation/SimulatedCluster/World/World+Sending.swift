@@ -1,6 +1,7 @@
 internal import CarillonCluster
 internal import CarillonCoreTypes
 internal import CarillonDelivery
+internal import CarillonPipeline
 import CarillonPrimitives
 internal import LiveActivity
 
@@ -19,7 +20,8 @@ extension World {
     mutating func runLoop(_ node: SimulatedNode) {
         guard node.loopThread.takeTurn(at: time) else { return }
         guard !node.loopThread.isStill(at: time) else { return wakeLoop(node, at: node.loopThread.stillUntil) }
-        if node.runLoop(at: time) { wakeCore(node, at: time + 1) }
+        node.runLoop(at: time)
+        if node.pipeline.hasOffers { wakeCore(node, at: time + 1) }
         carryOutSending(node)
     }
 
@@ -43,7 +45,7 @@ extension World {
     private mutating func carryOut(_ effect: SendingEffect, _ node: SimulatedNode) {
         let run = node.run
         switch effect {
-        case .report(let reports): post(.input(.report(reports)), to: node)
+        case .report(let reports): post(.reports(reports), to: node)
         case .chosen:
             node.noteChoice(at: time)
             plan(.flush(node.index, run: run), after: dice.below(2))

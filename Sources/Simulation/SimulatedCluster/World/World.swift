@@ -69,8 +69,9 @@ struct World {
     var disturbedUntil: Int64 = 0
     /// When each node ID was lost together with the disk that stored it.
     var lostIdentities: [NodeID: Int64] = [:]
-    /// Reused for the effects of one call.
-    var effects: [NodeEffect] = []
+    /// The index of the node whose turn is running, or ran last.
+    var turning: Int = 0
+    /// Reused for the arrivals of one parcel.
     var arrivals: [Int64] = []
 
     /// `imported` are further shards to place, in which an import has partitions.
@@ -134,8 +135,7 @@ struct World {
                 bootOffset: dice.between(1_000, 100_000_000))
             nodes.append(
                 SimulatedNode(
-                    index: index, core: seat(index, of: count).makeCore(random: 0),
-                    gateway: seat(index, of: count).makeGateway(producers: []),
+                    index: index, pipeline: seat(index, of: count).makePipeline(random: 0, producers: []),
                     loop: SendingLoop(seed: 0, now: clock.moment(at: 0), mutant: nil), clock: clock))
             agenda.plan(.start(index), at: dice.between(0, 300))
         }
@@ -147,7 +147,15 @@ struct World {
             shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas,
             hasSmallPieces: report.seed % 5 == 2 || scheme.plan == .strain, renews: story?.renews == true,
             splitThreshold: splitThreshold,
-            isRestored: story?.futures?.isRestored == true, isPatient: options.isPatient)
+            isRestored: story?.futures?.isRestored == true, isPatient: options.isPatient,
+            hasTightTurns: hasTightTurns)
+    }
+
+    /// True in half of the seeds. In the plan `strain` each item stands for hundreds, so no turn could keep up.
+    private var hasTightTurns: Bool {
+        // A separate generator keeps this choice from changing the other random numbers.
+        var dice: Dice = Dice(seed: report.seed ^ 0x9b05_688c_2b3e_6c1f)
+        return options.hasTightTurns ?? (scheme.plan != .strain && dice.chance(perMille: 500))
     }
 
     /// Plans are written for three copies. Some worlds without a plan have two, and large ones four or five.

@@ -1,28 +1,29 @@
+import CarillonDelivery
 import CarillonPrimitives
 
 /// The lanes' reports on their way into the core. A burst is spread over several turns, so that requests are served
 /// between them.
-package struct ReportBacklog {
-    /// A turn takes at least this many reports if there are any, which is a few milliseconds of work.
-    private static let perTurnMin: Int = 512
+struct ReportBacklog {
     /// A turn takes at least `1 / parts` of the backlog, which therefore stays within `parts` turns' worth of reports.
     private static let parts: Int = 16
 
+    /// A turn takes at least this many reports if there are any.
+    private let perTurnMin: Int
     private var batches: FIFO<[LaneReport]> = FIFO()
     private var count: Int = 0
 
-    package init() {}
+    init(perTurnMin: Int) { self.perTurnMin = perTurnMin }
 
-    package var isEmpty: Bool { batches.isEmpty }
+    var isEmpty: Bool { batches.isEmpty }
 
-    package mutating func add(_ batch: [LaneReport]) {
+    mutating func add(_ batch: [LaneReport]) {
         batches.append(batch)
         count += batch.count
     }
 
     /// Removes as many batches as one turn of the core loop should handle, and passes each to `body`, oldest first.
-    package mutating func takeTurn(_ body: ([LaneReport]) -> Void) {
-        let rest: Int = count - max(Self.perTurnMin, count / Self.parts)
+    mutating func takeTurn(_ body: ([LaneReport]) -> Void) {
+        let rest: Int = count - max(perTurnMin, count / Self.parts)
         while count > rest, let batch = batches.removeFirst() {
             count -= batch.count
             body(batch)

@@ -1,11 +1,13 @@
+import CarillonDelivery
+
 /// Released offers on their way to the sending threads. Handing over a large audience takes a good part of a second, so
 /// it has a separate queue, and the offers of other keys overtake it.
-package struct OfferBacklog: Sendable {
-    private static let smallAudienceMax: Int = 4_096
+struct OfferBacklog: Sendable {
     /// The backlog `isBehind` and `isFull` once one key has queued this many events for large audiences. An event
     /// counts once however many pieces it comes in: for groups of tokens, or for subscribers that catch up.
     private static let (eventsWhenBehind, eventsWhenFull): (Int, Int) = (2, 5)
 
+    private let smallAudienceMax: Int
     private var fast: OfferQueue = OfferQueue()
     private var slow: OfferQueue = OfferQueue()
     /// The keys with offers in `slow`, each with its events (`Offer.event`) for large audiences since `slow` was last
@@ -15,18 +17,18 @@ package struct OfferBacklog: Sendable {
     private var largeCount: Int = 0
     private var recalled: Set<Destination> = []
 
-    package init() {}
+    init(smallAudienceMax: Int) { self.smallAudienceMax = smallAudienceMax }
 
-    package var isEmpty: Bool { fast.isEmpty && slow.isEmpty }
+    var isEmpty: Bool { fast.isEmpty && slow.isEmpty }
 
     /// Whether the core should stop releasing keys until more of the backlog has been handed over.
-    package var isFull: Bool { !fast.isEmpty || largeCount >= Self.eventsWhenFull }
+    var isFull: Bool { !fast.isEmpty || largeCount >= Self.eventsWhenFull }
 
     /// Whether the core should keep the plain updates of large audiences, which then conflate there.
-    package var isBehind: Bool { largeCount >= Self.eventsWhenBehind }
+    var isBehind: Bool { largeCount >= Self.eventsWhenBehind }
 
-    package mutating func add(_ item: PushItem, _ destinations: [Destination]) {
-        let isLarge: Bool = destinations.count > Self.smallAudienceMax
+    mutating func add(_ item: PushItem, _ destinations: [Destination]) {
+        let isLarge: Bool = destinations.count > smallAudienceMax
         guard
             isLarge
                 || !slow.isEmpty && (slowTickets[item.ticket] != nil || !recalled.isDisjoint(with: destinations))
@@ -40,7 +42,7 @@ package struct OfferBacklog: Sendable {
 
     /// Removes up to `count` offers and passes each to `body`. Offers in the queue for large audiences are taken only
     /// if the other queue is empty. They use up the room in `large`.
-    package mutating func take(atMost count: Int, large: inout Int, _ body: (SharedItem, Destination) -> Void) {
+    mutating func take(atMost count: Int, large: inout Int, _ body: (SharedItem, Destination) -> Void) {
         guard fast.isEmpty else { return fast.take(atMost: count, body) }
         guard !slow.isEmpty, large > 0 else { return }
         slow.take(atMost: min(count, large), body)
@@ -49,7 +51,7 @@ package struct OfferBacklog: Sendable {
     }
 
     /// Drops the offers of keys that this node no longer owns.
-    package mutating func withdraw(_ tickets: Set<UInt64>) {
+    mutating func withdraw(_ tickets: Set<UInt64>) {
         fast.withdraw(tickets)
         slow.withdraw(tickets)
         resetIfDrained()

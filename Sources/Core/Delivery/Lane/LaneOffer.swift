@@ -1,5 +1,3 @@
-public import CarillonDelivery
-
 /// A request to send one `PushItem` to one token or channel, as the core passes it to the sending threads.
 public struct LaneOffer: Sendable, Hashable {
     /// The event to send, with its payload and headers.

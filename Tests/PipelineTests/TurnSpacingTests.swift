@@ -1,13 +1,18 @@
-import CarillonGateway
 import CarillonRandomness
 import Testing
 
+@testable import CarillonPipeline
+
 @Suite struct TurnSpacingTests {
+    private func makeSpacing(_ gather: Int64) -> TurnSpacing {
+        TurnSpacing(gatherMilliseconds: gather, turnsMin: TurnLimits().spacedTurnsMin)
+    }
+
     /// Runs for a minute, with random arrivals and with callers that need two turns for each request.
     private func run(gather: Int64 = 10, perSecond: UInt64 = 0, waiting: Int = 0, nodes: Int = 0, seed: UInt64 = 1)
         -> (turns: Int, waitingServed: Int)
     {
-        var (spacing, random) = (TurnSpacing(gatherMilliseconds: gather), SplitMix64(seed: seed))
+        var (spacing, random) = (makeSpacing(gather), SplitMix64(seed: seed))
         var (queued, turns, served, nextAt) = (0, 0, 0, Int64(0))
         for now in 0..<Int64(60_000) {
             if random.next() % 1_000 < perSecond { queued += 1 }
@@ -30,7 +35,7 @@ import Testing
 
     /// A request takes 4 ms, or 7 with rests.
     @Test func aCallerOnASlowDiskIsSeldomTried() {
-        var (spacing, now, served) = (TurnSpacing(gatherMilliseconds: 10), Int64(0), 0)
+        var (spacing, now, served) = (makeSpacing(10), Int64(0), 0)
         while now < 300_000 {
             now += 4 + spacing.interval(after: 1, flushingNodes: 0, now: now)
             served += 1

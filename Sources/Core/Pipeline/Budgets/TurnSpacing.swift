@@ -4,11 +4,9 @@
 /// Resting would slow callers that wait for their responses. So each cycle begins by measuring the rate of requests
 /// without rests, and the rests end as soon as that rate falls. Cycles follow the wall clock, so that all nodes measure
 /// at once: one node's rests alone would hardly slow a caller that uses them all.
-package struct TurnSpacing: Sendable {
+struct TurnSpacing: Sendable {
     private static let cycleMilliseconds: Int64 = 5_000
     private static let measureMilliseconds: Int64 = 300
-    /// With fewer turns that take requests during the measurement, too few would be saved.
-    private static let turnsMin: Int = 60
     /// A longer `gather_ms` is meant for a feed, and must not delay leases and HTTP.
     private static let windowMillisecondsMax: Int64 = 10
     private static let shortfallMin: Double = 30
@@ -16,6 +14,8 @@ package struct TurnSpacing: Sendable {
     private static let retryCycles: Int64 = 6
 
     private let windowMilliseconds: Int64
+    /// With fewer turns that take requests during the measurement, too few would be saved.
+    private let turnsMin: Int
     private var cycle: Int64 = 0
     private var measured: (requests: Int, turns: Int) = (0, 0)
     /// By how many requests the stream has lately fallen behind `keptShare`.
@@ -25,12 +25,14 @@ package struct TurnSpacing: Sendable {
     private var hasFailed: Bool = false
 
     /// `gatherMilliseconds` is about the delay that the rests on a request's way may add up to.
-    package init(gatherMilliseconds: Int64) { windowMilliseconds = min(gatherMilliseconds, Self.windowMillisecondsMax) }
+    init(gatherMilliseconds: Int64, turnsMin: Int) {
+        (windowMilliseconds, self.turnsMin) = (min(gatherMilliseconds, Self.windowMillisecondsMax), turnsMin)
+    }
 
     /// Records a turn that took `requests`, and returns the milliseconds from its start to the earliest next turn.
     /// `flushingNodes` is the number of nodes if all store its changes, as for the registry.
     /// `now` is in milliseconds since 1970.
-    package mutating func interval(after requests: Int, flushingNodes: Int, now: Int64) -> Int64 {
+    mutating func interval(after requests: Int, flushingNodes: Int, now: Int64) -> Int64 {
         defer { lastTurnAt = now }
         let (current, elapsed): (Int64, Int64) = now.quotientAndRemainder(dividingBy: Self.cycleMilliseconds)
         if current < cycle { nextCycle = current }
@@ -39,7 +41,7 @@ package struct TurnSpacing: Sendable {
             measured = (measured.requests + requests, measured.turns + min(1, requests))
             return 0
         }
-        guard measured.turns >= Self.turnsMin, cycle >= nextCycle else { return 0 }
+        guard measured.turns >= turnsMin, cycle >= nextCycle else { return 0 }
         guard keepsRate(requests, in: now - lastTurnAt) else {
             let wasSlowedAtOnce: Bool = elapsed < 2 * Self.measureMilliseconds
             let hasFailedAgain: Bool = hasFailed && cycle == nextCycle
