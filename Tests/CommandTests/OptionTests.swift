@@ -26,6 +26,7 @@ import Testing
         ("lint --kind device --policy 0 /nowhere", "--policy"),
         ("apns-simulator add --sick errors", "--sick"), ("apns-simulator state --app a", "--app"),
         ("apns-simulator --tokens start", "--tokens"), ("apns-simulator --devices 200001", "--devices"),
+        ("simulate --plan losses --nodes 4", "--nodes"),
     ])
     func anOptionThatCannotBeFollowedIsRefused(line: String, place: String) {
         let fault = #expect(throws: Fault.self) {

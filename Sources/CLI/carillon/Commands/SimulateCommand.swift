@@ -47,6 +47,7 @@ enum SimulateCommand {
         options.plan = try choice("plan", invocation.text("plan"))
         let threads = invocation.integer("threads") ?? 2
         if invocation.flag("mutants") { return try MutantTrial(program: program, seeds: seeds, threads: threads).run() }
+        try checkSize(options, program.console)
         options.mutant = try choice("mutant", invocation.text("mutant"))
         if invocation.flag("trace") {
             let console = program.console
@@ -57,6 +58,16 @@ enum SimulateCommand {
         batch.run(showingProgressOn: program.console)
         batch.show(program.console)
         return batch.violations.isEmpty ? .success : .failed
+    }
+
+    /// Refuses a plan that the cluster is too small to survive, and warns of one that would miss its aim.
+    private static func checkSize(_ options: SimulationOptions, _ console: Console) throws(Fault) {
+        guard let plan = options.plan, options.nodes < plan.nodesNeeded else { return }
+        let fault: Fault = Fault(
+            .badOptionValue, "--plan \(plan.rawValue) needs at least \(plan.nodesNeeded) nodes, got \(options.nodes)",
+            at: "--nodes")
+        if plan.breaksSmallerClusters { throw fault }
+        console.warn(fault)
     }
 
     private static func seeds(_ text: String) throws(Fault) -> ClosedRange<UInt64> {

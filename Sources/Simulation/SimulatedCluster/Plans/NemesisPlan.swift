@@ -91,6 +91,22 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
         }
     }
 
-    /// The smallest cluster for this plan. Three voters cannot elect a coordinator after losing two disks.
-    var nodesMin: Int { self == .moves || self == .losses ? 5 : 3 }
+    /// The smallest cluster for which a seed draws this plan.
+    var nodesMin: Int { max(3, nodesNeeded) }
+
+    /// The smallest cluster in which the plan can do what it describes.
+    package var nodesNeeded: Int {
+        switch self {
+        case .moves, .losses: 5
+        case .votes, .tails, .voters, .fence, .gaps, .clocks, .disks, .links, .strain: 3
+        case .drains, .echoes: 2
+        case .none, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory, .followers, .audiences,
+            .renewal, .lifecycle, .erasure, .transfer, .futures:
+            1
+        }
+    }
+
+    /// Whether a cluster below `nodesNeeded` cannot survive the plan: three voters cannot elect a coordinator after
+    /// losing two disks. The other plans only miss their aim there.
+    package var breaksSmallerClusters: Bool { self == .losses }
 }
