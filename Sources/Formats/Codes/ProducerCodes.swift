@@ -42,8 +42,9 @@ extension Code {
     /// The request is for an instance of an activity or channel that has already ended.
     public static let ended = Code(
         "CRL-P109", "ended", "This instance has ended and accepts no more events.",
-        "Drop a request that is only late. To reuse the name, publish a start with `replace` or an update with "
-            + "`begin`, and no `instance`. Later requests omit `instance`, or give that of the ack.")
+        "Drop a request that is only late. To reuse the name, `put` with a new `run`. Or publish a start with "
+            + "`replace` or an update with `begin`, and no `instance`. Later events omit `instance`, or give that of "
+            + "the ack.")
     /// The requested channel, activity or event does not exist, or has been forgotten.
     public static let unknownKey = Code(
         "CRL-P110", "unknown-key", "The channel, activity or event was not found.",
@@ -167,6 +168,23 @@ extension Code {
             + "its ID, or set the app's `reuse_event_ids`.",
         "Unless it was a retry, put the run into each event's ID, or set the app's `reuse_event_ids`.")
 
+    /// A warning: a `put` has other attributes than the call that started the run's first cards.
+    public static let attributesChanged: Code = Code(
+        "CRL-P170", "attributes-changed",
+        "The attributes differ from those of the run's first cards, which keep theirs. Only new cards get these.",
+        "Move what changes into the state, or begin a new `run`.")
+
+    /// A warning: a `put` has opened a run whose cards cannot be renewed.
+    public static let notRenewed: Code = Code(
+        "CRL-P171", "not-renewed",
+        "The cards will not be renewed, so iOS ends them after eight hours: the app's `identify_cards` is off.",
+        "Set `identify_cards = true` in the app's settings if its activities can last that long.")
+
+    /// A warning: a `put` names users, but neither starts cards for them nor notifies them.
+    public static let noAttributesType: Code = Code(
+        "CRL-P172", "no-attributes-type", "The call starts no cards, because it has no `attributes_type`.",
+        "Add `attributes_type` to start cards. If the app starts them, add `fallback` or leave the users out.")
+
     /// A warning: an update or end has an alert without text or sound.
     public static let alertBlank: Code = Code(
         "CRL-P154", "alert-blank",
@@ -234,6 +252,7 @@ extension Code {
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
-        ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType,
+        ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
+        notRenewed, noAttributesType,
     ]
 }

@@ -39,7 +39,7 @@ struct HeaderReader {
 
     /// Finds a field; nil if it is absent or null. Peers write fields in the documented order, so the search resumes
     /// where the last one ended.
-    private mutating func find(_ name: StaticString) -> HeaderMember? {
+    mutating func find(_ name: StaticString) -> HeaderMember? {
         guard present & Self.bit(first: name.utf8Start[0], name.utf8CodeUnitCount) != 0 else { return nil }
         var index = next
         for _ in 0..<members.count {
@@ -184,12 +184,14 @@ struct HeaderReader {
 
     /// Reads a list of objects, each with `body`; empty when it is not there.
     mutating func objects<Element>(
-        _ name: StaticString, entries: Int, _ body: (inout HeaderReader) throws(WireFault) -> Element
+        _ name: StaticString, entries: Int, limits: JSONLimits = HeaderScanner.limits,
+        _ body: (inout HeaderReader) throws(WireFault) -> Element
     ) throws(WireFault) -> [Element] {
         var result: [Element] = []
-        for element in try elements(name, entries: entries) {
+        for element in try elements(name, entries: entries, limits: limits) {
             guard element.kind == .object else { throw fault(name, "must contain objects") }
-            var inner = HeaderReader(bytes: bytes, members: HeaderScanner.parts(of: element.value, in: bytes))
+            let members: [HeaderMember] = HeaderScanner.parts(of: element.value, in: bytes, limits: limits)
+            var inner = HeaderReader(bytes: bytes, members: members)
             inner.sequence = sequence
             result.append(try body(&inner))
         }
@@ -199,10 +201,12 @@ struct HeaderReader {
     /// The number of elements in the array field `name`; 0 if it is absent or not an array.
     mutating func length(of name: StaticString) -> Int { (try? elements(name, entries: .max).count) ?? 0 }
 
-    private mutating func elements(_ name: StaticString, entries: Int) throws(WireFault) -> [HeaderMember] {
+    private mutating func elements(_ name: StaticString, entries: Int, limits: JSONLimits = HeaderScanner.limits)
+        throws(WireFault) -> [HeaderMember]
+    {
         guard let member = find(name) else { return [] }
         guard member.kind == .array else { throw fault(name, "must be an array") }
-        let elements = HeaderScanner.parts(of: member.value, in: bytes)
+        let elements = HeaderScanner.parts(of: member.value, in: bytes, limits: limits)
         guard elements.count <= entries else { throw fault(name, "must have at most \(entries) entries") }
         return elements
     }

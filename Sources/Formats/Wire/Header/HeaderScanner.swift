@@ -15,7 +15,7 @@ struct HeaderMember {
 
 /// Finds the fields of a JSON header with `JSONScanner`, which also validates the whole header.
 enum HeaderScanner {
-    private static let limits = JSONLimits(
+    static let limits = JSONLimits(
         bytesMax: max(ProducerProtocol.answerHeaderBytesMax, JSONLines.lineBytesMax), depthMax: 8,
         keysPerObjectMax: ProducerProtocol.headerMembersMax)
 
@@ -31,8 +31,23 @@ enum HeaderScanner {
         return collector.members
     }
 
+    /// The members of a request's body, which must be one JSON object.
+    static func members(ofBody bytes: [UInt8], limits: JSONLimits) throws(WireFault) -> [HeaderMember] {
+        var collector: Collector = Collector(base: 0)
+        do throws(JSONFault) {
+            try JSONScanner.scan(bytes.span, limits: limits, visitor: &collector)
+        } catch {
+            guard error.reason != .tooLarge else {
+                throw WireFault(.tooLarge, "The body has \(bytes.count) bytes; the limit is \(limits.bytesMax)")
+            }
+            throw WireFault(.malformed, "The body is not valid JSON: \(error.explanation(in: bytes.span))")
+        }
+        guard collector.root == .object else { throw WireFault(.malformed, "The body is not a JSON object") }
+        return collector.members
+    }
+
     /// The members of an object, or the elements of an array, at `range` of a header that was accepted as a whole.
-    static func parts(of range: Range<Int>, in bytes: [UInt8]) -> [HeaderMember] {
+    static func parts(of range: Range<Int>, in bytes: [UInt8], limits: JSONLimits = limits) -> [HeaderMember] {
         var collector = Collector(base: range.lowerBound)
         do throws(JSONFault) {
             try JSONScanner.scan(bytes.span.extracting(range), limits: limits, visitor: &collector)

@@ -48,10 +48,10 @@ public struct Batch: Hashable, Sendable {
         guard let command = try header.name("command", limit: 32) else {
             throw WireFault(.badField, "a batch item has no command", field: "command", sequence: sequence)
         }
-        let hasPayload = command.elementsEqual("publish".utf8)
+        let hasPayload = command.elementsEqual("publish".utf8) || Publish.kind(ofPutCommand: command) != nil
         guard hasPayload || command.elementsEqual("register".utf8) || command.elementsEqual("unregister".utf8) else {
             throw WireFault(
-                .badField, "a batch may contain only publish, register and unregister", field: "command",
+                .badField, "a batch may contain only publish, put, end, register and unregister", field: "command",
                 sequence: sequence)
         }
         let end = next + (hasPayload ? 2 + header.length(of: "timeline") : 1)

@@ -113,6 +113,9 @@ extension ProducerMessage {
         _ command: ArraySlice<UInt8>, _ header: inout HeaderReader, _ frames: [[UInt8]]
     ) throws(WireFault) -> ProducerMessage {
         if command.elementsEqual("publish".utf8) { return .publish(try publish(&header, frames)) }
+        if let kind = Publish.kind(ofPutCommand: command) {
+            return .publish(try Publish.read(put: kind, &header, frames))
+        }
         guard header.bytes.count <= ProducerProtocol.requestHeaderBytesMax else {
             let limit: Int = ProducerProtocol.requestHeaderBytesMax
             throw WireFault(.malformed, "the header has \(header.bytes.count) bytes; the limit is \(limit)")
@@ -171,8 +174,10 @@ extension ProducerMessage {
         let tag = ProducerProtocol.tag
         switch self {
         case .hello(let message): return [tag, message.header()]
-        case .publish(let message) where message.timeline == nil: return [tag, message.header(), message.payload]
-        case .publish(let message): return [tag, message.header()] + message.payloadFrames
+        case .publish(let message):
+            if let call = message.put { return message.frames(of: call) }
+            guard message.timeline != nil else { return [tag, message.header(), message.payload] }
+            return [tag, message.header()] + message.payloadFrames
         case .batch(let message): return [tag, message.header()] + message.itemFrames
         case .get(let message): return [tag, message.header()]
         case .activity(let message): return [tag, message.header()]

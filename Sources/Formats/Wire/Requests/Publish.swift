@@ -51,6 +51,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     /// The future updates and end that replace the key's timeline. An empty list clears it, and nil leaves it
     /// unchanged.
     public var timeline: [TimelineEntry]?
+    /// Set if the event stands for a `put` or an `end`, which is then sent instead of a `publish`.
+    package var put: PutCall?
 
     /// Creates the request. `CarillonProducer` assigns `sequence` when it sends it.
     public init(

@@ -9,6 +9,7 @@ public struct TimelineEntry: Hashable, Sendable {
     public static let totalBytesMax: Int = 131_072
     /// The most entries that release 0.5 takes.
     package static let shortCountMax: Int = 16
+    package static let alertIDBytesMax: Int = 255
 
     /// When the entry is due, in milliseconds since 1970. One in the past is due at once, or is skipped if
     /// it is no later than the previous event.
@@ -22,6 +23,8 @@ public struct TimelineEntry: Hashable, Sendable {
     public var fallback: Bool
     /// Overrides the lifecycle options of the event that carries the timeline.
     public var lifecycle: LifecycleOptions
+    /// Your name for the entry's alert, which is then sent once per run, wherever the entry moves. Empty for none.
+    public var alertID: String = ""
 
     /// Creates an entry.
     public init(
@@ -124,11 +127,12 @@ extension TimelineEntry {
         }
     }
 
-    private init(_ header: inout HeaderReader) throws(WireFault) {
+    init(_ header: inout HeaderReader) throws(WireFault) {
         atMilliseconds = try header.require("at_ms", in: 0...Int64.max)
         priority = try header.priority() ?? 10
         fallback = try header.flag("fallback")
         lifecycle = try LifecycleOptions(&header)
+        alertID = try header.label("alert_id")
         payload = []
     }
 
@@ -137,6 +141,7 @@ extension TimelineEntry {
         if priority != 10 { header.integer("priority", Int64(priority)) }
         header.flag("fallback", fallback)
         lifecycle.write(&header)
+        header.text("alert_id", alertID)
     }
 }
 
@@ -149,9 +154,14 @@ extension TimelineEntry {
         coder.field(&priority)
         coder.require(atMilliseconds >= 0 && (priority == 5 || priority == 10))
         coder.field(&fallback)
-        var hasLifecycle: Bool = !lifecycle.isEmpty
-        coder.field(&hasLifecycle)
-        if hasLifecycle { lifecycle.code(&coder) }
+        var parts: UInt8 = (lifecycle.isEmpty ? 0 : 1) | (alertID.isEmpty ? 0 : 2)
+        coder.field(&parts)
+        coder.require(parts < 4)
+        if parts & 1 != 0 { lifecycle.code(&coder) }
+        if parts & 2 != 0 {
+            coder.text(&alertID, limit: Self.alertIDBytesMax)
+            coder.require(!alertID.isEmpty)
+        }
         coder.bytes(&payload, limit: ProducerProtocol.payloadBytesMax)
     }
 }

@@ -20,6 +20,10 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
     public var repeated: Bool
     /// Why the accepted event may not do what was intended, such as a misspelled key or a stale date in the past.
     public var warnings: [WireFinding] = []
+    /// What a `put` or an `end` did; nil for a `publish`.
+    public var put: PutReport? { putReports.first }
+    /// Empty or one report. An array keeps the ack of a `publish` small.
+    package var putReports: [PutReport] = []
 
     /// The activity's instance and version for a publish that named both a channel and an activity. The ack's own
     /// fields are then the channel's.
@@ -64,6 +68,7 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
         copies = Int(try header.count("copies"))
         repeated = try header.flag("repeated")
         warnings = try header.objects("warnings", entries: ProducerProtocol.findingsMax, WireFinding.init)
+        if let report = try PutReport(&header) { putReports = [report] }
         activity = nil
         guard let instance = try header.integer("activity_instance", in: 0...Int64(UInt32.max)) else { return }
         activity = Half(
@@ -78,6 +83,7 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
         header.integer("version", version)
         header.integer("copies", Int64(copies))
         header.flag("repeated", repeated)
+        put?.write(&header)
         if !warnings.isEmpty { header.objects("warnings", warnings) { $1.write(&$0) } }
         guard let activity else { return }
         header.integer("activity_instance", Int64(activity.instance))

@@ -67,6 +67,7 @@ package struct StoredTimeline: LineCoded, Hashable, Sendable {
             coder.flag("stale_from_event", &entry.lifecycle.isStaleFromEvent)
             Self.code("dismiss_after_s", &entry.lifecycle.dismissAfterSeconds, LifecycleOptions.dismissals, &coder)
             Self.code("end_after_idle_s", &entry.lifecycle.endAfterIdleSeconds, LifecycleOptions.durations, &coder)
+            coder.text("alert_id", &entry.alertID, 0...TimelineEntry.alertIDBytesMax)
             coder.text("payload", &entry.payload, 1...ProducerProtocol.payloadBytesMax)
         }
 

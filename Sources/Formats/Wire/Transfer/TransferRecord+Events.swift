@@ -16,6 +16,7 @@ extension TransferRecord {
         /// The events that began the latest instances, oldest first.
         package var openings: [InstanceOpening] = []
         package var timeline: StoredTimeline?
+        package var runs: RunMemory?
 
         package init() {}
 
@@ -26,6 +27,7 @@ extension TransferRecord {
             coder.objects("recent", &recent, atMost: 32)
             coder.objects("openings", &openings, atMost: InstanceOpening.countMax)
             coder.optional("timeline", &timeline)
+            coder.optional("runs", &runs)
         }
     }
 
@@ -54,6 +56,8 @@ extension TransferRecord {
         package var user: [UInt8] = []
         package var device: [UInt8] = []
         package var fallback: Bool = false
+        /// For a start: whether it is in force for its whole run (`StartAudience.isLasting`).
+        package var isLasting: Bool = false
         package var lifecycle: StoredLifecycle?
         package var payload: [UInt8] = []
 
@@ -80,6 +84,7 @@ extension TransferRecord {
             coder.text("user", &user)
             coder.text("device", &device)
             coder.flag("fallback", &fallback)
+            coder.flag("lasting", &isLasting)
             coder.optional("lifecycle", &lifecycle)
             coder.text("payload", &payload, 1...ProducerProtocol.payloadBytesMax)
         }

@@ -37,9 +37,9 @@ extension Publish {
         guard coder.meshMinor >= 2 else { return }
         coder.field(&conflate)
         var flags: UInt8 = (noStore ? 1 : 0) | (lifecycle.isEmpty ? 0 : 2)
-        flags |= (replace ? 4 : 0) | (timeline == nil ? 0 : 8)
+        flags |= (replace ? 4 : 0) | (timeline == nil ? 0 : 8) | (put == nil ? 0 : 16)
         coder.field(&flags)
-        let flagsEnd: UInt8 = coder.meshMinor >= 5 ? 16 : 4
+        let flagsEnd: UInt8 = coder.meshMinor >= 8 ? 32 : coder.meshMinor >= 5 ? 16 : 4
         coder.require(flags < flagsEnd)
         noStore = flags & 1 != 0
         if flags & 2 != 0 { lifecycle.code(&coder) }
@@ -48,6 +48,11 @@ extension Publish {
             var entries: [TimelineEntry] = timeline ?? []
             coder.timeline(&entries)
             timeline = entries
+        }
+        if flags & 16 != 0 {
+            coder.require(inspection.event != .start && target.name.kind == .activity)
+            PutCall.code(&put, &coder)
+            coder.optional(&audience, blank: Audience()) { $0.code(&$1) }
         }
         guard inspection.event == .start else { return }
         coder.optional(&audience, blank: Audience()) { $0.code(&$1) }

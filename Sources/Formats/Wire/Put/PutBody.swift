@@ -1,0 +1,130 @@
+internal import Codes
+package import LiveActivity
+
+/// Reads the plain JSON body of a `put` or `end`, which is the same over HTTP and ZeroMQ.
+package struct PutBody {
+    package static let ignoredKeysMax: Int = 64
+    static let limits: JSONLimits = JSONLimits(bytesMax: PutCall.bodyBytesMax)
+
+    private static let contentFields: [String] = [
+        "state", "alert", "alert_id", "relevance_score", "priority", "fallback", "dismiss_after_s",
+    ]
+    private static let runningFields: [String] = ["stale_after_s", "stale_from_event", "end_after_idle_s"]
+    package static let entryFields: [String] = contentFields + runningFields + ["at_ms", "end"]
+    package static let endFields: [String] = contentFields + ["run", "id", "revision"]
+    package static let putFields: [String] =
+        endFields + runningFields + [
+            "revision_is_clock", "ignore_changes", "timeline", "topics", "users", "devices", "channel_storage",
+            "attributes_type", "attributes", "start_expiration_s",
+        ]
+    /// Stands in for the ID of a call that has none, until the owner names its event.
+    private static let missingID: EventID = EventID(checked: Array("put".utf8))
+
+    private var fields: HeaderReader
+    private var event: Publish
+    private var digest: PutDigest = PutDigest()
+    private let content: PutContent
+
+    /// Decodes a body into the update or end that it stands for.
+    package static func decode(_ body: [UInt8], as kind: EventKind, for target: Target) throws(WireFault) -> Publish {
+        var reader: PutBody = try PutBody(body, kind, target)
+        return kind == .end ? reader.end() : try reader.put()
+    }
+
+    /// Reads the fields that both commands have.
+    private init(_ body: [UInt8], _ kind: EventKind, _ target: Target) throws(WireFault) {
+        fields = try HeaderReader(body: body.isEmpty && kind == .end ? Array("{}".utf8) : body, limits: Self.limits)
+        try fields.refuseMembers(outside: kind == .end ? Self.endFields : Self.putFields)
+        content = try PutContent(&fields)
+        digest.hasID = fields.has("id")
+        event = Publish(
+            target: target, id: digest.hasID ? try fields.requireEventID() : Self.missingID,
+            payload: content.payload(of: kind), event: kind, priority: try fields.priority(),
+            revision: try fields.integer("revision", in: Int64.min...Int64.max), fallback: try fields.flag("fallback"),
+            lifecycle: try LifecycleOptions(&fields))
+        digest.run = StableHash.of(try fields.label("run"))
+        digest.alert = StableHash.of(json: content.alert)
+        digest.alertID = content.alert == nil ? 0 : StableHash.of(content.alertID)
+    }
+
+    private mutating func end() -> Publish {
+        event.put = PutCall(body: fields.bytes, digest: digest, start: [], attributesType: [])
+        return event
+    }
+
+    private mutating func put() throws(WireFault) -> Publish {
+        guard content.state != nil else { throw fields.fault("state", "missing") }
+        digest.hasClockRevision = try fields.flag("revision_is_clock")
+        let ignored: [String] = try fields.strings("ignore_changes", entries: Self.ignoredKeysMax)
+        let timeline: UInt64 = try readTimeline(ignoring: ignored)
+        digest.content = StableHash.of(words: content.hash(ignoring: ignored), event.lifecycle.stableHash, timeline)
+        let (type, start): (String, [UInt8]) = try readAudience()
+        event.put = PutCall(body: fields.bytes, digest: digest, start: start, attributesType: Array(type.utf8))
+        return event
+    }
+
+    /// Returns the attributes type and the start's payload, which are empty if the call starts no cards.
+    private mutating func readAudience() throws(WireFault) -> (type: String, start: [UInt8]) {
+        event.audience = try Audience.read(&fields)
+        let type: String = try fields.text("attributes_type", limit: ProducerProtocol.attributesTypeBytesMax)
+        let attributes: [UInt8]? = try fields.object("attributes")
+        guard let audience = event.audience else { return ("", []) }
+        digest.audience = StableHash.of(words: audience.stableHash, StableHash.of(type))
+        guard !type.isEmpty else {
+            guard audience.topics.isEmpty, attributes == nil else {
+                throw fields.fault("attributes_type", "is needed to start cards for `topics` or with `attributes`")
+            }
+            return ("", [])
+        }
+        let given: [UInt8] = attributes ?? Array("{}".utf8)
+        (digest.attributesType, digest.attributes) = (StableHash.of(type), StableHash.of(json: given))
+        return (type, content.startPayload(type: type, attributes: given))
+    }
+
+    /// Returns the hash of the entries.
+    private mutating func readTimeline(ignoring keys: [String]) throws(WireFault) -> UInt64 {
+        var hash: StableHash = StableHash()
+        var index: Int = -1
+        let entries: [TimelineEntry] = try fields.objects(
+            "timeline", entries: TimelineEntry.countMax, limits: Self.limits
+        ) { fields throws(WireFault) in
+            index += 1
+            do throws(WireFault) {
+                try fields.refuseMembers(outside: Self.entryFields)
+                let (content, isEnd): (PutContent, Bool) = (try PutContent(&fields), try fields.flag("end"))
+                var entry: TimelineEntry = try TimelineEntry(&fields)
+                entry.payload = content.payload(of: isEnd ? .end : .update)
+                hash.add(entry.atMilliseconds)
+                hash.add(content.hash(ignoring: keys))
+                hash.add(StableHash.of(words: isEnd ? 1 : 0, entry.fallback ? 1 : 0, entry.lifecycle.stableHash))
+                return entry
+            } catch {
+                throw WireFault(error.code, error.detail, field: TimelineEntry.path(index, error.field))
+            }
+        }
+        event.timeline = entries.isEmpty ? nil : entries
+        return hash.value
+    }
+}
+
+extension LifecycleOptions {
+    fileprivate var stableHash: UInt64 {
+        var hash: StableHash = StableHash()
+        hash.add(staleAfterSeconds)
+        hash.add(dismissAfterSeconds)
+        hash.add(endAfterIdleSeconds)
+        hash.add(isStaleFromEvent ? 1 : 0 as UInt64)
+        return hash.value
+    }
+}
+
+extension Audience {
+    /// A sum, so that the order of the names does not matter.
+    fileprivate var stableHash: UInt64 {
+        var sum: UInt64 = 0
+        for topic in topics { sum &+= StableHash.of(words: 1, StableHash.of(topic)) }
+        for user in users { sum &+= StableHash.of(words: 2, StableHash.of(user)) }
+        for entry in devices { sum &+= StableHash.of(words: 3, StableHash.of(entry.user), StableHash.of(entry.device)) }
+        return sum
+    }
+}

@@ -1,0 +1,67 @@
+/// What a `put` or an `end` says beyond the event that it becomes (Docs/Decisions/0026).
+///
+/// Both commands are decoded into a `Publish`, so that they share its credit, routing and retries.
+package final class PutCall: Hashable, Sendable {
+    /// The capability in `ready` of a node that knows `put`, `end` and `alert_id`.
+    package static let capability: String = "put"
+    /// The largest body. It fits a state and a full timeline, even as indented JSON.
+    package static let bodyBytesMax: Int = 262_144
+
+    /// The JSON body as the caller wrote it. Empty once the gateway has checked the call.
+    package let body: [UInt8]
+    package let digest: PutDigest
+    /// The payload that starts the audience's cards; empty if the call starts none.
+    package let start: [UInt8]
+    package let attributesType: [UInt8]
+
+    package init(body: [UInt8] = [], digest: PutDigest, start: [UInt8], attributesType: [UInt8]) {
+        (self.body, self.digest, self.start, self.attributesType) = (body, digest, start, attributesType)
+    }
+
+    package static func == (left: PutCall, right: PutCall) -> Bool {
+        left.digest == right.digest && left.start == right.start
+    }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(digest) }
+}
+
+/// The parts of a call that its owner compares with earlier calls. Each hash is 0 if the call lacks that part.
+package struct PutDigest: Hashable, Sendable {
+    /// Everything that the cards show, now or later, apart from the state's `ignore_changes`.
+    package var content: UInt64 = 0
+    package var run: UInt64 = 0
+    package var alert: UInt64 = 0
+    package var alertID: UInt64 = 0
+    /// The topics, users and devices, in any order.
+    package var audience: UInt64 = 0
+    package var attributes: UInt64 = 0
+    package var attributesType: UInt64 = 0
+    /// Whether the caller gave an `id`. Otherwise the owner names the event.
+    package var hasID: Bool = false
+    /// Whether the revision is a client's default, which is not worth a write of its own.
+    package var hasClockRevision: Bool = false
+
+    package init() {}
+
+    package var startsCards: Bool { attributesType != 0 }
+}
+
+/// The mesh encoding.
+extension PutCall {
+    static func code(_ call: inout PutCall?, _ coder: inout Coder) {
+        var digest: PutDigest = call?.digest ?? PutDigest()
+        var (start, type): ([UInt8], [UInt8]) = (call?.start ?? [], call?.attributesType ?? [])
+        coder.field(&digest.content)
+        coder.field(&digest.run)
+        coder.field(&digest.alert)
+        coder.field(&digest.alertID)
+        coder.field(&digest.audience)
+        coder.field(&digest.attributes)
+        coder.field(&digest.attributesType)
+        coder.field(&digest.hasID)
+        coder.field(&digest.hasClockRevision)
+        coder.bytes(&start, limit: ProducerProtocol.payloadBytesMax)
+        coder.bytes(&type, limit: ProducerProtocol.attributesTypeBytesMax)
+        if coder.isReading { call = PutCall(digest: digest, start: start, attributesType: type) }
+    }
+}
