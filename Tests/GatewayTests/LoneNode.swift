@@ -69,6 +69,12 @@ final class LoneNode {
 
     var wallMilliseconds: Int64 { now.wallMilliseconds }
 
+    /// While it is set, the core offers nothing.
+    var lanesAreFull: Bool {
+        get { core.lanesAreFull }
+        set { core.lanesAreFull = newValue }
+    }
+
     /// Lets some time pass.
     func turn(milliseconds: Int64 = 50) {
         now.wallMilliseconds += milliseconds

@@ -9,7 +9,7 @@ package import Wire
 extension Gateway {
     private static let capabilities: [String] = [
         "receipts", "tokens", "channels", "batch", "starts", Audience.capability, "devices",
-        Publish.timelineCapability, Publish.replaceCapability, ProducerProtocol.packedCapability,
+        Publish.timelineCapability, Publish.replaceCapability, ProducerProtocol.packedCapability, PutCall.capability,
     ]
 
     /// Handles a connection's message or its decoding error.
@@ -266,6 +266,7 @@ extension Gateway {
         }
         let key = publish.target.name
         if let nack = refusal(of: key, app, session, sequence) { return nack }
+        if let put = publish.put { return inspect(publish, put, app: app, session, core, now: now) }
         let review = EventReview(publish, app: app, settings.linters, nowMilliseconds: now.wallMilliseconds)
         if let nack = refusal(ofPlaces: publish, isStart: review.isStart, app, session) { return nack }
         switch review.verdict {
@@ -302,9 +303,11 @@ extension Gateway {
 
 extension ProducerMessage {
     /// Whether this request could undo a later one of its caller, and so must be refused when it is late. Of events,
-    /// that holds for a start with `replace`, and for an update or end without a revision.
+    /// that holds for a start with `replace`, a `put` whose `run` may replace another, and an update or end without a
+    /// revision.
     var mayUndoLaterOne: Bool {
         guard case .publish(let publish) = self else { return traits.dependsOnOrder }
-        return publish.replace || publish.revision == nil && !publish.isPushToStart
+        let mayReplaceRun: Bool = publish.replace || publish.put?.digest.run ?? 0 != 0
+        return mayReplaceRun || publish.revision == nil && !publish.isPushToStart
     }
 }

@@ -45,8 +45,10 @@ extension Gateway {
         }
     }
 
-    /// Records a step in the trace of each key that the event is for.
+    /// Records a step in the trace of each key that the event is for. A `put` without an ID has no trace until its owner
+    /// names its event.
     mutating func trace(_ publish: Publish, _ step: EventStep) {
+        guard publish.put?.digest.hasID != false else { return }
         effects.append(.step(eventID: publish.id.bytes, publish.target.name, step))
         if let activity = publish.activity { effects.append(.step(eventID: publish.id.bytes, activity.name, step)) }
     }
@@ -75,7 +77,9 @@ extension Gateway {
         case .here:
             trace(publish, .ownedHere)
             let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
-            effects.append(.input(.request(.publish(input(publish, inspection, origin, call, app: app)))))
+            let event: PublishInput = input(publish, inspection, origin, call, app: app)
+            guard let put = publish.put else { return effects.append(.input(.request(.publish(event)))) }
+            effects.append(.input(.request(.put(PutInput(event, of: publish, put)))))
         case .node(let member):
             trace(publish, .handedOn(to: member.name))
             handOn(OutgoingRequest(publish, inspection, core), call, to: member, core, now: now)

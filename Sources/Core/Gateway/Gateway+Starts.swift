@@ -68,6 +68,11 @@ extension Gateway {
 
     private static func upgradeNeeded(by publish: Publish, _ inspection: Inspection, at level: FeatureLevel) -> String?
     {
+        if !level.supports(.put),
+            publish.put != nil || publish.timeline?.contains(where: { !$0.alertID.isEmpty }) == true
+        {
+            return "`put`, its `end` and `alert_id` need every node to be newer than 0.7"
+        }
         if publish.timeline != nil, !level.supports(.timelines) {
             return "An event with `timeline` needs every node to be newer than 0.4"
         }

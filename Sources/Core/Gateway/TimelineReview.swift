@@ -63,9 +63,11 @@ final class TimelineReview {
                 dismissAfterSeconds: own.dismissAfterSeconds ?? defaults.dismissAfterSeconds,
                 endAfterIdleSeconds: own.endAfterIdleSeconds ?? defaults.endAfterIdleSeconds)
             lifecycle.isStaleFromEvent = own.isStaleFromEvent || defaults.isStaleFromEvent
-            return TimelineEntry(
+            var routed: TimelineEntry = TimelineEntry(
                 atMilliseconds: entry.atMilliseconds, payload: reports[index][0].payloadWithoutNulls ?? entry.payload,
                 priority: entry.priority, fallback: entry.fallback && canFallBack(index), lifecycle: lifecycle)
+            routed.alertID = entry.alertID
+            return routed
         }
     }
 

@@ -80,7 +80,7 @@ final class SplitCluster {
 
     /// Gives the activity and each of its partitions a new owner.
     func moveAll() {
-        for part in split?.parts ?? [] { node.move(key.with(partitionShard: part)) }
+        for part in split?.parts ?? [nil] { node.move(key.with(partitionShard: part)) }
         wait(milliseconds: 2_000)
     }
 }

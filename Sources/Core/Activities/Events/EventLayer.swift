@@ -32,7 +32,7 @@ package final class EventLayer {
     package init(context: OwnerContext, registry: DeviceRegistry, admission: AdmissionSettings) {
         keys = KeyStore(context: context)
         writer = keys.writer
-        timelines = Timelines(context: context, timers: timers)
+        timelines = Timelines(context: context, timers: timers, writer: keys.writer)
         tokens = UpdateTokens(context: context, registry: registry)
         mutes = MuteFilter(registry: registry)
         signOutEnds = SignOutEnds(context: context, envelopes: envelopes)

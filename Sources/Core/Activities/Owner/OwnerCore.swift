@@ -44,6 +44,8 @@ package final class OwnerCore {
     let retention: Retention
     private let signOuts: SignOutEnforcer
     private let publisher: Publisher
+    private let putter: Putter
+    private let waitingCards: WaitingCards
     private let partitions: PartitionLayer
     let partRequests: PartRequests
     private let releaser: Releaser
@@ -72,6 +74,9 @@ package final class OwnerCore {
         let splits = SplitActivities(
             context: context, registry: registry, events: events, cards: cards, retention: retention)
         publisher = Publisher(context: context, events: events, cards: cards, retention: retention, splits: splits)
+        putter = Putter(
+            context: context, events: events, cards: cards, retention: retention, splits: splits, publisher: publisher)
+        waitingCards = WaitingCards(context: context, events: events, signOuts: signOuts)
         partitions = PartitionLayer(
             context: context, registry: registry, events: events, cards: cards, retention: retention,
             activities: splits, publisher: publisher)
@@ -131,6 +136,7 @@ package final class OwnerCore {
         case .forPart(let request): if partRequests.admits(request) { serve(request) }
         case .partitionMessage(let bytes): if !fullPhones.receive(bytes) { partitions.receive(bytes) }
         case .publish(let event): publisher.publish(event)
+        case .put(let input): putter.serve(input)
         case .publishToBoth(let channel, let activity):
             publisher.publish(channel, and: activity)
         case .get(let origin, let key, let instance): queries.get(origin, key, instance)
@@ -147,7 +153,7 @@ package final class OwnerCore {
         case .listActivities(let origin, let app, let listing, let scope): lister.serve(origin, app, listing, scope)
         case .forget(let origin, let key): partitions.activities.forget(origin, key.base)
         case .channelChanged(let key, let entry): channels.setChannel(key.base, entry)
-        case .cards(let request): cards.requests.serve(request)
+        case .cards(let request): if !waitingCards.serves(request) { cards.requests.serve(request) }
         case .schedule(let request): partitions.activities.serve(request)
         case .transfer(let request): transfers.serve(request)
         case .committed(let shard, let batch):
@@ -214,6 +220,7 @@ package final class OwnerCore {
         context.now = now
         context.buffer.watchForStuckShards(now: now)
         cards.recall(from: devices.endTurn())
+        putter.endTurn()
         handoff.endTurn()
         partitions.readMessages()
         for request in partRequests.takeReady() { serve(.forPart(request)) }
@@ -272,6 +279,7 @@ package final class OwnerCore {
         switch input {
         case .forPart(let request): subject(of: request)
         case .publish(let event): (event.origin, context.shards.shard(of: event.key), nil)
+        case .put(let input): (input.event.origin, context.shards.shard(of: input.event.key), nil)
         case .publishToBoth(let channel, let activity):
             (channel.origin, context.shards.shard(of: channel.key), context.shards.shard(of: activity.key))
         case .register(let input), .unregister(let input, _): (input.origin, context.shards.shard(of: input.key), nil)

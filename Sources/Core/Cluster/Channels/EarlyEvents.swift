@@ -53,6 +53,7 @@ extension OwnerInput {
     var firstKey: Key? {
         switch self {
         case .publish(let event): event.key
+        case .put(let input): input.event.key
         case .publishToBoth(let channel, _): channel.key
         default: nil
         }

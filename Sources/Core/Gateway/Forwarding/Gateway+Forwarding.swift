@@ -211,7 +211,9 @@ extension Gateway {
         _ publish: Publish, _ inspection: Inspection, _ call: Call, _ peer: PeerCall, _ core: NodeCore, now: Moment
     ) {
         let user = String(decoding: call.user, as: UTF8.self)
-        let mayStart = inspection.event != .start || allowsStart(publish, user)
+
+        let namesAudience: Bool = inspection.event == .start || publish.audience != nil
+        let mayStart = !namesAudience || allowsStart(publish, user)
         guard mayUse(publish.target.name, user), publish.activity.map({ mayUse($0.name, user) }) ?? true, mayStart
         else {
             return refuseRight(publish.sequence, peer)

@@ -9,6 +9,7 @@ extension GatewayMessage {
         let sequence = request.sequence
         switch reply {
         case .acknowledged(let ack): self = .ack(Ack(ack, sequence: sequence))
+        case .put(let response): self = .ack(Ack(response, sequence: sequence))
         case .acknowledgedBoth(let channel, let activity):
             var ack = Ack(channel, sequence: sequence)
             ack.activity = Ack.Half(

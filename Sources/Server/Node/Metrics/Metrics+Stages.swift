@@ -77,6 +77,7 @@ extension Metrics {
             .counter("repeated", "Duplicate events, recognized by event ID.", metric: ingested("repeated")) {
                 $0.owner.repeated
             },
+            .counter("unchanged", "Calls of `put` or `end` that changed no card.") { $0.owner.unchanged },
             .counter("refused", "Requests of any kind that the shard owner rejected.") { $0.owner.refused },
             .gauge("held_back", "Operations waiting for disk writes and replication.", metric: queue(.replicate)) {
                 $0.heldBack

@@ -9,6 +9,8 @@ package enum Reply: Hashable, Sendable {
     case acknowledged(Acknowledgement)
     /// The event is stored for a channel and for an activity.
     indirect case acknowledgedBoth(channel: Acknowledgement, activity: Acknowledgement)
+    /// The `put` or `end` is stored, or needed no write.
+    indirect case put(PutResponse)
     /// The request is refused. `retryMilliseconds` says when a retry may succeed, and is nil if waiting will not help.
     indirect case refused(Fault, retryMilliseconds: Int64?)
     /// The newest event of a key.

@@ -8,6 +8,8 @@ package enum OwnerInput: Sendable {
     indirect case publish(PublishInput)
     /// One event for a channel and an activity. Both accept it or neither does, and one reply covers both.
     indirect case publishToBoth(channel: PublishInput, activity: PublishInput)
+    /// States what an activity shows now, or that its run is over.
+    indirect case put(PutInput)
     /// Asks for the newest event of a key. A nil `instance` means the newest instance.
     case get(origin: UInt64, key: Key, instance: UInt32?)
     /// Asks for an event's outcome. With a nil `key`, all keys of this owner are searched, which takes milliseconds on

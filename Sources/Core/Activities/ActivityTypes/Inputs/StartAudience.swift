@@ -13,6 +13,9 @@ package struct StartAudience: Hashable, Sendable {
     package var followsChannel: Bool
     /// Whether a device on which the activity cannot be started gets the alert as an ordinary notification.
     package var fallback: Bool
+    /// Whether the audience is to have its cards for the whole run. They are then renewed even without
+    /// `renew_after_ms`, and a card that the app has started counts however old it is.
+    package var isLasting: Bool = false
 
     package init(
         user: [UInt8], device: [UInt8] = [], attributesType: [UInt8], followsChannel: Bool = false,
@@ -31,6 +34,9 @@ package struct StartAudience: Hashable, Sendable {
         var copy = self
         return Coder.encode { copy.code(&$0) }
     }
+
+    /// Whether the audience gets only the fallback notifications of later events, and no cards.
+    package var startsNoCards: Bool { isLasting && attributesType.isEmpty }
 
     /// Whether all fields are short enough to be stored.
     package var isShort: Bool {
@@ -51,6 +57,9 @@ package struct StartAudience: Hashable, Sendable {
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.bytes(&attributesType, limit: DeviceName.bytesMax)
         coder.field(&followsChannel)
-        coder.field(&fallback)
+        var flags: UInt8 = (fallback ? 1 : 0) | (isLasting ? 2 : 0)
+        coder.field(&flags)
+        coder.require(flags < 4)
+        (fallback, isLasting) = (flags & 1 != 0, flags & 2 != 0)
     }
 }

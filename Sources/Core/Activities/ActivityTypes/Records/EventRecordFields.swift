@@ -45,7 +45,7 @@ package import Wire
     var important: Bool
     package var flags: Flags
     package var priority: UInt8
-    var revision: Optional<Int64>
+    package var revision: Optional<Int64>
     package var notBeforeMilliseconds: Optional<Int64>
     package var expiresAtMilliseconds: Optional<Int64>
     package var acceptedAtMilliseconds: Int64

@@ -12,7 +12,7 @@ extension StoredTimeline {
 
     /// An entry that is overdue by more than this loses its alert, because a late "10 minutes left" would mislead. A
     /// failover takes only seconds, and so stays within it.
-    private static let alertLateMilliseconds: Int64 = 120_000
+    static let alertLateMilliseconds: Int64 = 120_000
 
     /// When the entry that ends the instance is due, if one is pending.
     package var endMilliseconds: Int64? { pending.last.flatMap { $0.summary.event == .end ? $0.atMilliseconds : nil } }
@@ -90,9 +90,13 @@ extension StoredTimeline {
         return Due(eventID: entryID(past.count), entry: entry, payload: payload)
     }
 
-    private static func removingState(from payload: [UInt8]) -> [UInt8] {
+    static func removingState(from payload: [UInt8]) -> [UInt8] {
+        removing(["content-state", "stale-date", "relevance-score"], from: payload)
+    }
+
+    static func removing(_ names: [String], from payload: [UInt8]) -> [UInt8] {
         guard var root = RawObject(payload), var aps = RawObject(root["aps"] ?? []) else { return payload }
-        for name in ["content-state", "stale-date", "relevance-score"] { aps[name] = nil }
+        for name in names { aps[name] = nil }
         root["aps"] = aps.bytes
         return root.bytes
     }

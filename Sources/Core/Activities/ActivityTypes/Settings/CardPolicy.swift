@@ -14,4 +14,9 @@ package struct CardPolicy: Hashable, Sendable {
     }
 
     package var renews: Bool { renewAfterMilliseconds > 0 }
+
+    /// This policy with renewal turned on, by default after 7.5 hours.
+    package var renewing: CardPolicy {
+        renews ? self : CardPolicy(renewAfterMilliseconds: 27_000_000, attribute: attribute)
+    }
 }

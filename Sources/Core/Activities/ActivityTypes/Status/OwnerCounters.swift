@@ -6,6 +6,8 @@ package struct OwnerCounters: Hashable, Sendable {
     package var lastExportAt: Int64 = 0
     /// Events whose ID was seen before.
     package var repeated: UInt64 = 0
+    /// Calls of `put` or `end` that changed no card.
+    package var unchanged: UInt64 = 0
     /// Requests refused, of all kinds.
     package var refused: UInt64 = 0
     /// Requests refused as `overloaded`, because a limit was reached. They are also counted in `refused`.

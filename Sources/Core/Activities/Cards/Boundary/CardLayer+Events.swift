@@ -63,10 +63,7 @@ extension CardLayer {
             former != nil || plan.map({ $0.lostStarts.replaced(by: event, in: $0).isEmpty }) == false
                 || selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
         {
-            guard let plan,
-                plan.requests.count >= Self.keptStartsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
-            else { return nil }
-            return Fault(.producerLimit, "the activity has too many starts for single users; start it by topic")
+            return roomFault(for: targets, in: keyState)
         }
         guard let ledger = plan?.ledger else { return running }
         let devices = targets.recipients.flatMap { registry.table.devices(of: $0, app: event.app) }

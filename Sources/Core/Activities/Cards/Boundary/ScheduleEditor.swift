@@ -206,7 +206,7 @@ package struct ScheduleEditor {
         func isGone(_ request: StartRequest) -> Bool {
             request.isCancelled || request === former || lost.contains { $0 === request }
         }
-        guard let plan = records[keyState], plan.anchor.map(isGone) == true,
+        guard start.audience?.isLasting != true, let plan = records[keyState], plan.anchor.map(isGone) == true,
             count(of: keyState) == (former == nil ? 0 : 1), let state = keyState.newest, !state.isEnd,
             state.isDue(now: context.now) || state === former?.storedEvent, keyState.standing == nil
         else { return false }

@@ -57,7 +57,7 @@ final class FactCollector {
     /// that no start includes.
     func wanted(by request: StartRequest?, in plan: StartPlan) -> Wanted {
         var wanted: Wanted = Wanted(
-            policy: context.settings.cardPolicies[plan.ledger.app],
+            policy: plan.policy(context.settings),
             lateStartMilliseconds: context.settings.lateStartMilliseconds, stage: .paused, isClosed: true)
         guard let request else { return wanted }
         (wanted.stage, wanted.dueAt) = (isAhead(request) ? .scheduled : .running, request.dueAt)
@@ -339,7 +339,7 @@ final class FactCollector {
         // While an activity has one user, its app may register a token without naming the user.
         return [device.user, []].contains { user in
             guard let token = updateToken(of: device, user: user, request.keyState),
-                accepted - token.registeredAtMilliseconds < Tolerance.ownCardAge
+                request.options.isLasting || accepted - token.registeredAtMilliseconds < Tolerance.ownCardAge
             else { return false }
             // A token that came right after the start without naming its instance may be one of the instance before.
             return request.plan.instance == 1 || !isOriginalMember || token.forestallsStart

@@ -78,7 +78,7 @@ final class EventFallbacks {
         guard passCounts[plan.keyState] == nil else { return true }
         guard let end = plan.keyState.newest, end.record.flags.contains(.fallback) else { return false }
         return !end.isReleased && end.isDue(now: now)
-            && (plan.ledger.isEmpty
+            && (plan.ledger.isEmpty || plan.notifiesUsers
                 || plan.ledger.totals.contains { $0.status.state != .joined && $0.status.state != .channel })
     }
 
@@ -177,7 +177,7 @@ final class EventFallbacks {
 
     private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
-        // A device has no record only if an end's walk found it in the audience of a cancelled start.
+        // A device has no record only if the walk found it in an audience that was never started.
         let facts: CardFacts = collector.facts(
             of: device, in: pass.plan, stranger: .cancelled, fallbackOf: pass.event.storedEvent)
         return facts.rules.getsFallback && !collector.hasMovedOn(facts, from: pass.plan) ? token : nil

@@ -3,33 +3,35 @@ import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 
-/// Goes once through the devices that an event's fallback may reach: those with a start record and, for an end, the
-/// audiences of the starts that it has cancelled.
+/// Goes once through the devices that an event's fallback may reach: those with a start record, the audiences that
+/// get no cards and, for an end, the audiences of the starts that it has cancelled.
 struct FallbackWalk {
     private var ordinals: Range<Int>
-    private var cancelled: [StartTargets]
+    private var unstarted: [StartTargets]
     private var walk: AudienceWalk = AudienceWalk(.apns)
     private var reached: LargeMap<DeviceName, Void> = LargeMap()
 
     init(_ plan: StartPlan, for event: StoredEvent) {
         let time: Int64 = event.record.dueAtMilliseconds
         ordinals = plan.ledger.indices
-        cancelled =
-            event.isEnd
-            ? plan.requests.all.map(\.value).filter { $0.dueAt > time || $0.outcome == .superseded && !$0.isCancelled }
-                .map(\.targets) : []
+        func isUnstarted(_ request: StartRequest) -> Bool {
+            if request.options.startsNoCards { return true }
+            return event.isEnd && (request.dueAt > time || request.outcome == .superseded && !request.isCancelled)
+        }
+        unstarted =
+            event.isEnd || plan.notifiesUsers ? plan.requests.all.map(\.value).filter(isUnstarted).map(\.targets) : []
     }
 
-    var isFinished: Bool { ordinals.isEmpty && cancelled.isEmpty }
+    var isFinished: Bool { ordinals.isEmpty && unstarted.isEmpty }
 
     mutating func next(_ count: Int, of plan: StartPlan, in table: DeviceTable) -> [DeviceName] {
-        guard ordinals.isEmpty, let targets = cancelled.last else {
+        guard ordinals.isEmpty, let targets = unstarted.last else {
             defer { ordinals = ordinals.dropFirst(count) }
             return ordinals.prefix(count).map(plan.ledger.device)
         }
         let found: [DeviceName] = walk.next(count, of: targets, for: plan.keyState, in: table)
         if !walk.isInPass {
-            cancelled.removeLast()
+            unstarted.removeLast()
             walk = AudienceWalk(.apns)
         }
         return found.filter { plan.ledger.ordinal(of: $0) == nil && reached.updateValue((), forKey: $0) == nil }

@@ -68,6 +68,10 @@ final class StartConditions {
         }
         // The end of the previous instance goes first.
         if let end = request.keyState.protected, end.isEnd, !end.isReleased { return .wait(.turn) }
+        // So does an update with the same alert, which a new card would otherwise get twice.
+        if request.options.isLasting, request.keyState.hasUnreleasedAlert(before: request.storedEvent) {
+            return .wait(.turn)
+        }
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
@@ -195,7 +199,7 @@ final class StartConditions {
     /// attributes. Without renewal, an activity keeps at most `keptRequestsMax` that name users, to leave room for new
     /// ones.
     func keeps(_ request: StartRequest) -> Bool {
-        guard let policy = context.settings.cardPolicies[request.plan.ledger.app] else { return false }
+        guard let policy = request.plan.policy(context.settings) else { return false }
         return request.hasTopics
             || !request.targets.recipients.isEmpty
                 && (policy.renews || request.plan.requests.count < Self.keptRequestsMax)

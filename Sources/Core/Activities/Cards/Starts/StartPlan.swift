@@ -94,6 +94,10 @@ final class StartPlan {
     var ticket: UInt64 = 0
     /// Nil until a start on a channel was sent.
     var repeats: BroadcastRepeater.Repeats?
+    /// Whether one of the starts has a lasting audience (`StartAudience.isLasting`).
+    var isLasting: Bool = false
+    /// Whether an audience gets notifications but no cards (`StartAudience.startsNoCards`).
+    var notifiesUsers: Bool = false
     /// When a scheduled start last became due, in milliseconds since 1970.
     var lastScheduledAt: Int64 = 0
     /// The sum of the starts' `StartRequest.unrecordedCount`.
@@ -186,6 +190,11 @@ final class StartPlan {
         else { return false }
         return !anchor.isSingle || audience.user != anchor.options.user || anchor.storedEvent.isLost
             || requests.all.contains { $0.value !== anchor && !$0.value.isCancelled }
+    }
+
+    func policy(_ settings: OwnerSettings) -> CardPolicy? {
+        let policy: CardPolicy? = settings.cardPolicies[keyState.account.app]
+        return isLasting ? policy?.renewing : policy
     }
 
     var funnel: StartFunnel? {

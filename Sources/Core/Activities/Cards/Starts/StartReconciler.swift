@@ -64,6 +64,11 @@ final class StartReconciler {
         let replaced = request.plan.requests.updateValue(request, forKey: request.storedEvent.record.eventMark)
         if let replaced { audiences.unwatch(replaced) }
         guard !request.isCancelled else { return request.closure = .superseded }
+        guard !request.options.startsNoCards else {
+            (request.closure, request.plan.notifiesUsers) = (.superseded, true)
+            return review(request)
+        }
+        if request.options.isLasting { request.plan.isLasting = true }
         timetable.add(request)
         audiences.watch(request)
         request.plan.lostStarts.add(request)

@@ -44,6 +44,19 @@ struct StartSelector {
         }
     }
 
+    /// Whether another start could give the device a card that it lacks. A full phone is started anyway once it has
+    /// room.
+    func deservesRetry(_ device: DeviceName, attributesType: [UInt8], in plan: StartPlan) -> Bool {
+        let status: StoredStatus? = plan.ledger.ordinal(of: device).map(plan.ledger.status)
+        guard status?.state.mayBeStarted ?? true, status?.reason != StartState.phoneFull,
+            let candidate = registry.table.candidate(device, attributesType: attributesType),
+            let token = candidate.token, token.fault == nil, candidate.activitiesEnabled != false
+        else { return false }
+        let rules: CardRules = collector.facts(of: device, in: plan).rules
+        return !rules.seen.hasToken && !rules.isRevoked
+            && index.requests(naming: device).allSatisfy { $0.plan !== plan || $0.outcome.isFinal }
+    }
+
     /// Whether a follower of `topics` whose start has failed can be started now. It examines at most 20,000 failed
     /// starts.
     private func hasFailedFollower(of topics: [[UInt8]], _ attributesType: [UInt8], in ledger: StartLedger) -> Bool {

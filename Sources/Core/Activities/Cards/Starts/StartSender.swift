@@ -92,6 +92,14 @@ final class StartSender {
             recordOffer(to: group, of: request, variant, item, isOnChannel: built.isOnChannel)
             offers.append(.offer(item, group.map(\.token.destination)))
         }
+        // The start has the alert of its call's update. If that went to nobody, only an intent tells the next owner not
+        // to send the alert to the new cards.
+        for case let earlier? in [keyState.protected, keyState.newest] where request.options.isLasting {
+            guard earlier.isReleased, earlier.record.layout.hasAlert, earlier.originalSequence < event.originalSequence,
+                !keyState.hasIntent(for: earlier)
+            else { continue }
+            subscriptions.events.writer.writeIntent(for: earlier, of: keyState)
+        }
         records.flush(plan)
         if !offers.isEmpty { keyState.queueOffer(after: context.buffer.batchNumber) }
         for offer in offers { context.buffer.afterWrites(keyState.shard, offer) }

@@ -110,7 +110,7 @@ final class StartRecords {
 
     // MARK: Cards
 
-    func policy(of plan: StartPlan) -> CardPolicy? { context.settings.cardPolicies[plan.ledger.app] }
+    func policy(of plan: StartPlan) -> CardPolicy? { plan.policy(context.settings) }
 
     /// Stores only as much of the card as every node in the cluster can read, which may be nothing.
     private func setCard(_ card: StoredCard?, at ordinal: Int, in plan: StartPlan) {

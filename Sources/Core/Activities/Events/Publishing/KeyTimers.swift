@@ -5,8 +5,8 @@ package import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// One timer for each key, for its next timeline entry or else its `end_after_idle_s`. Rows store both times, so every
-/// owner can set the timer.
+/// One timer for each key, for its next timeline entry, its `end_after_idle_s`, or the cards that wait for its next
+/// run. Rows store these times, so every owner can set the timer.
 package final class KeyTimers {
     /// The longest time for which a newly loaded key is spared its automatic end (`end_after_idle_s`). Producers can
     /// then publish the events that they could not while the key had no owner.
@@ -32,7 +32,7 @@ package final class KeyTimers {
     }
 
     package func watch(loaded keyState: KeyState, now: Moment) {
-        guard !keyState.hasPendingEntry else { return watch(keyState) }
+        guard !keyState.hasPendingEntry, !keyState.hasEnded else { return watch(keyState) }
         guard let end = keyState.idleEndMilliseconds, let since = keyState.newest?.record.acceptedAtMilliseconds else {
             return
         }

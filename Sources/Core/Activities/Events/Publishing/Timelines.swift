@@ -17,8 +17,11 @@ package final class Timelines {
 
     private let context: OwnerContext
     private let timers: KeyTimers
+    private let writer: KeyWriter
 
-    init(context: OwnerContext, timers: KeyTimers) { (self.context, self.timers) = (context, timers) }
+    init(context: OwnerContext, timers: KeyTimers, writer: KeyWriter) {
+        (self.context, self.timers, self.writer) = (context, timers, writer)
+    }
 
     private var now: Int64 { context.now.wallMilliseconds }
 
@@ -43,7 +46,12 @@ package final class Timelines {
         var timeline: StoredTimeline = StoredTimeline()
         (timeline.eventID, timeline.producer) = (event.eventID, event.producer)
         (timeline.acceptedAt, timeline.pending) = (now, entries)
-        timeline.skipHistory(upTo: historyEnd, now: now)
+        var hasMovedAlert: Bool = false
+        if !beginsInstance, entries.contains(where: { !$0.alertID.isEmpty }), let former = keyState.timeline {
+            let sent: [UInt64] = keyState.runMemory.alertIDs
+            hasMovedAlert = timeline.keepMovedAlert(of: former, sent: sent, historyEnd: historyEnd, now: now)
+        }
+        if !hasMovedAlert { timeline.skipHistory(upTo: historyEnd, now: now) }
         set(timeline, of: keyState)
         timers.watch(keyState)
     }
@@ -89,8 +97,13 @@ package final class Timelines {
         let isEnding: Bool = timeline.endMilliseconds ?? .max <= now
         let newest: EventRecord? = state.flatMap { $0.isCancelled || $0.isRetired && isEnding ? nil : $0.record }
         let yieldsToAlert: Bool = isDueWithCarrier(timeline, keyState) && newest?.flags.contains(.keepsAlert) == true
+        if keyState.hasRunMemory { timeline.silenceDueEntries(sent: keyState.runMemory.alertIDs, now: now) }
         guard let due = timeline.takeDue(now: now, newest: newest, kind: keyState.isChannel ? .broadcast : .device)
         else { return nil }
+        if due.payload.layout.hasAlert, !due.entry.alertID.isEmpty {
+            var memory: RunMemory = keyState.runMemory
+            if memory.admitAlert(withID: StableHash.of(due.entry.alertID)) { writer.write(runs: memory, of: keyState) }
+        }
         var event: PublishInput = PublishInput(
             due, producer: timeline.producer, app: keyState.account.app, key: keyState.key)
         // A protected alert would take the place of the carrying event's, if that is still unsent.

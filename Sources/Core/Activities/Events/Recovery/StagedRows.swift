@@ -13,6 +13,7 @@ package struct StagedRows: Sendable {
     /// Pass these to `Retention.forgetIfOfFormerChannel` once their keys are loaded.
     package private(set) var origins: [(shard: UInt16, key: [UInt8], time: Int64)] = []
     var openings: [(shard: UInt16, row: RowContent)] = []
+    var runs: [(shard: UInt16, row: RowContent)] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
     package var unalerted: [UInt16: [Destination: UnalertedRow]] = [:]
@@ -42,6 +43,9 @@ package struct StagedRows: Sendable {
         case .openings:
             guard Openings(stored: value[...]) != nil else { return false }
             openings.append((shard, stored))
+        case .runs:
+            guard RunMemory(stored: value[...]) != nil else { return false }
+            runs.append((shard, stored))
         case .channelOrigin:
             guard let time = SmallRows.decodeOrigin(value) else { return false }
             origins.append((shard, key, time))

@@ -44,6 +44,15 @@ extension KeyState {
         older.needsProtectedSlot && !isApart(older) && !isEndedByNewest(older)
     }
 
+    /// Whether an update with an alert that was accepted before `event` still waits for its release. A card that joined
+    /// now would get that alert.
+    package func hasUnreleasedAlert(before event: StoredEvent) -> Bool {
+        [protected, newest].contains {
+            guard let update = $0, !update.isReleased, update.dueAtMilliseconds == .min else { return false }
+            return update.record.layout.hasAlert && update.originalSequence < event.originalSequence
+        }
+    }
+
     /// The subscribers that a record is meant for.
     package func audience(of event: StoredEvent) -> [Subscriber] {
         event.isStart ? [] : subscribers.of(event.record.instance)

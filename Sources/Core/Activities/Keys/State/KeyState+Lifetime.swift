@@ -54,11 +54,13 @@ extension KeyState {
             app: account.app, key: key)
     }
 
+    var wasEndedForIdleness: Bool { newest?.record.eventID == Self.idleEndID }
+
     /// The detail of the fault for an event that comes after the end. It explains an automatic end, and is empty for
     /// any other.
     var endedDetail: String {
         if wasEndedByTimeline { return "instance \(instance) was ended by its timeline" }
-        guard newest?.record.eventID == Self.idleEndID else { return "" }
+        guard wasEndedForIdleness else { return "" }
         return "instance \(instance) has ended, because it had no event within end_after_idle_s"
     }
 }

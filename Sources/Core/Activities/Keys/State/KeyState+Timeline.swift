@@ -40,7 +40,9 @@ extension KeyState {
     }
 
     /// When the owner publishes an event of its own. An instance is not idle while it has a pending entry.
-    package var timerMilliseconds: Int64? { nextEntryMilliseconds ?? idleEndMilliseconds }
+    package var timerMilliseconds: Int64? {
+        nextEntryMilliseconds ?? idleEndMilliseconds ?? waitingCardsEndMilliseconds
+    }
 
     /// Replaces the key's timeline, or removes it with nil. Returns the row or deletion to write; nil if the key
     /// neither had nor gets a timeline.

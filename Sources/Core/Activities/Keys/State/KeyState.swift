@@ -30,6 +30,7 @@ package final class KeyState {
         var share: AudienceShare?
         var timelineRow: [UInt8]?
         var openingsRow: [UInt8]?
+        var runs: RunState?
         var channelOrigin: Int64?
         var silencedEventID: [UInt8]?
         var lateTokens: LateTokens?
@@ -168,7 +169,7 @@ package final class KeyState {
         (newest, protected, unsettled, pendingSubscribers, asked) = (nil, nil, UnsettledEvents(), [], nil)
         // Queues may refer to this key for hours, so stop sharing the row that holds its last payload.
         stem.unshare()
-        (recent, timelineRow, openingsRow) = (RecentEvents(), nil, nil)
+        (recent, timelineRow, openingsRow, runs) = (RecentEvents(), nil, nil, nil)
         unsentSinceMilliseconds = nil
     }
 
@@ -196,6 +197,11 @@ package final class KeyState {
     var openingsRow: [UInt8]? {
         get { rare?.openingsRow }
         set { (newValue == nil ? rare : madeRare())?.openingsRow = newValue }
+    }
+
+    var runs: RunState? {
+        get { rare?.runs }
+        set { (newValue == nil ? rare : madeRare())?.runs = newValue }
     }
 
     /// The `ChannelEntry.createdAt` of the channel that the key's events were published to; nil if it is not stored.

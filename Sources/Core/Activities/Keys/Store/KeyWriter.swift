@@ -2,6 +2,7 @@ package import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonPrimitives
 import CarillonRows
+package import Wire
 
 /// Writes the rows of keys. Records and outcomes are encoded only at the end of a turn, so a key that changes many
 /// times in it costs one row.
@@ -64,6 +65,11 @@ package final class KeyWriter {
 
     package func write(_ openings: Openings, of keyState: KeyState) {
         if let row = keyState.setOpenings(openings) { context.buffer.write(keyState.shard, row) }
+    }
+
+    /// Stores the key's `RunMemory`; nil deletes it.
+    package func write(runs memory: RunMemory?, of keyState: KeyState) {
+        if let row = keyState.setRunMemory(memory) { context.buffer.write(keyState.shard, row) }
     }
 
     /// Schedules a key's outcomes to be written with the next batch, or after `settlementMilliseconds` at the latest.

@@ -29,30 +29,46 @@ final class PublishCheck {
 
     /// Checks an event, applies its lifecycle settings to it, and returns its instance.
     func admit(_ event: inout PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
-        checkWithTimeline(event, key, keyState).flatMap { instance in
-            let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
-            // A scheduled start that only adds devices cannot cancel the automatic end, so give it the activity's idle
-            // time, by which it postpones that end.
-            if event.audience != nil, event.waits(now), !event.replaces,
-                let idle = keyState?.newest?.record.idleSeconds,
-                event.lifecycle.endAfterIdleSeconds == nil, defaults?.endAfterIdleSeconds ?? 0 == 0
-            {
-                event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
-            }
-            guard defaults != nil || !event.lifecycle.isEmpty else { return .success(instance) }
-            guard context.featureLevel.supports(.lifecycleFields) else {
-                guard !event.lifecycle.isEmpty else { return .success(instance) }
-                return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
-            }
-            let policy = LifecyclePolicy(
-                defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds,
-                nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
-            return policy.apply(to: event).flatMap { dated in
-                // The added stale date makes the payload larger, so a start's limits are checked again.
-                if dated.event == .start, let fault = cards.limitFault(for: dated, keyState) { return .failure(fault) }
-                event = dated
-                return .success(instance)
-            }
+        checkWithTimeline(event, key, keyState).flatMap { applyLifecycle(to: &event, keyState, instance: $0) }
+    }
+
+    /// Checks a start that is to follow an admitted update in the same turn, and applies its lifecycle settings to it.
+    func admit(following start: inout PublishInput, _ keyState: KeyState?, instance: UInt32) -> Fault? {
+        if let fault = cards.limitFault(for: start, keyState) { return fault }
+        if let keyState, instance == keyState.instance, let targets = start.targets,
+            let fault = cards.roomFault(for: targets, in: keyState)
+        {
+            return fault
+        }
+        guard case .failure(let fault) = applyLifecycle(to: &start, keyState, instance: instance) else { return nil }
+        return fault
+    }
+
+    private func applyLifecycle(to event: inout PublishInput, _ keyState: KeyState?, instance: UInt32)
+        -> Result<UInt32, Fault>
+    {
+        let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
+        // A scheduled start that only adds devices cannot cancel the automatic end, so give it the activity's idle
+        // time, by which it postpones that end.
+        if event.audience != nil, event.waits(now), !event.replaces,
+            let idle = keyState?.newest?.record.idleSeconds,
+            event.lifecycle.endAfterIdleSeconds == nil, defaults?.endAfterIdleSeconds ?? 0 == 0
+        {
+            event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
+        }
+        guard defaults != nil || !event.lifecycle.isEmpty else { return .success(instance) }
+        guard context.featureLevel.supports(.lifecycleFields) else {
+            guard !event.lifecycle.isEmpty else { return .success(instance) }
+            return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
+        }
+        let policy = LifecyclePolicy(
+            defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds,
+            nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
+        return policy.apply(to: event).flatMap { dated in
+            // The added stale date makes the payload larger, so a start's limits are checked again.
+            if dated.event == .start, let fault = cards.limitFault(for: dated, keyState) { return .failure(fault) }
+            event = dated
+            return .success(instance)
         }
     }
 

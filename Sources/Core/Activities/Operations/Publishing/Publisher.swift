@@ -34,8 +34,8 @@ package final class Publisher {
     private let cards: CardLayer
     private let retention: Retention
     private let splits: SplitActivities
-    private let checks: PublishCheck
-    private let deduplication: Deduplication
+    let checks: PublishCheck
+    let deduplication: Deduplication
 
     package init(
         context: OwnerContext, events: EventLayer, cards: CardLayer, retention: Retention, splits: SplitActivities
@@ -71,16 +71,29 @@ package final class Publisher {
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app, by: event.producer) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
             }
-            if event.replaces, keyState.needsEnd(now: now) {
-                _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
-                // If the event is refused now, the end remains, and the producer's retry begins the next instance.
-                if let fault = checks.reasonToWait(event, keyState, instance: instance) {
-                    return context.outbox.refuse(event.origin, fault.code, fault.detail)
-                }
-            }
+            if event.replaces, !endInstance(replacedBy: event, keyState, next: instance) { return }
+            if keyState.hasRunMemory { forgetLastPut(of: keyState) }
             let isNext: Bool = instance != keyState.instance
             acknowledge(event, of: keyState, with: accept(event, keyState, instance: instance), isNext: isNext)
         }
+    }
+
+    /// Ends the running instance, if there is one, so that the event can begin the next. Returns false if the event was
+    /// refused then. The end remains, and the producer's retry begins the next instance.
+    func endInstance(replacedBy event: PublishInput, _ keyState: KeyState, next instance: UInt32) -> Bool {
+        guard keyState.needsEnd(now: now) else { return true }
+        _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
+        guard let fault = checks.reasonToWait(event, keyState, instance: instance) else { return true }
+        context.outbox.refuse(event.origin, fault.code, fault.detail)
+        return false
+    }
+
+    /// Makes the next `put` count as a change, because another event is about to replace the state of the last one.
+    private func forgetLastPut(of keyState: KeyState) {
+        var memory: RunMemory = keyState.runMemory
+        guard memory.content != 0 else { return }
+        memory.content = 0
+        events.writer.write(runs: memory, of: keyState)
     }
 
     /// Acknowledges an event once it is committed. One that begins or ends an instance of a split activity also waits
@@ -149,6 +162,7 @@ package final class Publisher {
             else {
                 continue
             }
+            if keyState.hasRunMemory { forgetLastPut(of: keyState) }
             let response = accept(half.event, keyState, instance: half.instance)
             if half.event.key.kind == .channel { responses.insert(response, at: 0) } else { responses.append(response) }
         }
@@ -173,7 +187,12 @@ package final class Publisher {
         let due: [KeyState] = events.timers.takeDue(now: now, atMost: Self.timersPerTurn)
         isInTimerBurst = due.count > Self.timersPerTurn / 2
         for keyState in due {
-            let pause: Int64 = keyState.hasPendingEntry ? publishEntry(of: keyState) : endIdle(keyState)
+            let pause: Int64 =
+                if keyState.hasPendingEntry {
+                    publishEntry(of: keyState)
+                } else {
+                    keyState.hasEnded ? endWaitingCards(of: keyState) : endIdle(keyState)
+                }
             events.timers.watch(keyState, notBefore: now.wallMilliseconds + pause)
         }
     }
@@ -203,6 +222,21 @@ package final class Publisher {
         return 0
     }
 
+    /// Ends the cards that have waited in vain for the key's next run. Returns the minimum delay until its timer fires
+    /// again, in milliseconds.
+    private func endWaitingCards(of keyState: KeyState) -> Int64 {
+        guard context.shards.releases(keyState.shard), let end = keyState.makeEndForWaitingCards(now: now),
+            case .success(let instance) = checks.check(end, end.key, keyState)
+        else { return Self.retryMilliseconds }
+        // This instance is no run of its own, so the memory stays that of the last one.
+        var memory: RunMemory = keyState.runMemory
+        if case .ended(let time, _) = keyState.latestRun(memory, now: now) { memory.endedAt = time }
+        memory.instance = instance
+        _ = accept(end, keyState, instance: instance)
+        events.writer.write(runs: memory, of: keyState)
+        return 0
+    }
+
     /// Sets the key's timer for its automatic end, and postpones that end to `seconds` if that is later, as after a
     /// start that only adds devices. A scheduled start postpones it only when it is due, unless an older node could own
     /// the key by then.
@@ -216,7 +250,7 @@ package final class Publisher {
         events.timers.watch(keyState)
     }
 
-    private func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
+    func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
         let reopens: Bool = instance != keyState.instance && mayBeLateStart(event, keyState)
         let dropsSchedule: Bool = keyState.losesSchedule(to: event, now: now)
         let stored: StoredEvent = store(event, keyState, instance: instance)

@@ -169,6 +169,7 @@ package final class Retention {
         }
         events.timelines.set(nil, of: keyState)
         events.writer.write(Openings(), of: keyState)
+        events.writer.write(runs: nil, of: keyState)
         events.writer.write(channelOrigin: nil, of: keyState)
         events.keys.unlist(keyState)
         var rest = Remains(of: keyState)

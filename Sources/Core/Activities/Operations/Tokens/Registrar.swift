@@ -144,6 +144,7 @@ package final class Registrar {
         add(input, to: keyState, instance: instance, mayBeLate: mayBeLate, role: role)
         splits.noteToken(of: keyState)
         keyState.recordIfLate(tokenOf: instance, now: now)
+        if instance > keyState.instance { events.timers.watch(keyState) }
         return registered(true, keyState, instance)
     }
 
@@ -329,9 +330,15 @@ package final class Registrar {
     private func instance(for input: RegisterInput, _ keyState: KeyState?) -> UInt32? {
         guard let keyState else { return input.instance ?? 1 }
         guard let asked = input.instance ?? events.tokens.knownInstance(input.destination, keyState) else {
-            return keyState.instance
+            return waitsForNextRun(input, keyState) ? keyState.instance + 1 : keyState.instance
         }
         return keyState.takesTokens(of: asked) ? asked : nil
+    }
+
+    /// Whether a new token is of a card that the app has started since the end, and not of one that a push started.
+    private func waitsForNextRun(_ input: RegisterInput, _ keyState: KeyState) -> Bool {
+        keyState.awaitsNextRun(now: now) && input.generation ?? 0 == 0
+            && !cards.awaitsToken(of: input.deviceName, in: keyState)
     }
 
     /// Sends an end to a card whose update token has arrived only after `replace` began a later instance. The

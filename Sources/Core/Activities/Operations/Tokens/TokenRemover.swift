@@ -49,9 +49,13 @@ package final class TokenRemover {
         guard let keyState = events.keys.states[input.key] else {
             return .unregistered(wasKnown: false, instance: 0, tokens: 0)
         }
-        let instance = input.instance ?? keyState.instance
-        var found: [Destination] = events.tokens.active.tokens(matching: input.deviceName)
-            .filter { $0.keyState == keyState && $0.instance == instance }.map(\.destination)
+        let tokens: [TokenEntry] = events.tokens.active.tokens(matching: input.deviceName).filter {
+            $0.keyState == keyState
+        }
+        let isWaiting: Bool =
+            keyState.awaitsNextRun(now: context.now) && tokens.contains { $0.owner.instance > keyState.instance }
+        let instance = input.instance ?? (isWaiting ? keyState.instance + 1 : keyState.instance)
+        var found: [Destination] = tokens.filter { $0.instance == instance }.map(\.destination)
         // An app may register its token without naming the user.
         let withoutUser = TokenOwner(keyState: keyState, instance: instance, user: [], device: input.device)
         if found.isEmpty, let token = events.tokens.active[withoutUser] { found = [token.destination] }

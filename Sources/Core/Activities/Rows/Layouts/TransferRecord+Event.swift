@@ -13,6 +13,6 @@ extension TransferRecord.Event {
         (self.outcome, reason, payload) = (outcome.name, outcome.reason, Array(record.payload))
         (fallback, lifecycle) = (record.flags.contains(.fallback), record.lifecycle)
         guard let options = StartAudience(packed: record.audience) else { return }
-        (user, device, fallback) = (options.user, options.device, options.fallback)
+        (user, device, fallback, isLasting) = (options.user, options.device, options.fallback, options.isLasting)
     }
 }

@@ -159,7 +159,7 @@ package final class WriteBuffer {
         outbox.emit(.notice(.storeFailed(batch: batch)))
         let refused = gate.take(from: batch) { effect in
             switch effect {
-            case .reply(_, .acknowledged), .reply(_, .acknowledgedBoth): true
+            case .reply(_, .acknowledged), .reply(_, .acknowledgedBoth), .reply(_, .put): true
             default: false
             }
         }

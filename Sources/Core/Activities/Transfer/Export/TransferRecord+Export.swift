@@ -81,6 +81,7 @@ extension TransferRecord {
             return recent
         }
         (record.openings, record.timeline) = (keyState.openings.all, keyState.timeline)
+        record.runs = keyState.storedRunMemory
         self = .state(record)
     }
 }

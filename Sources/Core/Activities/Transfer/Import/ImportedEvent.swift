@@ -37,10 +37,11 @@ struct ImportedEvent {
         let record: EventRecord = EventRecord(fields)
         plan = [.lost, .pending].contains(record.state(isSettled: outcome.isFinal)) ? record.plan : nil
         guard kind == .start else { return }
-        let options = StartAudience(
+        var options = StartAudience(
             user: event.user, device: event.device,
             attributesType: Array(report.attributesTypeRange.map { payload[$0] } ?? []),
             followsChannel: report.followsChannel, fallback: event.fallback)
+        options.isLasting = event.isLasting
         guard key.kind == .activity, options.isShort else {
             throw Fault(.badField, "a start needs an activity and an attributes type of at most 128 bytes")
         }

@@ -21,6 +21,7 @@ extension RecordImporter {
         try checkIDs([timeline.eventID])
         if timeline.past.count + pending.count > TimelineEntry.shortCountMax { try require(.longEvents) }
         if pending.contains(where: \.lifecycle.isStaleFromEvent) { try require(.timelineOptions) }
+        if pending.contains(where: { !$0.alertID.isEmpty }) { try require(.put) }
         guard !pending.isEmpty else { return }
         guard !hasEnded, state.key.partitionShard == nil else {
             throw Fault(.badField, "an ended instance or a partition cannot have `pending` entries", at: "timeline")

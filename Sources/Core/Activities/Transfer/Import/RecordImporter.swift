@@ -103,6 +103,7 @@ struct RecordImporter {
         let imported: [ImportedEvent] = try importedEvents(of: state)
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
         if !state.openings.isEmpty { try require(.openings) }
+        if state.runs != nil { try require(.put) }
         try checkIDs([state.newest, state.previous].compactMap { $0?.id })
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
         let known: KeyState? = try find(state.key)
@@ -118,6 +119,7 @@ struct RecordImporter {
         events.timelines.set(timeline, of: keyState)
         assert(!options.isDryRun, "a dry run changes nothing")
         events.writer.write(Openings(state.openings), of: keyState)
+        events.writer.write(runs: state.runs, of: keyState)
         if imported.count > 1 {
             keyState.restoreProtected(EventRecord(imported[0].fields))
             events.writer.writeProtected(keyState)

@@ -1,0 +1,46 @@
+package import Codes
+import LiveActivity
+package import Wire
+
+/// A `put` or an `end`, in the form that `OwnerCore` receives.
+package struct PutInput: Sendable {
+    /// The update or end, with the call's alert whether or not that is new.
+    package let event: PublishInput
+    /// The priority that the caller asked for. Without one, it depends on whether the alert is sent.
+    private let priority: UInt8?
+    package let audience: StartTargets?
+    package let wantsFallback: Bool
+    package let call: PutCall
+
+    package init(event: PublishInput, priority: UInt8?, audience: StartTargets?, wantsFallback: Bool, call: PutCall) {
+        (self.event, self.priority, self.audience) = (event, priority, audience)
+        (self.wantsFallback, self.call) = (wantsFallback, call)
+    }
+
+    /// The event without its alert.
+    package var silentEvent: PublishInput {
+        var silent: PublishInput = event
+        let alert: Int = Int(event.layout.alertOffset)
+        silent.payload.removeSubrange(alert..<alert + Int(event.layout.alertLength))
+        (silent.layout.alertOffset, silent.layout.alertLength, silent.wantsFallback) = (0, 0, false)
+        silent.priority = priority ?? DefaultPriority.of(event.event, isImportant: false, alerts: false)
+        return silent
+    }
+
+    /// When the call's timeline ends the run, in milliseconds since 1970.
+    package var timelineEnd: Int64? {
+        event.timeline?.last.flatMap { $0.summary.event == .end ? $0.atMilliseconds : nil }
+    }
+}
+
+/// The response to a `put` or an `end`.
+package struct PutResponse: Hashable, Sendable {
+    /// The event that holds the activity's state, which may be that of an earlier call.
+    package var event: Acknowledgement
+    package var result: PutReport.Result
+    package var cards: Int = 0
+    package var isWatched: Bool = false
+    package var warnings: [Code] = []
+
+    package init(event: Acknowledgement, result: PutReport.Result) { (self.event, self.result) = (event, result) }
+}

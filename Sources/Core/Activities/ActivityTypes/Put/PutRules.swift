@@ -1,0 +1,140 @@
+package import Codes
+package import Wire
+
+/// Decides what a `put` or an `end` does (Docs/Put.md). It is pure. Times are in milliseconds since 1970.
+package struct PutRules {
+    /// The activity's latest run.
+    package enum Run: Equatable {
+        /// The name has had no event.
+        case none
+        /// `isShown` is false if the newest event is never sent, as after a restore, or has expired.
+        case open(isShown: Bool)
+        /// The automatic end has ended the run, which its backend may still think open.
+        case lapsed
+        /// `isSent` is false if the end came from a backup, so that phones may lack it.
+        case ended(at: Int64, isSent: Bool)
+
+        var isOpen: Bool { if case .open = self { true } else { false } }
+    }
+
+    /// What becomes of the previous run when another opens.
+    package enum Succession: Equatable {
+        /// It is over already, or there was none.
+        case follows
+        /// It has lapsed, and goes on with new cards.
+        case resumes
+        /// It is open, and its cards are removed.
+        case replaces
+        /// It is open, and its cards carry on in the new run.
+        case keepsCards
+    }
+
+    package enum PutDecision: Equatable {
+        case refuse(Fault)
+        case open(Succession)
+        case update
+        /// The call shows what the previous one did.
+        case skip
+    }
+
+    package enum EndDecision: Equatable {
+        case refuse(Fault)
+        case end
+        /// The run has lapsed, and now counts as ended.
+        case close
+        /// The end is for another run than the latest, which is remembered as over.
+        case retire
+        case skip
+    }
+
+    /// Without `run`, a call this soon after an end is taken for a late one of the ended run.
+    private static let lateCallMilliseconds: Int64 = 60_000
+    private static let refreshMillisecondsMax: Int64 = 3_600_000
+    /// For how long an activity counts as watched while its first cards may still be on their way.
+    private static let watchedMilliseconds: Int64 = 900_000
+
+    private let call: PutDigest
+    private let revision: Int64?
+    private let memory: RunMemory
+    private let run: Run
+    private let now: Int64
+
+    package init(call: PutDigest, revision: Int64?, memory: RunMemory, run: Run, now: Int64) {
+        (self.call, self.revision, self.memory, self.run, self.now) = (call, revision, memory, run, now)
+    }
+
+    /// Whether the call names another run than the latest. An open run without a name adopts the first that it gets.
+    private var namesOtherRun: Bool { call.run != 0 && call.run != memory.run && !(run.isOpen && memory.run == 0) }
+
+    // MARK: Put
+
+    /// `timelineEnd` is when the call's timeline ends the run. `hasWaitingCards` means that an app has started a card
+    /// since the end.
+    package func decidePut(timelineEnd: Int64?, hasWaitingCards: Bool) -> PutDecision {
+        if namesEndedRun { return .refuse(Fault(.ended, "this run has ended; give the next one another `run`")) }
+        if namesOtherRun || !run.isOpen, timelineEnd ?? .max <= now {
+            return .refuse(Fault(.ended, "the timeline's end has passed, so the call opens no run"))
+        }
+        if namesOtherRun { return .open(!run.isOpen ? .follows : call.startsCards ? .replaces : .keepsCards) }
+        if let fault = revisionFault { return .refuse(fault) }
+        switch run {
+        case .none: return .open(.follows)
+        case .lapsed: return .open(.resumes)
+        case .ended(let time, _):
+            guard abs(now - time) < Self.lateCallMilliseconds, !hasWaitingCards else { return .open(.follows) }
+            return .refuse(Fault(.ended, "the activity ended less than a minute ago; to reopen it, give a new `run`"))
+        case .open(let isShown):
+            if let fault = typeFault { return .refuse(fault) }
+            return isShown && call.content == memory.content ? .skip : .update
+        }
+    }
+
+    private var namesEndedRun: Bool {
+        guard call.run != 0 else { return false }
+        if case .ended = run, call.run == memory.run { return true }
+        return memory.pastRuns.contains(call.run)
+    }
+
+    private var revisionFault: Fault? {
+        guard let revision, let highest = memory.revision else { return nil }
+        if case .ended = run, revision <= highest {
+            let cause: String = "revision \(revision) is not above the ended run's revision \(highest)"
+            return Fault(.superseded, "\(cause); to number from the start again, give a new `run`")
+        }
+        guard revision < highest else { return nil }
+        return Fault(.superseded, "revision \(revision) is lower than the stored revision \(highest)")
+    }
+
+    private var typeFault: Fault? {
+        guard call.startsCards, memory.attributesType != 0, call.attributesType != memory.attributesType else {
+            return nil
+        }
+        let detail: String = "the run's cards have another `attributes_type`; give a new `run` to replace them"
+        return Fault(.badField, detail, at: "attributes_type")
+    }
+
+    /// How long after the last event an unchanged call is sent again, so that the cards neither turn stale nor end.
+    package static func refreshMilliseconds(staleAfterSeconds: Int32?, idleSeconds: Int32?) -> Int64 {
+        [staleAfterSeconds, idleSeconds].reduce(refreshMillisecondsMax) { shortest, seconds in
+            guard let seconds, seconds > 0 else { return shortest }
+            return min(shortest, Int64(seconds) * 1_000 / 3)
+        }
+    }
+
+    /// Whether a poller should go on. `cards` counts those that exist or are awaited.
+    package static func isWatched(_ memory: RunMemory, cards: Int, hasPendingStarts: Bool, now: Int64) -> Bool {
+        cards > 0 || hasPendingStarts || memory.notifiesUsers || now - memory.grownAt < watchedMilliseconds
+    }
+
+    // MARK: End
+
+    package func decideEnd() -> EndDecision {
+        if memory.pastRuns.contains(call.run) { return .skip }
+        switch run {
+        case .none: return .end
+        case .lapsed: return namesOtherRun && memory.run != 0 ? .retire : .close
+        case .ended(_, let isSent): return namesOtherRun ? .retire : isSent ? .skip : .end
+        case .open: return namesOtherRun ? .retire : revisionFault.map(EndDecision.refuse) ?? .end
+        }
+    }
+}

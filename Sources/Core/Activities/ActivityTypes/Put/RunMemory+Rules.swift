@@ -1,0 +1,59 @@
+package import Wire
+
+/// Which alerts are new, and what one run leaves to the next. Times are in milliseconds since 1970.
+extension RunMemory {
+    /// An alert is not sent again within this time, even if other calls came between, as from a flapping source.
+    private static let quietMilliseconds: Int64 = 60_000
+
+    package init(instance: UInt32) {
+        self.init()
+        self.instance = instance
+    }
+
+    // MARK: Runs
+
+    /// The memory with which another run begins in `instance`.
+    package func forNextRun(in instance: UInt32) -> RunMemory {
+        var next: RunMemory = RunMemory(instance: instance)
+        next.pastRuns = pastRuns
+        next.addPastRun(run)
+        return next
+    }
+
+    /// The memory with which a run goes on in `instance` after its automatic end. Its cards are gone, but its users
+    /// have had its alerts.
+    package func forResumedRun(in instance: UInt32) -> RunMemory {
+        var next: RunMemory = RunMemory(instance: instance)
+        (next.run, next.pastRuns, next.revision) = (run, pastRuns, revision)
+        (next.alert, next.recentAlerts, next.alertIDs) = (alert, recentAlerts, alertIDs)
+        return next
+    }
+
+    package mutating func addPastRun(_ run: UInt64) {
+        guard run != 0, !pastRuns.contains(run) else { return }
+        pastRuns = (pastRuns + [run]).suffix(Self.pastRunsMax)
+    }
+
+    package mutating func raiseRevision(to other: Int64?) {
+        if let other { revision = max(revision ?? other, other) }
+    }
+
+    // MARK: Alerts
+
+    /// Records a call's alert, or that it has none. Returns whether the alert is new, and so is to be sent.
+    package mutating func admitAlert(of call: PutDigest, now: Int64) -> Bool {
+        recentAlerts.removeAll { abs(now - $0.at) >= Self.quietMilliseconds }
+        let isRepeat: Bool = call.alert == alert || recentAlerts.contains { $0.alert == call.alert }
+        alert = call.alert
+        guard call.alert != 0, call.alertID == 0 ? !isRepeat : admitAlert(withID: call.alertID) else { return false }
+        recentAlerts = (recentAlerts + [SentAlert(call.alert, at: now)]).suffix(Self.recentAlertsMax)
+        return true
+    }
+
+    /// Records an `alert_id`. Returns whether the run has not had it yet.
+    package mutating func admitAlert(withID id: UInt64) -> Bool {
+        guard !alertIDs.contains(id) else { return false }
+        alertIDs = (alertIDs + [id]).suffix(Self.alertIDsMax)
+        return true
+    }
+}

@@ -1,0 +1,80 @@
+package import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+package import Codes
+import LiveActivity
+import Wire
+
+/// Compares an audience that a backend states again and again with the starts that a running activity has.
+extension CardLayer {
+    /// The topics and recipients that no start of the newest instance has. The cost does not depend on their devices.
+    package func newNames(in audience: StartTargets, startsCards: Bool, of keyState: KeyState) -> StartTargets {
+        guard let plan = records[keyState], plan.instance == keyState.instance else { return audience }
+        let app: UInt16 = keyState.account.app
+        var new: StartTargets = audience
+        guard startsCards else {
+            let known: Set<StartTargets.Recipient> = Set(plan.requests.all.flatMap(\.value.targets.recipients))
+            new.recipients.removeAll(where: known.contains)
+            return new
+        }
+        new.topics.removeAll { index.requests(topic: $0, app: app).contains { $0.plan === plan } }
+        new.recipients.removeAll { recipient in
+            let name: DeviceName = DeviceName(app: app, user: recipient.user, device: recipient.device)
+            return index.requests(naming: name).contains { $0.plan === plan }
+        }
+        return new
+    }
+
+    /// The recipients with a device that could be started now, but has no card because its start failed or it came too
+    /// late for one. After a restore, when records may be missing, there are none.
+    package func unserved(_ recipients: [StartTargets.Recipient], attributesType: [UInt8], of keyState: KeyState)
+        -> [StartTargets.Recipient]
+    {
+        guard let plan = records[keyState], plan.hasAllRecords else { return [] }
+        return recipients.filter { recipient in
+            registry.table.devices(of: recipient, app: keyState.account.app).contains {
+                selector.deservesRetry($0, attributesType: attributesType, in: plan)
+            }
+        }
+    }
+
+    /// Why another start for these targets is refused; nil if the activity has room for it.
+    package func roomFault(for targets: StartTargets, in keyState: KeyState) -> Fault? {
+        guard let plan = records[keyState],
+            plan.requests.count >= Self.keptStartsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
+        else { return nil }
+        return Fault(.producerLimit, "the activity has too many starts for single users; start it by topic")
+    }
+
+    /// Whether the device was sent a start for the newest instance, and has yet to register that card's token.
+    package func awaitsToken(of device: DeviceName, in keyState: KeyState) -> Bool {
+        guard let plan = records[keyState], let ordinal = plan.holders.record(namedBy: device) else { return false }
+        return plan.ledger.status(at: ordinal).state.mayGetToken
+    }
+
+    /// An upper bound on the newest instance's cards, and whether starts wait to be sent. Both come from counters, and
+    /// include a split activity's partitions.
+    package func census(of keyState: KeyState) -> (cards: Int, hasPendingStarts: Bool) {
+        let others: AudienceTotals? = keyState.share?.others
+        var cards: Int = keyState.wholeTokenCount(of: keyState.instance)
+        var hasPendingStarts: Bool = others?.funnel.isInProgress == true
+        for starts in startTotals(of: keyState) + (others?.starts ?? []).map({ ($0.state, $0.reason, $0.count) }) {
+            if starts.state.mayGetToken || starts.state == .channel { cards += starts.count }
+            let isHeldBack: Bool = starts.state == .limited || starts.reason == StartState.phoneFull
+            if starts.state == .wanted || isHeldBack { hasPendingStarts = true }
+        }
+        return (cards, hasPendingStarts || hasScheduledStart(keyState))
+    }
+
+    /// The start's payload without its alert.
+    package static func silenced(start: [UInt8]) -> [UInt8] { CardLabel.silenced(start) }
+}
+
+extension StartState {
+    /// Whether the start may have created a card whose update token has not come.
+    fileprivate var mayGetToken: Bool { self == .sending || self == .overdue || awaitsToken }
+}

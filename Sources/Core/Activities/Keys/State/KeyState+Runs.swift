@@ -1,0 +1,114 @@
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+package import CarillonPrimitives
+import LiveActivity
+package import Wire
+
+/// A key's `RunMemory`, and what belongs to it but is not worth a write.
+final class RunState {
+    /// The key and value of the row, which the shard's table shares.
+    let row: [UInt8]
+    /// The highest clock revision of the calls that have changed nothing since the row was written.
+    var clockRevision: Int64?
+    /// When failed starts were last looked for, in milliseconds since boot.
+    var startsCheckedAt: Int64?
+
+    init(row: [UInt8], startsCheckedAt: Int64? = nil) { (self.row, self.startsCheckedAt) = (row, startsCheckedAt) }
+}
+
+/// The runs of a key that `put` serves, and the cards that wait for the next one.
+extension KeyState {
+    /// For how long a card that the app has started after the end waits for the next run.
+    private static let waitingCardMilliseconds: Int64 = 600_000
+    private static let failedStartsMilliseconds: Int64 = 300_000
+    private static let unclaimedEndID: [UInt8] = Array("carillon-unclaimed-end".utf8)
+
+    /// The memory as it is stored; nil if the key has none.
+    package var storedRunMemory: RunMemory? { runs.flatMap { RunMemory(stored: $0.row.dropFirst(stem.bytes.count)) } }
+
+    /// The memory of the newest instance, with its highest revision from any source.
+    package var runMemory: RunMemory {
+        var memory: RunMemory = storedRunMemory ?? RunMemory(instance: instance)
+        if memory.instance == instance {
+            memory.raiseRevision(to: runs?.clockRevision)
+        } else {
+            memory = memory.forNextRun(in: instance)
+        }
+        memory.raiseRevision(to: newest?.record.revision)
+        return memory
+    }
+
+    package var hasRunMemory: Bool { runs != nil }
+
+    /// Replaces the memory. Returns the row or deletion to write; nil if the key neither had nor gets one.
+    package func setRunMemory(_ memory: RunMemory?) -> RowContent? {
+        guard memory != nil || runs != nil else { return nil }
+        let row: RowContent = row(.runs, memory?.stored)
+        runs = memory == nil ? nil : RunState(row: row.bytes, startsCheckedAt: runs?.startsCheckedAt)
+        return row
+    }
+
+    /// Loads the row of a `RunMemory`, which must be well-formed. It is ignored if the key has no event.
+    package func restore(runs row: RowContent) {
+        if newest != nil { runs = RunState(row: row.bytes) }
+    }
+
+    package func latestRun(_ memory: RunMemory, now: Moment) -> PutRules.Run {
+        guard let newest else { return .none }
+        guard hasEnded, scheduledEnd(now: now) == nil else {
+            return .open(isShown: !hasEnded && !newest.isExpired(now: now))
+        }
+        if memory.endedAt == 0, wasEndedForIdleness { return .lapsed }
+        let time: Int64 = memory.endedAt == 0 ? newest.record.dueAtMilliseconds : memory.endedAt
+        return .ended(at: time, isSent: !newest.isRetired)
+    }
+
+    package func raiseClockRevision(to revision: Int64) { runs?.clockRevision = revision }
+
+    /// Lets a new run in the same instance number its revisions anew. Its first event must follow in this turn.
+    package func clearRevision() { newest?.record.fields.revision = nil }
+
+    /// Whether it is time to look for failed starts again. If so, the next time counts from now.
+    package func beginsCheckOfStarts(now: Moment) -> Bool {
+        if let last = runs?.startsCheckedAt, now.bootMilliseconds - last < Self.failedStartsMilliseconds {
+            return false
+        }
+        postponeCheckOfStarts(now: now)
+        return true
+    }
+
+    package func postponeCheckOfStarts(now: Moment) { runs?.startsCheckedAt = now.bootMilliseconds }
+
+    // MARK: Waiting cards
+
+    /// Whether a card that the app starts now is kept for the next run, instead of getting the last one's end.
+    package func awaitsNextRun(now: Moment) -> Bool { keepsCardsForNextRun && scheduledEnd(now: now) == nil }
+
+    private var keepsCardsForNextRun: Bool {
+        hasRunMemory && hasEnded && share == nil && instance < .max && runMemory.usesPut
+    }
+
+    /// The tokens that wait for the next run.
+    package var waitingCards: [Subscriber] { hasEnded && instance < .max ? subscribers.tokens(of: instance + 1) : [] }
+
+    /// When the waiting cards get the last run's end after all, in milliseconds since 1970.
+    package var waitingCardsEndMilliseconds: Int64? {
+        guard hasRunMemory, let token = waitingCards.first as? TokenEntry, keepsCardsForNextRun else { return nil }
+        return token.followsSinceMilliseconds + Self.waitingCardMilliseconds
+    }
+
+    /// Builds the end for cards that no run has claimed: the last run's, without its alert, in the next instance.
+    package func makeEndForWaitingCards(now: Moment) -> PublishInput? {
+        guard let end = newest, hasEnded else { return nil }
+        let silent: TimelinePayload? = TimelinePayload(
+            entry: Array(end.record.payload), newest: nil, kind: .device, keepsAlert: false)
+        let dismissal: DismissalPayload = DismissalPayload(state: nil, nowSeconds: now.wallSeconds)
+        var event: PublishInput = PublishInput(
+            ownEnd: wasEndedForIdleness ? end.record.eventID : Self.unclaimedEndID,
+            payload: silent?.bytes ?? dismissal.bytes,
+            layout: silent?.layout ?? dismissal.layout, producer: end.record.producer, app: account.app, key: key)
+        event.begins = true
+        return event
+    }
+}

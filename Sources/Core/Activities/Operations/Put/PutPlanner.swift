@@ -1,0 +1,213 @@
+import CarillonActivityTypes
+import CarillonCards
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Codes
+import LiveActivity
+import Wire
+
+/// The ordinary events that carry out one `put` or `end`, and what its key remembers afterwards.
+struct PutPlan {
+    var result: PutReport.Result
+    var memory: RunMemory
+    /// The update or end; nil if the cards need none.
+    var event: PublishInput?
+    /// The start for the audience's new names, which follows `event`.
+    var start: PublishInput?
+    /// Whether a new run takes the place of an open one, and keeps its cards.
+    var keepsCards: Bool = false
+    var warnings: [Code] = []
+}
+
+/// Turns the decision of `PutRules` about one call into a `PutPlan`. It changes no event or row.
+struct PutPlanner {
+    /// The payload of an audience that gets no cards. It is stored, but never sent.
+    private static let cardlessStart: [UInt8] = Array(
+        #"{"aps":{"event":"start","content-state":{},"attributes-type":"","attributes":{}}}"#.utf8)
+    private static let statelessUpdate: [UInt8] = Array(#"{"aps":{"event":"update"}}"#.utf8)
+
+    let context: OwnerContext
+    let cards: CardLayer
+    let input: PutInput
+    let keyState: KeyState?
+
+    private var call: PutDigest { input.call.digest }
+    private var now: Int64 { context.now.wallMilliseconds }
+
+    func plan() throws(Fault) -> PutPlan {
+        let memory: RunMemory = keyState?.runMemory ?? RunMemory()
+        let rules: PutRules = PutRules(
+            call: call, revision: input.event.revision, memory: memory,
+            run: keyState?.latestRun(memory, now: context.now) ?? .none, now: now)
+        guard input.event.event != .end else { return try planEnd(rules.decideEnd(), memory) }
+        let hasWaitingCards: Bool = keyState?.waitingCards.isEmpty == false
+        var plan: PutPlan =
+            switch rules.decidePut(timelineEnd: input.timelineEnd, hasWaitingCards: hasWaitingCards) {
+            case .refuse(let fault): throw fault
+            case .open(let succession): try planOpening(succession, after: memory)
+            case .update: try planUpdate(memory)
+            case .skip: try planRepeat(memory)
+            }
+        plan.memory.usesPut = true
+        if call.run != 0 { plan.memory.run = call.run }
+        plan.memory.raiseRevision(to: input.event.revision)
+        if call.startsCards, call.attributes != plan.memory.attributes { plan.warnings.append(.attributesChanged) }
+        return plan
+    }
+
+    // MARK: Put
+
+    private func planOpening(_ succession: PutRules.Succession, after former: RunMemory) throws(Fault) -> PutPlan {
+        // `Putter` sets the instance once the event has been checked.
+        let memory: RunMemory =
+            succession == .resumes ? former.forResumedRun(in: former.instance) : former.forNextRun(in: former.instance)
+        var plan: PutPlan = PutPlan(result: .opened, memory: memory, keepsCards: succession == .keepsCards)
+        plan.memory.grownAt = now
+        if plan.keepsCards {
+            (plan.memory.attributes, plan.memory.attributesType) = (former.attributes, former.attributesType)
+            plan.memory.notifiesUsers = former.notifiesUsers
+        }
+        var update: PublishInput = makeUpdate(remembering: &plan.memory)
+        (update.begins, update.replaces) = (true, succession == .replaces)
+        // The start notifies the devices that get no card.
+        if call.startsCards { update.wantsFallback = false }
+        plan.event = update
+        if let audience = input.audience {
+            let names: StartTargets = plan.keepsCards ? newNames(in: audience) : audience
+            try addStart(for: names, alerts: update.layout.hasAlert, to: &plan)
+        }
+        if call.startsCards, context.settings.cardPolicies[update.app] == nil { plan.warnings.append(.notRenewed) }
+        return plan
+    }
+
+    private func planUpdate(_ memory: RunMemory) throws(Fault) -> PutPlan {
+        var plan: PutPlan = PutPlan(result: .updated, memory: memory)
+        if !memory.usesPut { plan.memory.grownAt = now }
+        plan.event = makeUpdate(remembering: &plan.memory)
+        try serveAudience(in: &plan)
+        return plan
+    }
+
+    private func planRepeat(_ memory: RunMemory) throws(Fault) -> PutPlan {
+        var plan: PutPlan = PutPlan(result: .unchanged, memory: memory)
+        plan.event = keyState.flatMap(makeRefresh)
+        try serveAudience(in: &plan)
+        if plan.result == .unchanged, plan.event != nil || plan.start != nil { plan.result = .refreshed }
+        return plan
+    }
+
+    private func makeUpdate(remembering memory: inout RunMemory) -> PublishInput {
+        memory.content = call.content
+        var update: PublishInput = makeEvent(remembering: &memory)
+        // The call states the whole future too, so one without a timeline clears the entries.
+        if update.timeline == nil, keyState?.timelineBytes ?? 0 > 0 { update.timeline = [] }
+        return update
+    }
+
+    private func makeEvent(remembering memory: inout RunMemory) -> PublishInput {
+        var event: PublishInput = memory.admitAlert(of: call, now: now) ? input.event : input.silentEvent
+        if !call.hasID { event.eventID = makeID(event.event == .end ? "end" : "put") }
+        return event
+    }
+
+    /// The silent update that keeps unchanged cards from turning stale or ending; nil if it is not time for one.
+    private func makeRefresh(of keyState: KeyState) -> PublishInput? {
+        let own: LifecycleOptions = input.event.lifecycle
+        let defaults: LifecycleOptions? = context.settings.lifecycles[input.event.app]
+        // With a pending entry, an activity is never idle, and its stale date counts from that entry.
+        let isPlanned: Bool = keyState.hasPendingEntry
+        let interval: Int64 = PutRules.refreshMilliseconds(
+            staleAfterSeconds: isPlanned && !own.isStaleFromEvent
+                ? nil : own.staleAfterSeconds ?? defaults?.staleAfterSeconds,
+            idleSeconds: isPlanned ? nil : own.endAfterIdleSeconds ?? defaults?.endAfterIdleSeconds)
+        // An update would overtake an entry that is due.
+        guard let newest = keyState.newest?.record, now - newest.acceptedAtMilliseconds >= interval,
+            keyState.nextEntryMilliseconds ?? .max > now
+        else { return nil }
+        var refresh: PublishInput = input.silentEvent
+        (refresh.eventID, refresh.timeline, refresh.priority) = (makeID("refresh"), nil, 5)
+        guard keyState.timeline?.past.contains(where: { $0.result.state == .published }) == true else { return refresh }
+        guard let shown = TimelinePayload(entry: Self.statelessUpdate, newest: Array(newest.payload), kind: .device)
+        else { return nil }
+        (refresh.payload, refresh.layout) = (shown.bytes, shown.layout)
+        return refresh
+    }
+
+    // MARK: Audience
+
+    /// Starts the names that the run has not had, or now and then tries the failed starts of named users again.
+    private func serveAudience(in plan: inout PutPlan) throws(Fault) {
+        guard let audience = input.audience, let keyState else { return }
+        if call.audience != plan.memory.audience, case let names = newNames(in: audience), !names.isEmpty {
+            plan.result = .updated
+            return try addStart(for: names, alerts: input.event.layout.hasAlert, to: &plan)
+        }
+        guard call.startsCards, !audience.recipients.isEmpty, keyState.share == nil,
+            keyState.beginsCheckOfStarts(now: context.now)
+        else { return }
+        let failed: [StartTargets.Recipient] = cards.unserved(
+            audience.recipients, attributesType: input.call.attributesType, of: keyState)
+        if !failed.isEmpty { plan.start = try makeStart(for: StartTargets(recipients: failed), alerts: false) }
+    }
+
+    private func newNames(in audience: StartTargets) -> StartTargets {
+        keyState.map { cards.newNames(in: audience, startsCards: call.startsCards, of: $0) } ?? audience
+    }
+
+    private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(Fault) {
+        (plan.memory.audience, plan.memory.grownAt) = (call.audience, now)
+        if !call.startsCards { plan.memory.notifiesUsers = true }
+        if call.startsCards, plan.memory.attributesType == 0 {
+            (plan.memory.attributes, plan.memory.attributesType) = (call.attributes, call.attributesType)
+        }
+        if !names.isEmpty { plan.start = try makeStart(for: names, alerts: alerts) }
+    }
+
+    private func makeStart(for names: StartTargets, alerts: Bool) throws(Fault) -> PublishInput {
+        var bytes: [UInt8] = Self.cardlessStart
+        if call.startsCards { bytes = alerts ? input.call.start : CardLayer.silenced(start: input.call.start) }
+        guard let payload = StartPayload(start: bytes, update: nil, alert: nil, subscription: .unchanged) else {
+            throw Fault(.tooLarge, "the start exceeds \(RequestKind.start.payloadBytesMax) bytes")
+        }
+        let single: StartTargets.Recipient? =
+            names.topics.isEmpty && names.recipients.count == 1 ? names.recipients[0] : nil
+        var audience: StartAudience = StartAudience(
+            user: single?.user ?? [], device: single?.device ?? [], attributesType: input.call.attributesType,
+            fallback: input.wantsFallback && alerts && call.startsCards)
+        audience.isLasting = true
+        var start: PublishInput = input.event
+        (start.event, start.eventID, start.priority) = (.start, makeID("start"), 10)
+        (start.payload, start.layout, start.audience, start.targets) = (payload.bytes, payload.layout, audience, names)
+        (start.revision, start.timeline, start.wantsFallback) = (nil, nil, false)
+        return start
+    }
+
+    // MARK: End
+
+    private func planEnd(_ decision: PutRules.EndDecision, _ memory: RunMemory) throws(Fault) -> PutPlan {
+        var plan: PutPlan = PutPlan(result: .unchanged, memory: memory)
+        switch decision {
+        case .refuse(let fault): throw fault
+        case .skip: return plan
+        case .retire:
+            plan.memory.addPastRun(call.run)
+            return plan
+        case .close: plan.memory.endedAt = now
+        case .end: plan.event = makeEvent(remembering: &plan.memory)
+        }
+        plan.result = .ended
+        if call.run != 0 { plan.memory.run = call.run }
+        plan.memory.raiseRevision(to: input.event.revision)
+        return plan
+    }
+
+    /// An ID that no other event of the key has had. It is never derived from the content, which may return.
+    private func makeID(_ prefix: String) -> [UInt8] {
+        Array("\(prefix)-\(now)-\((keyState?.lastSequence ?? 0) + 1)".utf8)
+    }
+}
+
+extension StartTargets {
+    fileprivate var isEmpty: Bool { topics.isEmpty && recipients.isEmpty }
+}

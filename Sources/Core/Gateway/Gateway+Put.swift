@@ -1,0 +1,51 @@
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonPrimitives
+import Codes
+import LiveActivity
+import Wire
+
+/// Checks `put` and `end`, which are then routed like any event.
+extension Gateway {
+    /// Checks the audience and the payloads of a call whose caller may use its activity. Routes it and returns nil, or
+    /// else returns the refusal.
+    @inline(never)
+    mutating func inspect(
+        _ publish: Publish, _ put: PutCall, app: UInt16, _ session: Session, _ core: NodeCore, now: Moment
+    ) -> Nack? {
+        if publish.audience != nil, let nack = refusal(ofStart: publish, app, session) { return nack }
+        let review: PutReview = PutReview(
+            publish, put, app: app, settings.linters, nowMilliseconds: now.wallMilliseconds)
+        switch review.verdict {
+        case .refused(let nack): return nack
+        case .accepted(let inspection):
+            if let nack = refusal(beforeUpgrade: publish, inspection, core, now: now) { return nack }
+            trace(publish, .taken(from: session.user))
+            var warnings: [WireFinding] = review.warnings(
+                reachesAndroid: settings.androidApps.contains(app), linkAttribute: settings.linkAttributes[app])
+            if let warning = warning(ofStart: publish, app, core) { warnings.insert(warning, at: 0) }
+            let call: Call = Call(
+                caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
+            accept(review.routed, inspection, call, app: app, core, now: now)
+            return nil
+        }
+    }
+}
+
+extension PutInput {
+    /// `event` is what the call would be as a `publish`, with its audience.
+    init(_ event: consuming PublishInput, of publish: Publish, _ call: PutCall) {
+        let audience: StartTargets? = event.targets.take()
+        self.init(
+            event: event, priority: publish.priority, audience: audience, wantsFallback: publish.fallback, call: call)
+    }
+}
+
+extension Ack {
+    init(_ response: PutResponse, sequence: Int64) {
+        self.init(response.event, sequence: sequence)
+        warnings += response.warnings.map { WireFinding(warning: $0, at: "attributes") }
+        guard let id = EventID(bytes: response.event.eventID) else { return }
+        putReports = [PutReport(result: response.result, id: id, cards: response.cards, isWatched: response.isWatched)]
+    }
+}

@@ -1,0 +1,80 @@
+import Codes
+import LiveActivity
+import Wire
+
+/// Lints a `put` or an `end` as the events that it may become, and words the findings by the fields of its body.
+struct PutReview {
+    /// The names in a payload, and those that the caller wrote instead. A longer name comes before its prefix.
+    private static let fieldNames: [(payload: String, body: String)] = [
+        ("aps.content-state", "state"), ("aps.alert", "alert"), ("aps.attributes-type", "attributes_type"),
+        ("aps.attributes", "attributes"), ("aps.relevance-score", "relevance_score"), ("content-state", "state"),
+    ]
+
+    private let publish: Publish
+    private let call: PutCall
+    private let event: EventReview
+    /// Nil if the call starts no cards.
+    private let start: EventReview?
+
+    init(_ publish: Publish, _ call: PutCall, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
+        (self.publish, self.call) = (publish, call)
+        var plain: Publish = publish
+        (plain.put, plain.audience, plain.fallback) = (nil, nil, false)
+        event = EventReview(plain, app: app, linters, nowMilliseconds: nowMilliseconds)
+        (plain.event, plain.payload, plain.audience, plain.timeline) = (.start, call.start, publish.audience, nil)
+        start = call.start.isEmpty ? nil : EventReview(plain, app: app, linters, nowMilliseconds: nowMilliseconds)
+    }
+
+    var verdict: EventReview.Verdict {
+        let own: EventReview.Verdict = event.verdict
+        for case .refused(var nack) in [own, start?.verdict] {
+            nack.text = Self.reworded(nack.text)
+            nack.findings = nack.findings.map(Self.reworded)
+            return .refused(nack)
+        }
+        return own
+    }
+
+    /// The call as it is passed to the owner: without its body, and without the null fields of its payloads.
+    var routed: Publish {
+        var routed: Publish = event.routed
+        (routed.audience, routed.fallback) = (publish.audience, publish.fallback)
+        routed.put = PutCall(
+            digest: call.digest, start: start?.routed.payload ?? [], attributesType: call.attributesType)
+        return routed
+    }
+
+    func warnings(reachesAndroid: Bool, linkAttribute: String?) -> [WireFinding] {
+        var warnings: [WireFinding] = []
+        if publish.audience != nil, start == nil, !publish.fallback {
+            warnings.append(WireFinding(warning: .noAttributesType, at: "attributes_type"))
+        }
+        for case let review? in [event, start] {
+            let found: [WireFinding] = review.warnings(reachesAndroid: reachesAndroid, linkAttribute: linkAttribute) {
+                _ in true
+            }
+            // A poller states its whole plan in every call, so past entries are usual.
+            for warning in found.map(Self.reworded)
+            where warning.rule != Code.timelineInPast.slug && !warnings.contains(warning) {
+                warnings.append(warning)
+            }
+        }
+        return warnings
+    }
+
+    /// Lines and columns are dropped, because they refer to a payload that the caller has never seen.
+    private static func reworded(_ finding: WireFinding) -> WireFinding {
+        WireFinding(
+            rule: finding.rule, severity: finding.severity, path: reworded(finding.path), text: reworded(finding.text),
+            line: 0, column: 0)
+    }
+
+    private static func reworded(_ text: String) -> String {
+        var bytes: [UInt8] = Array(text.utf8)
+        for (payload, body) in fieldNames {
+            guard let first = bytes.indices.first(where: { bytes[$0...].starts(with: payload.utf8) }) else { continue }
+            bytes.replaceSubrange(first..<first + payload.utf8.count, with: body.utf8)
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+}

@@ -1,0 +1,81 @@
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonGateway
+import LiveActivity
+import Testing
+import Wire
+
+/// A backend that calls `put` and `end` for the activity `match` on a single node.
+final class Poller {
+    static let anna = #""users":["u1"],"attributes_type":"T""#
+
+    let cluster: SplitCluster
+    private(set) var ack: Ack?
+    private(set) var nack: Nack?
+
+    init(identifiesCards: Bool = true, _ change: (inout OwnerSettings) -> Void = { _ in }) throws {
+        cluster = try SplitCluster { settings in
+            if identifiesCards { settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0) }
+            change(&settings)
+        }
+    }
+
+    var node: LoneNode { cluster.node }
+
+    static func alert(_ title: String) -> String { #""alert":{"title":"\#(title)","body":"b"}"# }
+
+    /// Returns the result or the refusal.
+    @discardableResult func put(_ state: Int, _ fields: String...) throws -> String {
+        try call("put", "{" + ([#""state":{"n":\#(state)}"#] + fields).joined(separator: ",") + "}")
+    }
+
+    @discardableResult func end(_ fields: String...) throws -> String {
+        try call("end", "{" + fields.joined(separator: ",") + "}")
+    }
+
+    @discardableResult func call(_ command: String, _ body: String) throws -> String {
+        try cluster.ask(#""\#(command)","activity":"match""#, lines: [body])
+        (ack, nack) = (nil, nil)
+        if case .ack(let ack) = node.lastResponse { self.ack = ack }
+        if case .nack(let nack) = node.lastResponse { self.nack = nack }
+        return ack?.put?.result.rawValue ?? "refused: \(nack?.slug ?? "")"
+    }
+
+    /// The app registers the token of a card on the device of user `u1`, or of another. Returns the token's instance.
+    @discardableResult func startCard(_ token: Int = 1, user: Int = 1, _ fields: String = "") throws -> UInt32? {
+        let holder = #""token":"\#(SplitCluster.token(token))","user":"u\#(user)","device":"d""#
+        try cluster.ask(#""register","activity":"match",\#(holder)\#(fields)"#)
+        return if case .registered(let response) = node.lastResponse { response.instance } else { nil }
+    }
+
+    func addNotificationToken(user: Int) throws {
+        let token = SplitCluster.token(user, "cc")
+        try cluster.ask(#""register","kind":"ordinary","token":"\#(token)","user":"u\#(user)","device":"d""#)
+    }
+
+    func wait(seconds: Int64) {
+        for _ in 0..<seconds { node.turn(milliseconds: 1_000) }
+    }
+
+    /// An entry for `timeline`, this many seconds from `origin`.
+    func entry(_ seconds: Int64, from origin: Int64, _ fields: String...) -> String {
+        "{" + ([#""at_ms":\#(origin + seconds * 1_000)"#] + fields).joined(separator: ",") + "}"
+    }
+
+    /// The pushes since the last call, such as `1 update 5 Goal`: the number of the token, the event or `notification`,
+    /// the state and the title of the alert.
+    func pushes() -> [String] {
+        defer { node.pushes = [] }
+        return node.pushes.map { item, destination in
+            let payload = item.payload
+            let aps = (try? JSONValue(parsing: payload.span))?["aps"]
+            let token = Int(String(decoding: destination.address.suffix(5), as: UTF8.self)).map(String.init)
+            let words = [
+                token ?? "channel", aps?["event"]?.string ?? "notification",
+                aps?["content-state"]?["n"]?.integer.map(String.init),
+                item.quiet ? nil : aps?["alert"]?["title"]?.string,
+            ]
+            return words.compactMap(\.self).filter { !$0.isEmpty }.joined(separator: " ")
+        }
+    }
+}
