@@ -21,7 +21,7 @@ public struct APIRequest: Sendable {
 
     /// The buffer size to reserve for a body of unknown length on a route that publishes one event, where bodies are
     /// usually far below `bodyBytesMax`. Nil for other routes.
-    package var usualBodyBytes: Int? { route.takesEventID ? ProducerProtocol.payloadBytesMax : nil }
+    package var usualBodyBytes: Int? { route.takesEventID || route.takesPut ? ProducerProtocol.payloadBytesMax : nil }
 
     /// Finds the route for a method and path. A failure carries the response to send.
     public static func find(method sentMethod: String, target sentTarget: String) -> Result<APIRequest, Refused> {
@@ -101,6 +101,7 @@ public struct APIRequest: Sendable {
             return Result { () throws(Refused) in .ask(try events(request, first: first)) }
         case .command(let command, let fixed):
             return message(command, fixed, request, first).map { .ask([.success($0)]) }
+        case .put(let command): return put(command, body: request.body, sequence: first).map { .ask([.success($0)]) }
         case .lint where request.body.isEmpty:
             return .failure(Refused(HTTPResponse(refusing: .malformed, "The body is empty; send a payload")))
         case .lint where !members.isEmpty: return target.map { .lint($0) }
@@ -182,7 +183,7 @@ public struct APIRequest: Sendable {
         if let refusal = audience.write(into: &json) { return .failure(Refused(refusal)) }
         var payloads: [[UInt8]] = []
         switch route.body {
-        case .none, .lines, .source, .envelope: break
+        case .none, .put, .lines, .source, .envelope: break
         case .payload:
             guard let id = eventID(request) else {
                 let text = "The header Idempotency-Key is required: give each event an ID, and reuse it for retries"
@@ -241,10 +242,15 @@ public struct APIRequest: Sendable {
         json.member("command", "publish")
         json.member("seq", number)
         for (name, value) in members { json.member(name, value) }
-        do throws(Refused) {
-            let payloads: [[UInt8]] = try EventBody.frames(of: line, Route.lineMembers, into: &json)
-            json.endObject()
-            return read([ProducerProtocol.tag, json.bytes] + payloads)
-        } catch { return .failure(error) }
+        var command: String?
+        let payloads: Result<[[UInt8]], Refused> = Result { () throws(Refused) in
+            try EventBody.frames(of: line, Route.lineMembers, into: &json) { name in
+                if Self.putCommands.contains(name) { command = name }
+                return command != nil
+            }
+        }
+        if let command { return put(command, line: line, sequence: number) }
+        json.endObject()
+        return payloads.flatMap { read([ProducerProtocol.tag, json.bytes] + $0) }
     }
 }

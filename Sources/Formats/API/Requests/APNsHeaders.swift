@@ -34,7 +34,8 @@ struct APNsHeaders {
     }
 
     func apply(to message: ProducerMessage) -> ProducerMessage {
-        guard priority != nil || expirationSeconds != nil, case .publish(var publish) = message else { return message }
+        guard priority != nil || expirationSeconds != nil, case .publish(var publish) = message, publish.put == nil
+        else { return message }
         publish.priority = publish.priority ?? priority
         if let seconds = expirationSeconds, publish.expiresAtMilliseconds == nil {
             if seconds == 0 { publish.noStore = true } else { publish.expiresAtMilliseconds = seconds * 1000 }

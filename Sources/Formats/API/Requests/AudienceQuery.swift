@@ -17,7 +17,7 @@ struct AudienceQuery {
         Member(name: "users", kind: .array(.text(128)), meaning: "For a start: all devices of these users."),
         Member(name: "devices", kind: .array(.object(pair)), meaning: "For a start: these devices."),
     ]
-    private static let pair: [Member] = [
+    static let pair: [Member] = [
         .text("user", 128, "Your ID for the user."), .text("device", 128, "Your ID for the device.", required: true),
     ]
 

@@ -12,6 +12,8 @@ package enum EventBody {
         [
             Member.time("at_ms", "When the entry is due, in milliseconds since 1970.").required,
             .integer("priority", 5...10, "`apns-priority`, 5 or 10. Default: 10."),
+            .text(
+                "alert_id", TimelineEntry.alertIDBytesMax, "Your name for the alert, which is then sent once per run."),
         ]
         + Route.eventMembers.filter {
             ["fallback", "stale_after_s", "stale_from_event", "dismiss_after_s", "end_after_idle_s"].contains($0.name)
@@ -30,15 +32,15 @@ package enum EventBody {
     }
 
     /// Copies the event's `known` fields and its timeline into the publish header `json`. Returns the unchanged
-    /// payloads as frames: first the event's, then one for each timeline entry.
-    static func frames(of event: [UInt8], _ known: [Member], into json: inout JSONWriter) throws(APIRequest.Refused)
-        -> [[UInt8]]
-    {
+    /// payloads as frames: first the event's, then one for each timeline entry. Fields for which `skips` holds are left out.
+    static func frames(
+        of event: [UInt8], _ known: [Member], into json: inout JSONWriter, skips: (String) -> Bool = { _ in false }
+    ) throws(APIRequest.Refused) -> [[UInt8]] {
         var (payload, timeline): ([UInt8]?, [UInt8]?) = (nil, nil)
         let refusal = ObjectBody.copy(event, known, bytesMax: bytesMax, into: &json) { name, value in
             if name == "payload" { payload = value }
             if name == "timeline" { timeline = value }
-            return name == "payload" || name == "timeline"
+            return name == "payload" || name == "timeline" || skips(name)
         }
         if let refusal { throw APIRequest.Refused(refusal) }
         do throws(Fault) {

@@ -29,7 +29,9 @@ extension APIRequest {
         for (item, response) in responses {
             var json = JSONWriter()
             json.beginObject()
-            if case .success(.publish(let publish)) = item { json.member("id", publish.id.description) }
+            if case .success(.publish(let publish)) = item, publish.put?.digest.hasID != false {
+                json.member("id", publish.id.description)
+            }
             json.member("status", Int64(response.status))
             json.name(!isWrapped ? "answer" : response.status == route.success ? "ack" : "error")
             json.raw(response.body)

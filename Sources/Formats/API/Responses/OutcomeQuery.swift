@@ -12,7 +12,8 @@ package struct OutcomeQuery: Sendable {
 
     /// Returns the queries for an acknowledged event: one, or two if it went to both a channel and an activity.
     package static func all(for publish: Publish, _ ack: Ack) -> [OutcomeQuery] {
-        let first = OutcomeQuery(key: publish.target.name.with(instance: ack.instance), id: publish.id, fieldPrefix: "")
+        let id: EventID = ack.put?.id ?? publish.id
+        let first = OutcomeQuery(key: publish.target.name.with(instance: ack.instance), id: id, fieldPrefix: "")
         guard let activity = publish.activity, let half = ack.activity else { return [first] }
         let key: Key = activity.name.with(instance: half.instance)
         return [first, OutcomeQuery(key: key, id: publish.id, fieldPrefix: "activity_")]

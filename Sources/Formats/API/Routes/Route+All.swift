@@ -72,7 +72,8 @@ extension Route {
     ]
 
     /// All routes, in the order of the OpenAPI document.
-    static let all: [Route] = events + channels + activities + cards + devices + administration + placement + others
+    static let all: [Route] =
+        events + [put, end] + channels + activities + cards + devices + administration + placement + others
 
     private static let events: [Route] = [
         Route(

@@ -7,13 +7,20 @@ extension Route {
     /// The most segments that a path may have to be matched. It allows for a 200-byte name and a 255-byte event ID that
     /// are full of slashes.
     private static let segmentsMax: Int = 240
-    private static let longestFirst: [Route] = all.sorted { $0.parts.count > $1.parts.count }
+    private static let longestFirst: [Route] = all.filter { $0 !== end }.sorted { $0.parts.count > $1.parts.count }
 
     /// Returns the routes, of any method, that match `path` when a parameter may span several segments. Longer routes
     /// come first.
     static func matches(decoded path: [String]) -> [Match] {
         // A slash inside a segment shows that the path was not decoded.
         guard path.count <= segmentsMax, !path.contains(where: { $0.isEmpty || $0.contains("/") }) else { return [] }
+        guard let members = bind(end.parts[...], to: path[...]) else { return matchesApartFromEnd(path) }
+        // Earlier releases took a final `end` for part of a name, an event ID or `cards/end`, so their routes come
+        // first. A `put` to such a path is more likely an `end` with the wrong method.
+        return matchesApartFromEnd(path).filter { $0.route !== put } + [(end, members)]
+    }
+
+    private static func matchesApartFromEnd(_ path: [String]) -> [Match] {
         guard !["event", "token", "stat", "states"].contains(path.last) else { return [] }  // a mistyped route
         let matches: [Match] = longestFirst.compactMap { route in
             bind(route.parts[...], to: path[...]).map { (route, $0) }

@@ -21,6 +21,8 @@ final class Route: Sendable {
         case records([Member])
         /// A batch of events, each a JSON object.
         case lines
+        /// The plain JSON of a `put` or an `end`.
+        case put
         /// Swift source.
         case source
         /// The frames of one producer-protocol request, encoded as a `FrameEnvelope`.
@@ -31,6 +33,8 @@ final class Route: Sendable {
     enum Work: Sendable {
         /// A command of the producer protocol, with the header fields that the route fixes.
         case command(String, [String: String] = [:])
+        /// The command `put` or `end`, which takes the body as it is.
+        case put(String)
         /// A batch of events, each with its own result.
         case events
         /// A check of a payload against the rules of APNs and phones.
@@ -96,7 +100,7 @@ final class Route: Sendable {
     var isOpen: Bool {
         switch work {
         case .description, .backendDescription, .code: true
-        case .command, .events, .lint, .schema, .receipts, .changes, .budget, .envelope: false
+        case .command, .put, .events, .lint, .schema, .receipts, .changes, .budget, .envelope: false
         }
     }
 
@@ -105,6 +109,8 @@ final class Route: Sendable {
         if case .command("publish", _) = work { return true }
         return false
     }
+
+    var takesPut: Bool { if case .put = body { true } else { false } }
 
     /// Whether the route publishes events, either singly or as a batch.
     var publishes: Bool {
@@ -121,6 +127,7 @@ final class Route: Sendable {
         case .none: 0
         case .payload where takesEventID: EventBody.bytesMax
         case .payload, .source: 32_768
+        case .put: PutCall.bodyBytesMax
         case .members: 4_096
         case .records: 64 << 20
         case .lines: 1_048_576

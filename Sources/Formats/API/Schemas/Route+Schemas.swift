@@ -18,6 +18,7 @@ extension Route {
         case .payload:
             let text: String = #"To add a timeline, send `{"payload":…,"timeline":[…]}` with the fields of `Event`."#
             return [(Self.json, Schema.payload.meaning(text))]
+        case .put: return [(Self.json, self === Self.end ? .endRequest : .putRequest)]
         case .members(let members): return [(Self.json, record(members))]
         case .records(let members): return [(Self.json, .either(record(members), .list(record(members))))] + Self.lines
         case .lines: return [(Self.json, Schema.batch)] + Self.lines
@@ -29,6 +30,7 @@ extension Route {
     var responseContent: Content {
         switch work {
         case .command: [(Self.json, commandResponse)]
+        case .put: [(Self.json, .putAck)]
         case .events: [(Self.json, Schema.batchResult)] + Self.lines
         case .lint: [(Self.json, .lintReport)]
         case .envelope: Self.frames

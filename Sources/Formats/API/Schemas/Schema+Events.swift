@@ -5,11 +5,11 @@ internal import Wire
 /// they are zero or false.
 extension Schema {
     private static let seconds: Schema = .integer.meaning("Seconds since 1970.")
-    private static let outcome: Schema = .word(Outcome.allCases.map(\.rawValue)).named("Outcome")
+    static let outcome: Schema = .word(Outcome.allCases.map(\.rawValue)).named("Outcome")
     private static let eventKind: Schema = .word(["start", "update", "end"]).named("EventKind")
     private static let localizedText: Schema = .object(
         "LocalizedText", ["loc-key": .text], optional: ["loc-args": .list(.text)])
-    private static let alert: Schema = .object(
+    static let alert: Schema = .object(
         "Alert", [:],
         optional: ["title": .either(.text, localizedText), "body": .either(.text, localizedText), "sound": .text])
     private static let aps: Schema = .object(
@@ -24,7 +24,7 @@ extension Schema {
     static let payload: Schema = .object(
         "Payload", ["aps": aps.meaning("Null fields, also those of an alert, are dropped with a warning.")])
 
-    private static let finding: Schema = .object(
+    static let finding: Schema = .object(
         "Finding", ["rule": .text, "severity": .text],
         optional: ["path": .text, "text": .text, "action": .text, "line": .integer, "column": .integer])
     static let lintReport: Schema = .object("LintReport", ["verdict": .text, "findings": .list(finding)])
@@ -53,6 +53,8 @@ extension Schema {
             "activity_at_ms": .integer, "activity_destinations": .integer, "activity_reached": .integer,
             "activity_superseded": .integer, "activity_expired": .integer, "activity_failed": .integer,
             "activity_gone": .integer, "activity_unknown": .integer, "activity_fallbacks": .integer,
+            "result": .text.meaning("For a `put` or `end` in a batch, like `id`, `cards` and `watched`."), "id": .text,
+            "cards": .integer, "watched": .flag,
         ])
     static let eventOutcome: Schema = .object(
         "EventOutcome", ["app": .text, "instance": .integer, "id": .text, "outcome": outcome],

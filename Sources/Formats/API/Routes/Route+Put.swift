@@ -1,0 +1,13 @@
+internal import Wire
+
+/// The two routes with which a backend states what an activity shows. `PutBody` checks their bodies.
+extension Route {
+    private static let activity: String = "/v1/apps/{app}/activities/{activity}"
+
+    static let put: Route = Route(
+        .put, activity, "State what an activity shows now", .put("put"), body: .put, success: 202,
+        backend: .activities("putActivity"))
+    static let end: Route = Route(
+        .post, activity + "/end", "End an activity's run; a repeat succeeds", .put("end"), body: .put, success: 202,
+        backend: .activities("endActivity"))
+}
