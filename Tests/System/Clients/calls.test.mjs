@@ -35,6 +35,7 @@ test("an aborted signal stops every method before it sends", async (context) => 
   const client = await serve(context, () => assert.fail("a request was sent"));
   const options = { signal: AbortSignal.abort("stop") };
   const values = {
+    put: ["a", {}],
     start: ["a", {}],
     update: ["a", {}],
     end: ["a", {}],
@@ -72,6 +73,19 @@ test("keeps a final state whose fields are named like options", async (context) 
   assert.deepEqual(sent({ instance: 2 }, {}), { instance: 2 });
   const client = await serve(context, () => assert.fail("a request was sent"));
   await assert.rejects(client.end("a", { instance: 2 }, { signal: AbortSignal.abort("stop") }), /^stop$/);
+});
+
+test("keeps a state that has the options of 0.8, and warns if it has nothing else", (context) => {
+  const warn = context.mock.method(console, "warn", () => {}).mock;
+  const sent = (...values) => JSON.parse(events.end("a", ...values).line).payload.aps["content-state"];
+  const planned = (...values) => events.at(new Date(), ...values).payload.aps["content-state"];
+  for (const state of [{ run: 3, wickets: 1 }, { alert_id: 1 }]) assert.deepEqual(sent(state), state);
+  assert.deepEqual([sent({ run: 3 }, {}), planned({ alert_id: 1 }, {})], [{ run: 3 }, { alert_id: 1 }]);
+  assert.equal(warn.callCount(), 0);
+  for (const state of [{ run: 3 }, { missing_ok: true, dismiss_after_s: 0 }]) assert.deepEqual(sent(state), state);
+  assert.deepEqual(planned({ alert_id: 1, priority: 5 }), { alert_id: 1, priority: 5 });
+  const names = warn.calls.map((call) => /^"(\w+)" is sent as part of the state/.exec(call.arguments[0])[1]);
+  assert.deepEqual(names, ["run", "missing_ok", "alert_id"]);
 });
 
 test("one signal aborts calls in flight and in the queue, and frees their turns", async (context) => {

@@ -76,7 +76,7 @@ class Capture(contextlib.ExitStack):
                     [fields] = _parsed([header])
                     response = {"command": "nack", "seq": fields.pop("seq"), **REFUSAL}
                     if fields["command"] == "hello":
-                        capabilities = ["audiences", "timelines", "replace"]
+                        capabilities = ["audiences", "timelines", "replace", "put"]
                         response = {"command": "ready", "credit": 8, "capabilities": capabilities}
                     else:
                         self._requests.append({"header": fields, "body": _parsed(b"\n".join(frames).splitlines())})
@@ -94,7 +94,8 @@ class Capture(contextlib.ExitStack):
 def _parsed(lines):
     """Replaces the two defaults that differ from call to call."""
     documents = [json.loads(line) for line in lines]
-    for fields in documents:
+    bodies = [document.get(command) for document in documents for command in ("put", "end")]
+    for fields in documents + [body for body in bodies if isinstance(body, dict)]:
         if re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", str(fields.get("id"))):
             fields["id"] = "RANDOM UUID"
         if abs(fields.get("revision", 0) / 1e6 - time.time()) < 600:

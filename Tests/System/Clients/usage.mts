@@ -25,6 +25,13 @@ export async function use(score: Score, headers: Record<string, string | string[
   const starts: number = await carillon.moveSchedule("match/7", new Date(), { id: "start" });
   const moved = await carillon.moveSchedule("match/7", new Date(), { with_timeline: true });
   await carillon.update("match/7", { starts }, { stale_after_s: 60, stale_from_event: moved.timeline === "moved" });
+  const plan = [events.at(new Date(), undefined, { alert: { title: "Soon" }, alert_id: "soon" })];
+  const { cards } = await carillon.put("match/7", score, { run: 7, timeline: plan, ignore_changes: ["at"] });
+  await carillon.publish([events.put("a", { more: cards + 1 }, start), events.end("a", score, { missing_ok: true })]);
+  // @ts-expect-error A put is for an activity.
+  await carillon.put({ channel: "match/7" }, score);
+  // @ts-expect-error A put names its run instead.
+  await carillon.put("match/7", score, { instance: 1 });
   // @ts-expect-error An end has no future.
   await carillon.end("match/7", score, { timeline });
   // @ts-expect-error Only a start replaces a run.

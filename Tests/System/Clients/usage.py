@@ -44,6 +44,12 @@ def use(carillon: Carillon) -> None:
     carillon.update("match/7", Score(0), stale_after_s=60, stale_from_event=True)
     starts: int = carillon.move_schedule("match/7", datetime.now(UTC))
     assert_type(carillon.move_schedule(f"match/{starts}", datetime.now(UTC), with_timeline=True).timeline, str | None)
+    plan = [events.at(datetime.now(UTC), alert={"title": "Soon"}, alert_id="soon")]
+    assert_type(carillon.put("match/7", Score(1), run=7, timeline=plan, ignore_changes=["at"]).watched, bool | None)
+    carillon.publish([events.put("a", {}, users=["anna"], attributes_type="Match"), events.end("a", missing_ok=True)])
+    assert_type(carillon.end("match/7", run="final").result, str | None)
+    carillon.put(Channel("match/7"), Score(1))  # type: ignore[arg-type]
+    carillon.put("match/7", Score(1), instance=1)  # type: ignore[call-arg]
     events.at(60, Score(1))  # type: ignore[arg-type]
     carillon.end("match/7", timeline=timeline)  # type: ignore[call-arg]
     carillon.update("match/7", Score(0), replace=True)  # type: ignore[call-arg]

@@ -89,6 +89,7 @@ class Carillon:
             lambda: HTTPTransport(route) if isinstance(route, Endpoints) else ThreadedTransport(route._open())
         )
 
+    put = _sync(Operations.put)
     start = _sync(Operations.start)
     update = _sync(Operations.update)
     end = _sync(Operations.end)
@@ -163,6 +164,7 @@ class AsyncCarillon:
             lambda: AsyncHTTPTransport(route) if isinstance(route, Endpoints) else AsyncThreadedTransport(route._open)
         )
 
+    put = _async(Operations.put)
     start = _async(Operations.start)
     update = _async(Operations.update)
     end = _async(Operations.end)

@@ -11,13 +11,16 @@ from urllib.parse import quote
 import httpx
 
 from ._encoding import encode
-from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
+from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error, unsupported
 from ._transport import Attempt, Request, Response
 
 _USER_AGENT: str = "carillon-client/0.7.0 (Python)"
 _CONNECT_S: float = 3
 _MISMATCH: str = "it sent the response to another request. Check proxies and caches."
 _ECHOED_FIELDS: tuple[str, ...] = ("id", "activity", "channel", "topic")
+_UNKNOWN_BEFORE_0_8: re.Pattern[str] = re.compile(
+    r"\S+ bad-field: (?:Unknown field '(put|end)'|`timeline\[\d+]\.(alert_id)` is not a field)"
+)
 _ROUTES: dict[tuple[str, str | None], tuple[str, str]] = {
     ("publish", None): ("POST", "events"),
     ("register", None): ("POST", "activities/{activity}/tokens"),
@@ -72,11 +75,11 @@ class Endpoints:
         variant = fields.pop("action", None)
         if first.command in ("status", "get"):
             variant = "channel" if "channel" in fields else "activity"
-        method, route = _ROUTES[first.command, variant]
+        method, route = _ROUTES["publish" if first.is_event else first.command, variant]
         path = re.sub(r"{(\w+)}", lambda match: _segment(match[1], fields.pop(match[1], "")), "{app}/" + route)
         timeout = httpx.Timeout(attempt.silence_s, connect=min(_CONNECT_S, attempt.silence_s))
         headers = self._headers.copy()
-        body = b"".join(map(_event_line, attempt.requests)) if first.command == "publish" else first.body
+        body = b"".join(map(_event_line, attempt.requests)) if first.is_event else first.body
         if body is not None:
             headers["Content-Type"] = "application/x-ndjson"
         elif method == "POST":
@@ -94,18 +97,18 @@ class Endpoints:
         """Raises httpx.RequestError if the response is for another request."""
         url, count = self._urls[attempt.node], len(attempt.requests)
         try:
-            if attempt.requests[0].command != "publish" or not result.is_success:
+            if not attempt.requests[0].is_event or not result.is_success:
                 document = json.loads(content)
                 response = _read(result.status_code, document, result)
                 _check_echo(attempt.requests[0], document)
-                return [response] * count
+                return [_explained(url, response) if attempt.requests[0].is_event else response] * count
             lines = [json.loads(line) for line in content.splitlines()]
             responses = [_read(line["status"], line["answer"], result) for line in lines]
             if lines and len(lines) != count:
                 raise httpx.RemoteProtocolError(_MISMATCH)
             for request, line in zip(attempt.requests, lines, strict=True):
                 _check_echo(request, line)
-            return responses
+            return [_explained(url, response) for response in responses]
         except (ValueError, KeyError, TypeError):
             pass
         message = f"{url} returned status {result.status_code} without a Carillon response. Check the URL and proxies."
@@ -139,7 +142,7 @@ def _segment(name: str, value: str) -> str:
 
 def _event_line(request: Request) -> bytes:
     fields = {name: value for name, value in request.fields.items() if name != "app"}
-    members = {"payload": request.body or b""}
+    members = {"payload" if request.command == "publish" else request.command: request.body or b""}
     if "timeline" in fields:
         pairs = zip(fields.pop("timeline"), request.entry_payloads, strict=True)
         members["timeline"] = b"[%b]" % b",".join(_object(entry, {"payload": payload}) for entry, payload in pairs)
@@ -149,6 +152,12 @@ def _event_line(request: Request) -> bytes:
 def _object(fields: Mapping[str, object], encoded: Mapping[str, bytes]) -> bytes:
     """A JSON object with at least one field, and with further ones that are encoded already."""
     return b"%b%b}" % (encode(fields)[:-1], b"".join(b',"%b":%b' % (name.encode(), encoded[name]) for name in encoded))
+
+
+def _explained(url: str, response: Response) -> Response:
+    """Names the release that the node needs, if it has refused a field of a batch that it does not know yet."""
+    found = isinstance(response, RefusedError) and _UNKNOWN_BEFORE_0_8.match(str(response))
+    return unsupported(url, found[1] or found[2], "0.8") if found else response
 
 
 def _check_echo(request: Request, document: dict[str, Any]) -> None:

@@ -16,7 +16,20 @@ from ._process import PerProcess
 from ._results import Ack, Moved, Outcome, State, read_ack, read_outcome, read_state
 from ._retries import Retries, Steps, deadline_after
 from ._transport import Request, Response
-from .events import Alert, Channel, EndOptions, Event, StartOptions, UpdateOptions, _Object, end, start, update
+from .events import (
+    Alert,
+    Channel,
+    EndOptions,
+    Event,
+    PutOptions,
+    StartOptions,
+    UpdateOptions,
+    _Object,
+    end,
+    put,
+    start,
+    update,
+)
 
 _Timeout: TypeAlias = Seconds | None
 _Instance: TypeAlias = int | EllipsisType | None
@@ -33,6 +46,13 @@ class Operations:
         self._default_instance: int | None = default_instance and 1
         # Forked workers choose their nodes independently.
         self._retries: PerProcess[Retries] = PerProcess(lambda: Retries(node_count, timeout_s))
+
+    def put(
+        self, activity: str, state: _Object, *, alert: Alert | None = None, timeout_s: _Timeout = None,
+        **options: Unpack[PutOptions],
+    ) -> Steps[Ack]:
+        """States what the activity shows now. The node opens or updates its run, and skips a repeat."""
+        return self._publish_one(put(activity, state, alert=alert, **options), timeout_s)
 
     def start(
         self, activity: str, state: _Object, *, attributes_type: str, attributes: _Object, alert: Alert,
@@ -53,7 +73,10 @@ class Operations:
         self, target: str | Channel, state: _Object | None = None, *, alert: Alert | None = None,
         timeout_s: _Timeout = None, **options: Unpack[EndOptions],
     ) -> Steps[Ack]:
-        """Ends an activity or channel. Without `state`, the cards keep their last one."""
+        """Ends an activity or channel. Without `state`, the cards keep their last one.
+
+        With `run` or `missing_ok`, it also succeeds if the activity has ended already.
+        """
         return self._publish_one(end(target, state, alert=alert, **options), timeout_s)
 
     def publish(self, events: Iterable[Event], *, timeout_s: _Timeout = None) -> Steps[list[Ack]]:
@@ -268,7 +291,7 @@ class Operations:
         fields = {"app": self._app, **_key(event.target), **event._fields}
         if event._takes_default_instance:
             fields.setdefault("instance", self._default_instance)
-        return Request("publish", without_none(fields), event._payload, event._entry_payloads)
+        return Request(event._command, without_none(fields), event._payload, event._entry_payloads)
 
     def _publish_one(self, event: Event, timeout_s: _Timeout) -> Steps[Ack]:
         return _acknowledge(event, (yield from self._call(self._publish_request(event), timeout_s)))

@@ -30,6 +30,12 @@ class Ack:
     repeated: bool
     """The ID was already known, so nothing new is sent."""
     warnings: tuple[Finding, ...]
+    result: str | None = None
+    """opened, updated, refreshed, unchanged or ended. Only `put`, and `end` with `run` or `missing_ok`, report it."""
+    cards: int | None = None
+    """An upper bound on the cards that show the activity. It comes with `result`."""
+    watched: bool | None = None
+    """Whether a card exists or may soon. A poller may stop once it is False. It comes with `result`."""
 
 
 @dataclass(frozen=True)
@@ -88,7 +94,10 @@ def read_findings(entries: list[dict[str, Any]]) -> tuple[Finding, ...]:
 
 def read_ack(event: Event, fields: Mapping[str, Any]) -> Ack:
     warnings = read_findings(fields.get("warnings", []))
-    return Ack(event.target, event.id, fields["instance"], fields.get("repeated", False), warnings)
+    return Ack(
+        event.target, fields["id"] if "result" in fields else event.id, fields["instance"],
+        fields.get("repeated", False), warnings, fields.get("result"), fields.get("cards"), fields.get("watched"),
+    )
 
 
 def read_outcome(fields: Mapping[str, Any]) -> Outcome:

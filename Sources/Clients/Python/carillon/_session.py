@@ -15,7 +15,7 @@ from zmq.utils.monitor import parse_monitor_message
 
 from ._addresses import numeric_endpoints
 from ._encoding import encode
-from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
+from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error, unsupported
 from ._results import Outcome, read_outcome
 from ._transport import Request, Response
 
@@ -25,8 +25,11 @@ _SMALL_FRAME_BYTES: int = 8_000  # With the overhead of CURVE, it fits the lowes
 _FRAME_BYTES_MAX: int = 65_000  # The limit of 65,536 includes the overhead of CURVE.
 _OTHER_REQUESTS_MAX: int = 256
 _SILENCE_S: float = 3
-# The fields that an older node would ignore, and the capabilities that announce them.
-_CAPABILITIES: dict[str, str] = {"timeline": "timelines", "replace": "replace"}
+# The commands and fields that an older node lacks or would ignore, with their capabilities and first releases.
+_CAPABILITIES: dict[str, tuple[str, str]] = {
+    "put": ("put", "0.8"), "end": ("put", "0.8"), "alert_id": ("put", "0.8"), "timeline": ("timelines", "0.5"),
+    "replace": ("replace", "0.5"),
+}
 _FAILURES: int = (
     zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED | zmq.EVENT_HANDSHAKE_FAILED_AUTH | zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL
     | zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL
@@ -44,7 +47,7 @@ class CurveKeys:
 class _Call:
     seq: int
     frames: list[bytes]
-    new_fields: list[str]
+    new_names: list[str]
     response: asyncio.Future[Response]
 
 
@@ -114,20 +117,20 @@ class Session:
         self._socket.close(linger=0)
 
     def _submit(self, request: Request) -> asyncio.Future[Response]:
-        seq, body, is_publish = next(self._numbers), request.body or b"", request.command == "publish"
+        seq, body = next(self._numbers), request.body or b""
         header = {"command": request.command, "seq": seq, "strict": True, **request.fields}
-        if is_publish and self._on_receipt:
+        if request.command == "publish" and self._on_receipt:
             header["receipts"] = True
         cuts = range(0, len(body), _SMALL_FRAME_BYTES)
-        parts = [body] if is_publish else [body[start : start + _SMALL_FRAME_BYTES] for start in cuts]
+        parts = [body] if request.is_event else [body[start : start + _SMALL_FRAME_BYTES] for start in cuts]
         frames = [_TAG, encode(header), *parts, *request.entry_payloads]
-        call = _Call(seq, frames, [name for name in _CAPABILITIES if name in header], self._loop.create_future())
+        call = _Call(seq, frames, _new_names(request), self._loop.create_future())
         if error := self._too_large(call):
             _resolve(call, error)
         elif self._is_draining:
             _resolve(call, UnavailableError(f"{self._endpoint} is stopping", "draining"))
         else:
-            (self._publishes if is_publish else self._others).queued.append(call)
+            (self._publishes if request.is_event else self._others).queued.append(call)
         return call.response
 
     def _flush(self) -> None:
@@ -149,10 +152,10 @@ class Session:
         return RefusedError(message, "too-large")
 
     def _unsupported(self, call: _Call) -> RefusedError | None:
-        for name in call.new_fields:
-            if _CAPABILITIES[name] not in self._capabilities:
-                message = f"The event was not sent. For `{name}`, {self._endpoint} must run Carillon 0.5 or later."
-                return RefusedError(message, "unsupported-version", name)
+        for name in call.new_names:
+            capability, release = _CAPABILITIES[name]
+            if capability not in self._capabilities:
+                return unsupported(self._endpoint, name, release)
         return None
 
     def _write(self, frames: list[bytes]) -> None:
@@ -228,6 +231,12 @@ class Session:
             while window.queued:
                 _resolve(window.queued.popleft(), error)
         self._loop.call_later(after_s + _SILENCE_S, self.close, error)
+
+
+def _new_names(request: Request) -> list[str]:
+    """The event's command and fields that need a capability. Other requests have an `end` of their own."""
+    names = {request.command, *request.fields, *itertools.chain(*request.fields.get("timeline", ()))}
+    return [name for name in _CAPABILITIES if name in names] if request.is_event else []
 
 
 def _pack(frames: list[bytes]) -> list[bytes]:

@@ -17,10 +17,15 @@ class Request:
     entry_payloads: Sequence[bytes] = field(default=(), repr=False)
     """One for each element of the field `timeline`."""
 
+    @property
+    def is_event(self) -> bool:
+        """Whether it can be part of a batch, and counts against a session's credit."""
+        return self.command in ("publish", "put", "end")
+
 
 @dataclass(frozen=True)
 class Attempt:
-    """One request, or several publishes, for the node with this index."""
+    """One request, or several events, for the node with this index."""
 
     node: int
     requests: Sequence[Request]

@@ -1,20 +1,22 @@
 """Creates events without publishing them. Pass a list of them to `Carillon.publish`."""
 
+import json
 import threading
 import time
-import uuid
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
+from decimal import Decimal
 from typing import Any, ClassVar, Literal, NotRequired, Protocol, TypeAlias, TypedDict, Unpack
+from uuid import UUID, uuid4
 
 from ._encoding import Seconds, encode, request_fields, unix_microseconds, without_none
 from ._process import PerProcess
 from ._signatures import with_listed_options
 
 __all__ = [
-    "Alert", "Channel", "EndOptions", "EntryOptions", "Event", "StartOptions", "TimelineEntry", "UpdateOptions", "at",
-    "end", "start", "update",
+    "Alert", "Channel", "EndOptions", "EntryOptions", "Event", "PutOptions", "StartOptions", "TimelineEntry",
+    "UpdateOptions", "at", "end", "put", "start", "update",
 ]
 
 
@@ -27,6 +29,7 @@ class _PydanticModel(Protocol):
 
 
 _Object: TypeAlias = Mapping[str, object] | _Dataclass | _PydanticModel
+_Label: TypeAlias = str | int | UUID
 _LocalizedText = TypedDict("_LocalizedText", {"loc-key": str, "loc-args": NotRequired[list[str]]})
 
 
@@ -108,9 +111,47 @@ class UpdateOptions(_RunningOptions, total=False):
 
 class EndOptions(_Options, total=False):
     dismiss_after_s: Seconds
+    run: _Label | None
+    """Ends only this run of `put`. It implies `missing_ok`."""
+    missing_ok: bool
+    """Succeeds if the activity has ended already."""
+    alert_id: _Label | None
+    """As for `put`. It needs `run` or `missing_ok`."""
+
+
+class PutOptions(TypedDict, total=False):
+    run: _Label | None
+    """Your ID for this job, ride or match. Another one begins a new run, and one that has ended is refused."""
+    alert_id: _Label | None
+    """The alert is sent once per run. Without it, an alert is sent if it differs from the previous call's."""
+    ignore_changes: list[str]
+    """Keys of the state whose change alone sends nothing."""
+    timeline: Iterable[TimelineEntry] | None
+    """Entries from `events.at`, the earliest first. A call without them clears the pending ones."""
+    topics: list[str]
+    users: list[str]
+    devices: list[_DeviceName]
+    attributes_type: str
+    """Starts cards for `topics`, `users` and `devices`. Without it, the app starts them."""
+    attributes: _Object
+    fallback: bool
+    revision: int | datetime
+    """Default: the current time. Set it if several processes call for one name."""
+    id: str
+    """None is needed. A call with a known one changes nothing."""
+    priority: Literal[5, 10]
+    relevance_score: float
+    stale_after_s: Seconds
+    stale_from_event: bool
+    end_after_idle_s: Seconds
+    dismiss_after_s: Seconds
+    channel_storage: Literal["newest", "none"]
+    start_expiration_s: Seconds
 
 
 class EntryOptions(TypedDict, total=False):
+    alert_id: _Label | None
+    """The entry's alert is sent once per run, wherever the entry moves."""
     priority: Literal[5, 10]
     """Default: 10."""
     fallback: bool
@@ -122,14 +163,28 @@ class EntryOptions(TypedDict, total=False):
 
 @dataclass(frozen=True)
 class Event:
-    """A start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry."""
+    """A put, start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry."""
 
     target: str | Channel
     id: str
+    """Empty for a put without `id`."""
     _fields: Mapping[str, object]
     _payload: bytes
     _entry_payloads: tuple[bytes, ...] = ()
     _takes_default_instance: bool = False
+    _command: Literal["publish", "put", "end"] = "publish"
+    """For put and end, `_payload` is the JSON body, which has all the fields."""
+
+
+@with_listed_options
+def put(activity: str, state: _Object, *, alert: Alert | None = None, **options: Unpack[PutOptions]) -> Event:
+    """States what the activity shows now. The node opens or updates its run, and skips a repeat."""
+    fields = _checked("put", options, PutOptions.__optional_keys__)
+    if fields.get("revision") is None:
+        fields |= {"revision": _clock.next_revision(), "revision_is_clock": True}
+    if fields.get("timeline") is not None:
+        fields["timeline"] = [_plain_entry(entry) for entry in _entries(fields["timeline"])]
+    return _plain_event("put", activity, {"state": state, "alert": alert, **fields})
 
 
 @with_listed_options
@@ -160,7 +215,14 @@ def update(
 def end(
     target: str | Channel, state: _Object | None = None, *, alert: Alert | None = None, **options: Unpack[EndOptions]
 ) -> Event:
-    """Ends an activity or channel. Without `state`, the cards keep their last one."""
+    """Ends an activity or channel. Without `state`, the cards keep their last one.
+
+    With `run` or `missing_ok`, it also succeeds if the activity has ended already.
+    """
+    if options.pop("missing_ok", False) or options.get("run") is not None:
+        return _repeatable_end(target, state, alert, _checked("end", options, EndOptions.__optional_keys__))
+    if options.get("alert_id") is not None:
+        raise TypeError("end() takes alert_id only with run or missing_ok")
     aps = {"event": "end", "content-state": state, "alert": alert}
     return _event(target, aps, options, EndOptions.__optional_keys__)
 
@@ -179,6 +241,34 @@ def at(
 _APS_KEYS: dict[str, str] = {
     "relevance_score": "relevance-score", "localized_alerts": "localized-alerts", "channel_id": "input-push-channel",
 }
+_PUBLISH_ONLY: tuple[str, ...] = ("instance", "important", "no_store", "not_before", "expires_at")
+
+
+def _repeatable_end(target: str | Channel, state: _Object | None, alert: Alert | None, fields: dict[str, Any]) -> Event:
+    for name in _PUBLISH_ONLY:
+        if (value := fields.pop(name, None)) is not None and value is not False:
+            raise TypeError(f"end() cannot combine {name} with run or missing_ok")
+    # With an ID, a retry cannot end a run that has opened since the first attempt.
+    if fields.get("id") is None:
+        fields["id"] = str(uuid4())
+    return _plain_event("end", target, {"state": state, "alert": alert, **fields})
+
+
+def _plain_event(command: Literal["put", "end"], target: str | Channel, fields: dict[str, Any]) -> Event:
+    if isinstance(target, Channel):
+        raise TypeError("put(), and end() with run or missing_ok, take an activity's name, not a Channel")
+    if isinstance(revision := fields.get("revision"), datetime):
+        fields["revision"] = unix_microseconds(revision)
+    return Event(target, fields.get("id") or "", {}, encode(request_fields(fields)), _command=command)
+
+
+def _plain_entry(entry: TimelineEntry) -> dict[str, object]:
+    """The entry as the body of a put has it, without `aps`."""
+    aps = json.loads(entry._payload, parse_float=Decimal)["aps"]
+    return without_none({
+        **entry._fields, "state": aps.get("content-state"), "alert": aps.get("alert"),
+        "relevance_score": aps.get("relevance-score"), "end": aps["event"] == "end" or None,
+    })
 
 
 def _event(
@@ -190,7 +280,7 @@ def _event(
     if takes_default and aps["event"] == "start":
         fields["instance"] = 1
     if fields.get("id") is None:
-        fields["id"] = str(uuid.uuid4())
+        fields["id"] = str(uuid4())
     if isinstance(revision := fields.get("revision"), datetime):
         fields["revision"] = unix_microseconds(revision)
     for name in ("not_before", "expires_at"):

@@ -33,8 +33,9 @@ class ZeroMQ:
     `nodes` maps each node's `producers` endpoint to its public NAME.key, and `key_file` is the producer's
     NAME.key_secret. For an insecure cluster, pass None for all of them.
 
-    With `on_receipt`, every event requests receipts. The function must not block. It runs on the client's thread or,
-    for `AsyncCarillon`, on the event loop of the latest call. Receipts are lost when a connection breaks.
+    With `on_receipt`, every event requests receipts, apart from `put`, and `end` with `run` or `missing_ok`. The
+    function must not block. It runs on the client's thread or, for `AsyncCarillon`, on the event loop of the latest
+    call. Receipts are lost when a connection breaks.
     """
 
     def __init__(

@@ -16,6 +16,7 @@ import {
   type CarillonEvent,
   type EndOptions,
   events,
+  type PutOptions,
   type StartOptions,
   type Target,
   type UpdateOptions,
@@ -57,6 +58,12 @@ export class Carillon {
     }
   }
 
+  /** States what the activity shows now. The node opens or updates its run, and skips a repeat. */
+  async put(activity: string, state: object, options: PutOptions & CallOptions = {}): Promise<Required<Ack>> {
+    const [fields, call] = splitOptions<PutOptions>(options);
+    return (await this.#publishOne(events.put(activity, state, fields), call)) as Required<Ack>;
+  }
+
   /** Starts the activity on the devices of `topics`, `users` and `devices`. A later start adds devices. */
   async start(activity: string, state: object, options: StartOptions & CallOptions): Promise<Ack> {
     const [fields, call] = splitOptions<StartOptions>(options);
@@ -69,7 +76,10 @@ export class Carillon {
     return this.#publishOne(events.update(target, state, fields), call);
   }
 
-  /** Ends an activity or channel. Without `state`, the cards keep their last one: `end(name, undefined, options)`. */
+  /**
+   * Ends an activity or channel. Without `state`, the cards keep their last one: `end(name, undefined, options)`.
+   * With `run` or `missing_ok`, it also succeeds if the activity has ended already.
+   */
   async end(target: Target, state?: object, options?: EndOptions & CallOptions): Promise<Ack> {
     const [fields, call] = splitOptions<EndOptions>(options ?? {});
     return this.#publishOne(events.end(target, state, options && fields), call);
@@ -80,7 +90,7 @@ export class Carillon {
     const call = new Call(options);
     const items = [...batch].map((event, index) => ({ ...this.#withDefault(event), index }));
     if (items.some(({ line }) => typeof line !== "string")) {
-      throw new TypeError("publish() takes events from events.start(), events.update() and events.end()");
+      throw new TypeError("publish() takes events from events.put(), events.start(), events.update() and events.end()");
     }
     const acks = new Map<number, Ack>();
     const errors = new Map<number, Failure>();
@@ -271,9 +281,10 @@ export class Carillon {
     return { ...event, line: `{"instance":${this.#defaultInstance},${event.line.slice(1)}` };
   }
 
-  #acknowledge({ target, id }: CarillonEvent, result: Partial<Ack>): Ack {
-    const { instance = 0, repeated = false, warnings } = result;
-    const ack = { target, id, instance, repeated, warnings: readFindings(warnings) };
+  #acknowledge({ target, id }: CarillonEvent, fields: Partial<Ack>): Ack {
+    const { instance = 0, repeated = false, warnings, result, cards, watched } = fields;
+    const report = result && { id: fields.id ?? id, result, cards, watched };
+    const ack = { target, id, instance, repeated, warnings: readFindings(warnings), ...report };
     for (const warning of ack.warnings) this.#onWarning(warning, ack);
     return ack;
   }

@@ -60,10 +60,40 @@ export interface UpdateOptions extends RunningOptions {
   conflate?: boolean;
 }
 
-export interface EndOptions extends Options {}
+export interface EndOptions extends Options {
+  /** Ends only this run of `put`. It implies `missing_ok`. */
+  run?: string | number;
+  /** Succeeds if the activity has ended already. */
+  missing_ok?: boolean;
+  /** As for `put`. It needs `run` or `missing_ok`. */
+  alert_id?: string | number;
+}
+
+type ContentOption = "alert" | "fallback" | "priority" | "relevance_score";
+type LifecycleOption = "stale_after_s" | "stale_from_event" | "end_after_idle_s" | "dismiss_after_s";
+type AudienceOption = "topics" | "users" | "devices" | "attributes" | "channel_storage" | "start_expiration_s";
+
+export interface PutOptions extends Partial<Pick<StartOptions, ContentOption | LifecycleOption | AudienceOption>> {
+  /** Your ID for this job, ride or match. Another one begins a new run, and one that has ended is refused. */
+  run?: string | number;
+  /** The alert is sent once per run. Without it, an alert is sent if it differs from the previous call's. */
+  alert_id?: string | number;
+  /** Keys of the state whose change alone sends nothing. */
+  ignore_changes?: readonly string[];
+  /** Entries from `events.at`, the earliest first. A call without them clears the pending ones. */
+  timeline?: readonly TimelineEntry[];
+  /** Starts cards for `topics`, `users` and `devices`. Without it, the app starts them. */
+  attributes_type?: string;
+  /** Default: the current time. Set it if several processes call for one name. */
+  revision?: number | Date;
+  /** None is needed. A call with a known one changes nothing. */
+  id?: string;
+}
 
 export interface EntryOptions {
   alert?: Omit<Alert, "body"> & Partial<Alert>;
+  /** The entry's alert is sent once per run, wherever the entry moves. */
+  alert_id?: string | number;
   /** Makes the entry the end. Only the last one can be. */
   end?: boolean;
   /** Default: 10. */
@@ -81,9 +111,10 @@ export interface TimelineEntry {
   readonly payload: object;
 }
 
-/** A start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry. */
+/** A put, start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry. */
 export interface CarillonEvent {
   readonly target: Target;
+  /** Empty for a put without `id`. */
   readonly id: string;
   /** The event as a line of the HTTP API's batches. */
   readonly line: string;
@@ -93,6 +124,11 @@ export interface CarillonEvent {
 
 /** Creates events without publishing them. Pass a list of them to `Carillon.publish`. */
 export const events = {
+  put(activity: string, state: object, options: PutOptions = {}): CarillonEvent {
+    const revision = options.revision == null ? { revision: nextRevision(), revision_is_clock: true } : {};
+    const timeline = checkedTimeline(options.timeline)?.map(plainEntry);
+    return plainEvent("put", activity, { ...options, ...revision, timeline, state });
+  },
   start(activity: string, state: object, options: StartOptions): CarillonEvent {
     return createEvent("start", activity, state, options);
   },
@@ -107,7 +143,11 @@ export const events = {
           "options), or end(name, state, {}) if it is a state.",
       );
     }
-    return createEvent("end", target, state, options ?? {});
+    if (options === undefined) warnOfNewOptions("end(name, ", state, ["run", "missing_ok"], END_OPTIONS);
+    const { run, missing_ok, alert_id, ...others } = options ?? {};
+    if (missing_ok || run != null) return repeatableEnd(target, state, { ...others, run, alert_id });
+    if (alert_id != null) throw new TypeError("end() takes alert_id only with run or missing_ok");
+    return createEvent("end", target, state, others);
   },
   /** An entry for `timeline`: an update at that time, or with `end` the end. Without `state`, it takes the latest. */
   at(time: Date, state?: object, options?: EntryOptions): TimelineEntry {
@@ -118,6 +158,7 @@ export const events = {
           "or at(time, state, {}) if it is a state.",
       );
     }
+    if (options === undefined) warnOfNewOptions("at(time, ", state, ["alert_id"], ENTRY_OPTIONS);
     const { alert, end, relevance_score, ...fields } = options ?? {};
     const payload = { aps: commonAps(end ? "end" : "update", state, { alert, relevance_score }) };
     // The copy keeps the state as it is now.
@@ -139,12 +180,65 @@ const ENTRY_OPTIONS = [
 /** The options of an end that an app could also have as its whole state. */
 const AMBIGUOUS_OPTIONS = ["alert", "id", "revision", "priority", "important", "fallback", "expires_at", "signal"];
 const DISTINCT_OPTIONS = ["instance", "timeout_s", "dismiss_after_s", "not_before", "no_store", "relevance_score"];
+const END_OPTIONS = [...AMBIGUOUS_OPTIONS, ...DISTINCT_OPTIONS, "alert_id"];
+const PUBLISH_ONLY_OPTIONS = ["instance", "important", "no_store", "not_before", "expires_at"];
+
+/** Earlier releases took these names for a state, so they stay one. */
+function warnOfNewOptions(call: string, state: object | undefined, added: string[], others: string[]): void {
+  const names = Object.keys(state ?? {});
+  const found = names.find((name) => added.includes(name));
+  if (!found || !names.every((name) => added.includes(name) || others.includes(name))) return;
+  console.warn(
+    `"${found}" is sent as part of the state. Call ${call}undefined, options) if it is an option, or ` +
+      `${call}state, {}) to silence this warning.`,
+  );
+}
 
 function looksLikeOptions(fields: [string, unknown][]): boolean {
   const telling = fields.filter(([name]) => !AMBIGUOUS_OPTIONS.includes(name));
   // None of the distinct options takes text.
   const isOption = ([name, value]: [string, unknown]) => DISTINCT_OPTIONS.includes(name) && typeof value !== "string";
   return telling.length > 0 && telling.every(isOption);
+}
+
+function repeatableEnd(target: Target, state: object | undefined, options: EndOptions): CarillonEvent {
+  const fields = Object.entries(options).filter(([, value]) => value != null && value !== false);
+  const unsupported = fields.find(([name]) => PUBLISH_ONLY_OPTIONS.includes(name));
+  if (unsupported) throw new TypeError(`end() cannot combine ${unsupported[0]} with run or missing_ok`);
+  // With an ID, a retry cannot end a run that has opened since the first attempt.
+  return plainEvent("end", target, { id: crypto.randomUUID(), ...Object.fromEntries(fields), state });
+}
+
+/** The node checks the fields, and refuses unknown ones. */
+function plainEvent(
+  command: "put" | "end",
+  target: Target,
+  fields: { id?: string; revision?: number | Date; state?: object; timeline?: object[] },
+): CarillonEvent {
+  if (typeof target !== "string") {
+    throw new TypeError("put(), and end() with run or missing_ok, take an activity's name, not a channel");
+  }
+  const entries = Object.entries({ ...fields, revision: revisionNumber(fields.revision) });
+  const body = Object.fromEntries(entries.filter(([, value]) => value !== null));
+  return { target, id: fields.id ?? "", line: encode({ activity: target, [command]: body }) };
+}
+
+/** The entry as the body of a put has it, without `aps`. */
+function plainEntry({ payload, ...fields }: TimelineEntry): object {
+  const { aps } = payload as { aps: Record<string, unknown> };
+  const end = aps.event === "end" || undefined;
+  return { ...fields, state: aps["content-state"], alert: aps.alert, relevance_score: aps["relevance-score"], end };
+}
+
+function checkedTimeline(timeline: readonly TimelineEntry[] | undefined): readonly TimelineEntry[] | undefined {
+  if (timeline != null && !(Array.isArray(timeline) && timeline.every((entry) => entry?.payload))) {
+    throw new TypeError("timeline must be an array of entries from events.at()");
+  }
+  return timeline ?? undefined;
+}
+
+function revisionNumber(revision: number | Date | undefined): number | undefined {
+  return revision instanceof Date ? 1000 * unixMilliseconds(revision, "revision") : revision;
 }
 
 function createEvent(
@@ -162,9 +256,6 @@ function createEvent(
   const defaultInstance = takesDefault && event === "start" ? 1 : null;
   const { id = crypto.randomUUID(), instance = defaultInstance, revision, ...rest } = header;
   const { not_before, expires_at, replace, timeline, ...fields } = rest;
-  if (timeline != null && !(Array.isArray(timeline) && timeline.every((entry) => entry?.payload))) {
-    throw new TypeError("timeline must be an array of entries from events.at()");
-  }
   for (const name of ["not_before", "expires_at"]) {
     if (`${name}_ms` in fields) throw new TypeError(`Instead of ${name}_ms, pass a Date as ${name}`);
   }
@@ -173,12 +264,12 @@ function createEvent(
     ...(typeof target === "string" ? { activity: target } : { channel: target.channel }),
     id,
     instance: instance ?? undefined,
-    revision: revision instanceof Date ? 1000 * unixMilliseconds(revision, "revision") : revision,
+    revision: revisionNumber(revision),
     not_before_ms: not_before ? unixMilliseconds(not_before, "not_before") : undefined,
     expires_at_ms: expires_at ? unixMilliseconds(expires_at, "expires_at") : undefined,
     // Release 0.4 would refuse false and null too.
     replace: replace || undefined,
-    timeline: timeline ?? undefined,
+    timeline: checkedTimeline(timeline),
     payload: {
       aps: {
         ...commonAps(event, state, { alert, relevance_score }),

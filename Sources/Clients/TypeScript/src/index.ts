@@ -9,6 +9,7 @@ export {
   type EndOptions,
   type EntryOptions,
   events,
+  type PutOptions,
   type StartOptions,
   type Target,
   type TimelineEntry,

@@ -16,6 +16,12 @@ export interface Ack {
   /** The ID was already known, so nothing new is sent. */
   repeated: boolean;
   warnings: Finding[];
+  /** Only `put`, and `end` with `run` or `missing_ok`, report it. */
+  result?: "opened" | "updated" | "refreshed" | "unchanged" | "ended";
+  /** An upper bound on the cards that show the activity. It comes with `result`. */
+  cards?: number;
+  /** Whether a card exists or may soon. A poller may stop once it is false. It comes with `result`. */
+  watched?: boolean;
 }
 
 /** The delivery status of an event. */
