@@ -16,6 +16,10 @@ extension ClientSession {
         if let entries = submission.publish.timeline, let fault = Self.sizeFault(of: entries) {
             return report(submission, .failure(Refusal(fault)))
         }
+        if let size = submission.publish.put?.body.count, size > ProducerProtocol.publishHeaderBytesMax {
+            let detail: String = "the body has \(size) bytes; the limit is \(ProducerProtocol.publishHeaderBytesMax)"
+            return report(submission, .failure(Refusal(Fault(.tooLarge, detail))))
+        }
         if submission.publish.audience != nil, let fault = Self.headerFault(of: submission.publish) {
             return report(submission, .failure(Refusal(fault)))
         }
@@ -93,7 +97,9 @@ extension ClientSession {
             size > most
         {
             let detail: String = "the request has a frame of \(size) bytes, and `limits.frame_bytes` allows \(most)"
-            settlePending(submission.publish.sequence, .failure(Refusal(Fault(.badField, detail, at: "audience"))))
+            let fault: Fault =
+                submission.publish.put == nil ? Fault(.badField, detail, at: "audience") : Fault(.tooLarge, detail)
+            settlePending(submission.publish.sequence, .failure(Refusal(fault)))
             return
         }
         credit.send()
@@ -104,6 +110,7 @@ extension ClientSession {
     /// What the session's node would ignore in this event.
     private func unsupportedFeature(of publish: Publish) -> String? {
         func lacks(_ capability: String) -> Bool { !nodeCapabilities.contains(capability) }
+        if let feature = publish.putFeature, lacks(PutCall.capability) { return feature }
         if publish.timeline != nil, lacks(Publish.timelineCapability) { return "timelines" }
         if publish.replace, lacks(Publish.replaceCapability) { return "`replace`" }
         let lacksAudiences: Bool = publish.hasAudience && lacks(Audience.capability)
@@ -131,7 +138,7 @@ extension ClientSession {
     }
 
     private func noteResent(_ publish: Publish) {
-        guard publish.revision == nil else { return }
+        guard publish.revision == nil || publish.put != nil else { return }
         for case let target? in [publish.target, publish.activity] {
             targets[target]?.resent.updateValue(nil, forKey: publish.sequence)
         }
@@ -184,9 +191,10 @@ extension ClientSession {
         return isOvertaken(publish.target) || publish.activity.map(isOvertaken) ?? false
     }
 
-    /// Whether the node can tell that the event is older than those after it. Revisions count anew in each instance.
+    /// Whether the node can tell that the event is older than those after it. Revisions count anew in each instance,
+    /// and a `put` can open one whatever its revision.
     private func isOrderedByRevision(_ publish: Publish) -> Bool {
-        publish.revision != nil
+        publish.revision != nil && publish.put == nil
             && publish.names.allSatisfy { $0.instance != nil || targets[$0]?.newestBegun ?? -1 < publish.sequence }
     }
 
@@ -240,6 +248,10 @@ extension ClientSession {
             unserved[submission.publish.target] = unserved[submission.publish.target] ?? now
         }
         guard let wait = wait(after: nack), now + wait < submission.deadline, mayRepeat(submission) else {
+            // A `put` has no ID, so a resent one is refused if it was stored before. It has then displaced nothing.
+            if submission.publish.put != nil, nack.known == .ended || nack.known == .superseded {
+                targets[submission.publish.target]?.resent.removeValue(forKey: sequence)
+            }
             settlePending(sequence, .failure(Refusal(nack)))
             return
         }

@@ -86,5 +86,11 @@ extension Publish {
     var names: [Target] { activity.map { [target, $0] } ?? [target] }
 
     /// Whether the event would begin a new instance of a name that has ended. Only a start names a user or a device.
-    var mayBeginInstance: Bool { begin || event == .start || hasAudience }
+    var mayBeginInstance: Bool { begin || event == .start || hasAudience || put != nil && event != .end }
+
+    /// What needs `PutCall.capability` in this event, in the words of a message; nil if nothing does.
+    package var putFeature: String? {
+        if put != nil { return event == .end ? "a repeatable `end`" : "`put`" }
+        return timeline?.contains { !$0.alertID.isEmpty } == true ? "`alert_id`" : nil
+    }
 }
