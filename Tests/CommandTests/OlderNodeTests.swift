@@ -27,4 +27,18 @@ import Wire
         let nack = Nack(code, sequence: 1, detail: detail, field: field)
         #expect(RemoteCluster.explain(nack, of: .publish(event)).fault.code == expected)
     }
+
+    @Test func putAndAnAlertIDOverHTTPNameTheMissingFeature() throws {
+        let target = try #require(Target(app: "a", kind: .activity, name: "m"))
+        func explanation(_ event: Publish, _ code: Code, _ field: String = "") -> String {
+            let nack = Nack(code, sequence: 1, detail: "`\(field)`: unknown field", field: field)
+            return RemoteCluster.explain(nack, of: .publish(event)).fault.description
+        }
+        let put = try PutRequest(activity: target, state: Array("{}".utf8)).event()
+        #expect(explanation(put, .unknownCommand).contains("does not support `put`"))
+        var planned = Publish(target: target, id: try #require(EventID("1")), payload: [])
+        planned.timeline = [TimelineEntry(atMilliseconds: 1, payload: [])]
+        planned.timeline?[0].alertID = "soon"
+        #expect(explanation(planned, .badField, "timeline[0].alert_id").contains("does not support `alert_id`"))
+    }
 }

@@ -28,6 +28,11 @@ import Wire
         #expect(file.entries.map(\.atMilliseconds) == [now + 600_000, now + 900_000])
     }
 
+    @Test func anEntryKeepsItsAlertID() throws {
+        let file = try read(#"[{"in_s":1,"alert_id":"soon","payload":{}},{"in_s":2,"alert_id":7,"payload":{}}]"#)
+        #expect(file.entries.map(\.alertID) == ["soon", "7"])
+    }
+
     @Test(arguments: [
         (#"[{"in_s":0.5,"payload":{}}]"#, "or a fraction"),
         (#"[{"at_ms":1790000060000.5,"payload":{}}]"#, "without a decimal point"),

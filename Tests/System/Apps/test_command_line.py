@@ -36,6 +36,7 @@ LINES = f"""
     publish --activity later --user u --not-before {LATER} start.json; schedule move later --to {LATER + 60}.0
     schedule cancel later; register {"cd" * 32} --activity a --user u --device d; publish --activity a update.json
     activity list; activity show a; card end a --user u; card restart a --user u; unregister --activity a --user u
+    put p {{"n":1}}; end p
     activity forget a --yes; export backup.ndjson; import backup.ndjson --dry-run; import devices.csv
     device remove --user u --device d; user erase u; lint --kind device --publish update.json; schema A.swift
     status; budget; reload --dry-run; members; rebalance --no-wait; node drain n1 --dry-run = 65
@@ -143,6 +144,36 @@ class CommandLineTests(unittest.TestCase):
         self.assertEqual(shown["scheduled"][0]["not_before_ms"], LATER * 1000)
         self.assertEqual(shown["timeline"]["entries"][0]["at_ms"], (LATER + 600) * 1000)
         self.assertEqual(self.error("publish --activity plan --not-before 600 start.json", 64)["place"], "--not-before")
+
+    def test_put_and_end_work_by_url_and_over_zeromq(self) -> None:
+        node, alert = self.node, '--alert {"title":"a","body":"b"}'
+        (node.directory / "state.json").write_text('{"n": 1,\r\n "at": 2}', encoding="utf-16")
+        (node.directory / "later.json").write_text(json.dumps([{"at_ms": LATER * 1000, "state": STATE, "end": True}]))
+        for user, route in [("url", ""), ("zeromq", "--as ops")]:
+            node.run(f"device add --user {user} --device d --start-token {user.encode().hex():0>64}")
+            call = f"put {user} STATE {route} --run 1 {alert} --user {user} --attributes-type A --timeline later.json"
+            states = ['{"n":1,"at":1}', "@state.json", '{"n":2}']
+            acks = [node.json(call.replace("STATE", state) + " --ignore-changes at") for state in states]
+            self.assertEqual([ack["result"] for ack in acks], ["opened", "unchanged", "updated"])
+            self.assertTrue(acks[0]["watched"])
+            shown = node.json(f"activity show {user}")
+            self.assertEqual((len(shown["starts"]), shown["timeline"]["entries"][0]["event"]), (1, "end"))
+            ends = [json.loads(node.run(f"end {user} - --run 1 {route} -o json", '{"n":3}')) for _ in range(2)]
+            self.assertEqual([ack["result"] for ack in ends], ["ended", "unchanged"])
+            self.assertEqual(node.call(f"GET {APP}/activities/{user}/state")["payload"]["aps"]["content-state"]["n"], 3)
+            self.assertEqual(self.error(f'put {user} {{"n":4}} --run 1 {route}', 65)["slug"], "ended")
+
+    def test_put_names_its_bad_input(self) -> None:
+        (self.node.directory / "aps.json").write_text(json.dumps([{"in_s": 600, "payload": UPDATE}]))
+        (self.node.directory / "fenced.json").write_text("```json\n{}\n```")
+        for line, status, text in [
+            ("@fenced.json", 65, "code fence"), ("@aps.json", 64, "expected a JSON object"),
+            ("update.json", 64, "or @FILE"), ("{n:1}", 65, "STATE:1:2"), ("{} --alert Goal", 64, "--alert"),
+            ("- --alert -", 64, "standard input"), ("{} --relevance-score high", 64, "expected a number"),
+            ("{} --timeline aps.json", 65, "give `state`"), ("{} --topic t", 65, "attributes_type"),
+        ]:
+            with self.subTest(line):
+                self.assertIn(text, json.dumps(self.error(f"put bad {line}", status)))
 
     def test_a_producer_needs_no_app(self) -> None:
         token = self.node.json("keys new --role producer --http scores")["token"]

@@ -19,8 +19,9 @@ enum PublishCommand {
             without --user, they are those registered without one. A later start adds devices, and each device gets \
             at most one start per instance. `aps.localized-alerts` maps language tags to a start's alerts. The file \
             of --timeline is a JSON array of up to 64 future events, such as `{"in_s":600,"payload":{…}}`. Each has \
-            `in_s`, in seconds from now, or `at_ms`; a retry needs `at_ms`. An empty array clears the timeline. \
-            With --not-before, `in_s` and --expires-in count from that time.
+            `in_s`, in seconds from now, or `at_ms`; a retry needs `at_ms`. An entry with an `alert_id` alerts once \
+            per run, wherever it moves. An empty array clears the timeline. With --not-before, `in_s` and \
+            --expires-in count from that time.
             """,
         arguments: [CommandArgument("FILE", "The payload, or - for standard input.", path: true)],
         options: Naming.options + [
@@ -81,13 +82,8 @@ enum PublishCommand {
         let saved = try CommandFiles.read(invocation.argument("FILE") ?? "-", bytesMax: 65_536).get()
         let payload = SavedText(saved).bytes
         let identifier = invocation.text("id") ?? "cli-\(Clock.wallMilliseconds())-\(getpid())"
-        guard let id = EventID(identifier) else {
-            throw Fault(.badOptionValue, "expected 1 to \(EventID.bytesMax) printable bytes", at: "--id")
-        }
-        let revision: Int64? = invocation.text("revision").flatMap(Int64.wholeNumber)
-        guard revision != nil || invocation.text("revision") == nil else {
-            throw Fault(.badOptionValue, "expected an integer", at: "--revision")
-        }
+        let id: EventID = try Invocation.eventID(identifier)
+        let revision: Int64? = try invocation.revision()
         let notBefore: Int64? = try invocation.seconds("not-before").map { $0 * 1000 }
         guard notBefore ?? .max >= 1_000_000_000_000 else {
             throw Fault(.badOptionValue, "expected a point in time, not a delay", at: "--not-before")
@@ -103,8 +99,7 @@ enum PublishCommand {
             fallback: invocation.flag("fallback"), begin: invocation.flag("begin"),
             conflate: invocation.flag("conflate"), noStore: invocation.flag("no-store"))
         try address(&event, invocation)
-        event.lifecycle = try lifecycle(invocation)
-        event.lifecycle.isStaleFromEvent = invocation.flag("stale-from-event")
+        event.lifecycle = try invocation.lifecycle()
         event.replace = invocation.flag("replace")
         event.timeline = try timeline(invocation, from: due)
         do throws(Fault) {
@@ -128,49 +123,30 @@ enum PublishCommand {
         return try TimelineFile(path: path, nowMilliseconds: due).entries
     }
 
-    private static func lifecycle(_ invocation: Invocation) throws(Fault) -> LifecycleOptions {
-        func seconds(_ option: String, _ range: ClosedRange<Int64>) throws(Fault) -> Int32? {
-            guard let milliseconds = invocation.milliseconds(option) else { return nil }
-            guard milliseconds <= range.upperBound * 1000 else {
-                throw Fault(.badOptionValue, "expected at most \(range.upperBound / 3600)h", at: "--\(option)")
-            }
-            return Int32((milliseconds + 999) / 1000)
-        }
-        return try LifecycleOptions(
-            staleAfterSeconds: seconds("stale-after", LifecycleOptions.durations),
-            dismissAfterSeconds: seconds("dismiss-after", LifecycleOptions.dismissals),
-            endAfterIdleSeconds: seconds("end-after-idle", LifecycleOptions.durations),
-            startExpirationSeconds: seconds("start-expiration", LifecycleOptions.durations))
-    }
-
     /// Refuses what would let the event reach other devices than those that the caller has in mind.
     private static func checkAudience(_ invocation: Invocation) throws(Fault) {
         if invocation.text("event") == "end" {
             try invocation.refuse(
                 ["topic", "user", "device"], because: "not allowed with an end, which goes to every device")
         }
-        for option in ["topic", "user", "device"] where invocation.origin(option) == .commandLine {
-            guard !invocation.all(option).contains("") else {
-                throw Fault(.badOptionValue, "give 1 to 128 bytes, or omit the option", at: "--\(option)")
-            }
-        }
+        try invocation.checkAudience()
     }
 
     /// A single user or device goes into the fields that every release understands.
     private static func address(_ event: inout Publish, _ invocation: Invocation) throws(Fault) {
-        func given(_ option: String) -> [String] { invocation.all(option).filter { !$0.isEmpty } }
-        let (topics, users, devices) = (given("topic"), given("user"), given("device"))
-        if topics.isEmpty { try invocation.refuse(["channel-storage"], because: "needs --topic") }
-        if topics.isEmpty, users.count <= 1, devices.count <= 1 {
-            (event.user, event.device) = (users.first ?? "", devices.first ?? "")
-            return
+        let audience: Audience = try invocation.audience()
+        guard audience.topics.isEmpty, invocation.all("user").count <= 1, invocation.all("device").count <= 1 else {
+            return event.audience = audience
         }
-        guard var audience = Audience(pairing: users, with: devices) else {
-            throw Fault(.badOptionValue, "give one --user for all devices, or one for each --device", at: "--device")
+        (event.user, event.device) = (invocation.text("user") ?? "", invocation.text("device") ?? "")
+    }
+
+    /// Prints the ack's warnings, and returns the field that holds them in JSON output, if there are any.
+    static func reportWarnings(of ack: Ack, _ program: Program) -> [JSONValue.Member] {
+        for warning in ack.warnings {
+            program.console.warn(Fault(Code.named(warning.rule) ?? .lintFailed, warning.text, at: warning.path))
         }
-        audience.topics = topics
-        audience.channelStorage = invocation.text("channel-storage").flatMap(StoragePolicy.init(word:))
-        event.audience = audience
+        return ack.warnings.isEmpty ? [] : [.init("warnings", .array(ack.warnings.map(json)))]
     }
 
     private static func json(_ warning: WireFinding) -> JSONValue {
@@ -207,10 +183,7 @@ enum PublishCommand {
                         "instance": .count(activity.instance), "repeated": .bool(activity.repeated),
                     ]))
         }
-        if !ack.warnings.isEmpty { members.append(.init("warnings", .array(ack.warnings.map(json)))) }
-        for warning in ack.warnings {
-            program.console.warn(Fault(Code.named(warning.rule) ?? .lintFailed, warning.text, at: warning.path))
-        }
+        members += reportWarnings(of: ack, program)
         program.console.show(
             Table([.text("ID"), .number("VERSION"), .number("INSTANCE"), .number("REPLICAS"), .text("REPEATED")])
                 .with(rows), json: .object(members))

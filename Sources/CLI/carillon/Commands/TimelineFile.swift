@@ -13,20 +13,13 @@ struct TimelineFile {
     private let payloadOffsets: [Int]
 
     init(path: String, nowMilliseconds: Int64) throws(Fault) {
-        let saved: [UInt8] = try CommandFiles.read(path, bytesMax: 1_048_576).get()
-        try self.init(saved, name: path == "-" ? "standard input" : path, nowMilliseconds: nowMilliseconds)
+        try self.init(try Self.read(path), name: Self.name(of: path), nowMilliseconds: nowMilliseconds)
     }
 
     init(_ saved: [UInt8], name: String, nowMilliseconds: Int64) throws(Fault) {
         let text: [UInt8] = SavedText(saved).bytes
         let limits = JSONLimits(bytesMax: text.count)
-        if let fault = JSONScanner.validate(text.span, limits: limits) {
-            let place: String = "\(name):\(JSONLocation(of: fault.offset, in: text.span))"
-            throw Fault(fault.code, fault.explanation(in: text.span), at: place)
-        }
-        guard text.first(where: { $0 > UInt8(ascii: " ") }) == UInt8(ascii: "["),
-            let elements = try? BatchBody.events(in: text)
-        else { throw Fault(.badField, #"expected an array of entries: [{"in_s":600,"payload":{…}}]"#, at: name) }
+        let elements: [ArraySlice<UInt8>] = try Self.elements(in: text, name: name, contentField: "payload")
         (self.name, self.text) = (name, text)
         payloadOffsets = elements.map { element in
             let entry: [UInt8] = Array(element)
@@ -49,6 +42,47 @@ struct TimelineFile {
     /// Where a byte of an entry's payload is in the file.
     func location(of offset: Int, inEntry index: Int) -> JSONLocation {
         JSONLocation(of: payloadOffsets[index] + offset, in: text.span)
+    }
+
+    /// The entries of a file for `carillon put`, which have `state` and `alert` instead of a payload, as a JSON array.
+    static func putEntries(path: String, nowMilliseconds: Int64) throws(Fault) -> [UInt8] {
+        let (text, name): ([UInt8], String) = (SavedText(try read(path)).bytes, name(of: path))
+        var array: JSONWriter = JSONWriter()
+        array.beginArray()
+        for (index, element) in try elements(in: text, name: name, contentField: "state").enumerated() {
+            do throws(Fault) {
+                guard RawObject(Array(element))?["payload"] == nil else {
+                    let detail: String = "is for `carillon publish`; give `state`, `alert` and `end` instead"
+                    throw Fault(.badField, detail, at: TimelineEntry.path(index, "payload"))
+                }
+                array.raw(try resolve(Array(element), index, nowMilliseconds))
+            } catch {
+                throw Fault(error.code, "\(error.place): \(error.detail)", at: name)
+            }
+        }
+        array.endArray()
+        return array.bytes
+    }
+
+    private static func read(_ path: String) throws(Fault) -> [UInt8] {
+        try CommandFiles.read(path, bytesMax: 1_048_576).get()
+    }
+
+    private static func name(of path: String) -> String { path == "-" ? "standard input" : path }
+
+    private static func elements(
+        in text: [UInt8], name: String, contentField: String
+    ) throws(Fault) -> [ArraySlice<UInt8>] {
+        if let fault = JSONScanner.validate(text.span, limits: JSONLimits(bytesMax: text.count)) {
+            let place: String = "\(name):\(JSONLocation(of: fault.offset, in: text.span))"
+            throw Fault(fault.code, fault.explanation(in: text.span), at: place)
+        }
+        guard text.first(where: { $0 > UInt8(ascii: " ") }) == UInt8(ascii: "["),
+            let elements = try? BatchBody.events(in: text)
+        else {
+            throw Fault(.badField, #"expected an array of entries: [{"in_s":600,"\#(contentField)":{…}}]"#, at: name)
+        }
+        return elements
     }
 
     /// Replaces `in_s` with `at_ms`.

@@ -29,6 +29,8 @@ enum CommandTable {
         (ChannelCommands.restore, ChannelCommands.restore),
         (ReconcileCommand.command, ReconcileCommand.run),
         (ForgetCommands.channel, ForgetCommands.run),
+        (PutCommands.put, PutCommands.put),
+        (PutCommands.end, PutCommands.end),
         (PublishCommand.command, PublishCommand.run),
         (GetCommand.command, GetCommand.run),
         (EventCommand.command, EventCommand.run),

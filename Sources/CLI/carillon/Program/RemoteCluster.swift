@@ -147,10 +147,16 @@ struct RemoteCluster: Sendable {
         }
     }
 
-    /// Without a session there are no capabilities, so a node that predates timelines shows only by its refusal.
+    /// Without a session there are no capabilities, so a node that lacks a feature shows only by its refusal.
     static func explain(_ nack: Nack, of message: ProducerMessage) -> Refusal {
-        guard case .publish(let event) = message, event.timeline != nil || event.replace else { return Refusal(nack) }
+        guard case .publish(let event) = message else { return Refusal(nack) }
         let isUnknownField: Bool = nack.known == .badField && nack.text.contains("`\(nack.field)`: unknown field")
+        if let feature = event.putFeature,
+            nack.known == .unknownCommand || isUnknownField && nack.field.hasSuffix(".alert_id")
+        {
+            return Refusal(Fault(.unsupportedVersion, "this node does not support \(feature); upgrade the cluster"))
+        }
+        guard event.put == nil, event.timeline != nil || event.replace else { return Refusal(nack) }
         guard isUnknownField || nack.known == .malformed && nack.text.contains("no payload frame") else {
             return Refusal(nack)
         }
