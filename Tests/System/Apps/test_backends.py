@@ -127,8 +127,9 @@ class Waiting(unittest.TestCase):
 
     def test_openapi_describes_the_header(self) -> None:
         for path, methods in self.nodes.call("GET /v1/openapi.json")["paths"].items():
-            names = [parameter["name"] for parameter in methods.get("post", {}).get("parameters", [])]
-            self.assertEqual("Prefer" in names, path.endswith("/events"), path)
+            for method, operation in methods.items():
+                waits = method != "get" and path.endswith(("/events", "{activity}", "{activity}/end"))
+                self.assertEqual("Prefer" in [parameter["name"] for parameter in operation["parameters"]], waits, path)
 
 
 class Webhooks(unittest.TestCase):

@@ -84,9 +84,8 @@ enum Description {
                 "schema": ["type": "string", "minLength": 1, "maxLength": 255],
             ])
         }
-        if route.publishes {
-            all += (APNsHeaders.members + [WaitPreference.member]).map { parameter($0, in: "header") }
-        }
+        if route.publishes { all += APNsHeaders.members.map { parameter($0, in: "header") } }
+        if route.publishes || route.takesPut { all.append(parameter(WaitPreference.member, in: "header")) }
         return all + route.query.map { parameter($0, in: "query", repeats: route.repeats($0.name)) }
     }
 
@@ -105,7 +104,7 @@ enum Description {
         case .none: return nil
         case .records: note = "Objects succeed or fail independently: check `refused` and `errors` in the response."
         case .lines: note = "Events succeed or fail independently. NDJSON, or a bare array of events, gets NDJSON back."
-        default: return ["required": true, "content": content(route.requestContent)]
+        default: return ["required": .bool(route !== Route.end), "content": content(route.requestContent)]
         }
         return ["required": true, "description": .string(note), "content": content(route.requestContent)]
     }

@@ -63,6 +63,8 @@ extension Schema {
         optional: [
             "repeated": .flag, "warnings": .list(finding).meaning("Why the call may not do what you intend."),
             "outcome": outcome.meaning("The final outcome, if `Prefer: wait` was sent and it was known in time."),
-            "reason": .text,
+            "reason": .text, "destinations": .integer, "reached": .integer, "superseded": .integer, "expired": .integer,
+            "failed": .integer, "gone": .integer, "unknown": .integer, "fallbacks": .integer,
+            "may_have_arrived": .flag, "demoted": .flag, "at_ms": .integer,
         ])
 }
