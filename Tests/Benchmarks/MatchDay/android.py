@@ -5,8 +5,6 @@ CARILLON_BINARY names the build to measure. Exits with status 1 if a target is m
 
 import argparse
 import contextlib
-import http.client
-import re
 import statistics
 import sys
 import time
@@ -68,13 +66,7 @@ class AndroidMatch:
 
     def connections(self) -> int:
         """Open connections to FCM, of all nodes together."""
-        count = 0
-        for port in self.nodes.probe_ports.values():
-            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=30)) as connection:
-                connection.request("GET", "/metrics")
-                page = connection.getresponse().read().decode()
-            count += int(re.findall(r"^carillon_fcm_connections\S* (\d+)", page, re.MULTILINE)[0])
-        return count
+        return self.nodes.metric("carillon_fcm_connections")
 
     def update_through_failover(self) -> None:
         """Publishes an update every second, and kills the activity's owner halfway."""

@@ -18,7 +18,10 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { RESPONSE_BYTES = 8192, SILENCE_SECONDS = 40, ATTEMPTS = 10 };
+enum { RESPONSE_BYTES = 8192, SILENCE_SECONDS = 40, ATTEMPTS = 10, RESULTS = 4 };
+
+// What the ack of a `put` can say.
+static const char *const result_names[RESULTS] = {"opened", "updated", "refreshed", "unchanged"};
 
 typedef struct {
     const char *text;
@@ -36,7 +39,7 @@ typedef struct {
 static connection *connections, **idle;
 static request *requests, **deferred;
 static double *latencies;
-static long count, begun, deferred_count, served, served_at_once, unavailable, failed;
+static long count, begun, deferred_count, served, served_at_once, unavailable, failed, results[RESULTS];
 static long connection_count, idle_first, idle_count;
 static int poller, is_kept;
 static SSL_CTX *tls_context;
@@ -69,13 +72,20 @@ static double retry_seconds(const char *response) {
     return header ? atoi(header + 14) : field ? atoi(field + 11) / 1e3 : -1;
 }
 
+static void count_result(const char *response) {
+    const char *field = strstr(response, "\"result\":\"");
+    for (int i = 0; field && i < RESULTS; i++)
+        results[i] += strncmp(field + 10, result_names[i], strlen(result_names[i])) == 0;
+}
+
 static void finish(connection *c) {
     int status = status_of(c);
     double delay = status == 503 ? retry_seconds(c->response) : -1;
     unavailable += status == 503;
-    if (status == 200) {
+    if (status == 200 || status == 202) {
         latencies[served++] = now() - c->current->due;
         served_at_once += c->current->attempts == 0;
+        count_result(c->response);
     } else if (delay >= 0 && ++c->current->attempts < ATTEMPTS) {
         c->current->retry_at = now() + delay;
         deferred[deferred_count++] = c->current;
@@ -210,6 +220,8 @@ int main(int argument_count, char **arguments) {
     printf("{\"requests\":%ld,\"served_at_once\":%ld,\"unavailable\":%ld,\"seconds\":%f,\"latencies\":[", count,
            served_at_once, unavailable, now() - start);
     for (long i = 0; i < served; i++) printf("%s%f", i ? "," : "", latencies[i]);
-    puts("]}");
+    printf("],\"results\":{");
+    for (int i = 0; i < RESULTS; i++) printf("%s\"%s\":%ld", i ? "," : "", result_names[i], results[i]);
+    puts("}}");
     return 0;
 }

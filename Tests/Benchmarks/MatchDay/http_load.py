@@ -4,8 +4,9 @@ import itertools
 import json
 import subprocess
 import weakref
+from collections import Counter
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -22,6 +23,8 @@ class Result:
     seconds: float
     # Of each request that was served in the end.
     latencies: list[float]
+    # How many acks of `put` had each `result`.
+    results: Counter[str] = field(default_factory=Counter)
 
     @property
     def served(self) -> int:
@@ -41,12 +44,21 @@ class Result:
         )
 
 
-def post(path: str, bearer: str, body: str, closes: bool = False) -> str:
+def post(path: str, bearer: str, body: str, closes: bool = False, event_id: str = "") -> str:
+    return _request("POST", path, bearer, body, closes, event_id)
+
+
+def put(path: str, bearer: str, body: str) -> str:
+    return _request("PUT", path, bearer, body)
+
+
+def _request(method: str, path: str, bearer: str, body: str, closes: bool = False, event_id: str = "") -> str:
     """A request with the header fields that URLSession sends. A proxy that `closes` adds one."""
+    key = f"Idempotency-Key: {event_id}\r\n" if event_id else ""
     return (
-        f"POST /v1/apps/football/{path} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+        f"{method} /v1/apps/football/{path} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
         "Accept: */*\r\nAccept-Language: en-GB,en;q=0.9\r\nAccept-Encoding: gzip, deflate, br\r\n"
-        f"User-Agent: Football/1 CFNetwork/1568.300.101 Darwin/24.2.0\r\nAuthorization: Bearer {bearer}\r\n"
+        f"User-Agent: Football/1 CFNetwork/1568.300.101 Darwin/24.2.0\r\nAuthorization: Bearer {bearer}\r\n{key}"
         f"Connection: {'close' if closes else 'keep-alive'}\r\nContent-Length: {len(body)}\r\n\r\n{body}"
     )
 
@@ -69,7 +81,8 @@ class HTTPLoad:
         if not self._file.stat().st_size:
             return Result(0, 0, 0, 0, [])
         command = (self._program, connections, per_second, self._in_flight, self._file, *ports)
-        return Result(**json.loads(subprocess.check_output([str(word) for word in command])))
+        fields = json.loads(subprocess.check_output([str(word) for word in command]))
+        return Result(**fields | {"results": +Counter(fields["results"])})
 
     def send_all(self, connections: str, per_second: float, ports: Iterable[int]) -> Result:
         """Fails unless every request is served."""

@@ -24,6 +24,7 @@ static struct {
     int64_t started, started_twice, on_channel, starts_answered, start_answered_at;
     int64_t start_received_at, longest_pause, pause_ended_at;
     int64_t reached[SCORES], reached_at[SCORES], alerts, updates_answered, updates_received, management_requests;
+    int64_t pushes;
     int64_t update_answered_at[UPDATES_MAX];
     uint8_t starts[DEVICES_MAX], next_score[DEVICES_MAX];
     struct {
@@ -130,6 +131,7 @@ static uint64_t received(const char *path, const char *body, int64_t now) {
         push.number = CHANNEL;
         record->channel_serials[number_after("#", path) % CARDS_MAX] = number_after("\"serial\":", body);
     }
+    record->pushes += push.kind != 0;
     // A start counts on arrival: the phone gets it even if the sender dies before the response.
     if (push.kind == START_TOKEN) count_start(push.number, body, now);
     record->updates_received += push.kind == SINGLE_TOKEN;

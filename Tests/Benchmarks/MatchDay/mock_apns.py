@@ -62,6 +62,7 @@ class Record(ctypes.Structure):
         ("updates_answered", ctypes.c_int64),
         ("updates_received", ctypes.c_int64),
         ("management_requests", ctypes.c_int64),
+        ("pushes", ctypes.c_int64),
         ("update_answered_at", ctypes.c_int64 * (1 << 20)),
         ("starts", ctypes.c_uint8 * DEVICES_MAX),
         ("next_score", ctypes.c_uint8 * DEVICES_MAX),

@@ -92,6 +92,16 @@ class Nodes(Processes):
             line.request("GET", f"/v1/{path}", headers={"Authorization": f"Bearer {self._admin_token}"})
             return json.load(line.getresponse())
 
+    def metric(self, name: str) -> int:
+        """The sum over all nodes of a metric that each has once."""
+        total = 0
+        for port in self.probe_ports.values():
+            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=30)) as connection:
+                connection.request("GET", "/metrics")
+                page = connection.getresponse().read().decode()
+            total += int(re.findall(rf"^{name}\S* (\d+)", page, re.MULTILINE)[0])
+        return total
+
     def logged(self, message: str) -> list[dict[str, Any]]:
         lines = (line for name in self._processes for line in self.log(name).splitlines())
         return [json.loads(line) for line in lines if f'"{message}"' in line]

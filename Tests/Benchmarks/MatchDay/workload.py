@@ -27,13 +27,14 @@ def is_on_ios_17(number: int) -> bool:
     return number % 5 == 0
 
 
-def device(number: int, all_on_ios_17: bool = False, has_kit: bool = False) -> str:
+def device(number: int, all_on_ios_17: bool = False, has_kit: bool = False, topic: str = "") -> str:
     """The kit has listed its cards, which were none, at the app's first launch."""
     cards = ',"cards":[]' if has_kit else ""
     version = "17.6" if all_on_ios_17 or is_on_ios_17(number) else "18.2"
+    topics = f'["{topic}"]' if topic else _TOPICS[number % 3]
     return (
         f'{{"user":"user-{number}","device":"phone-{number}","os_version":"{version}","language":"en",'
-        f'"topics":{_TOPICS[number % 3]},"start_token":"{token(START_TOKEN, number)}","attributes_type":"Match"'
+        f'"topics":{topics},"start_token":"{token(START_TOKEN, number)}","attributes_type":"Match"'
         f"{cards}}}"
     )
 
