@@ -25,6 +25,7 @@ import Wire
         #expect(try poller.put(1, anna, go) == "unchanged" && poller.pushes() == [])
         #expect(try poller.put(1, #""users":["u2","u1"],"attributes_type":"T""#, go) == "updated")
         #expect(poller.pushes() == ["2 start 1 Go"])
+        poller.wait(seconds: 1_000)
         #expect(try poller.put(1, anna, go) == "unchanged" && poller.ack?.put?.cards == 2)
     }
 
@@ -115,6 +116,21 @@ import Wire
         #expect(poller.pushes() == ["1 end 1", "2 start 2 Go"])
     }
 
+    @Test(arguments: [
+        (#""users":["u1"]"#, "1 update 2 Go"), (#""users":["u2"]"#, "1 end 1, 2 notification Go"),
+        (#""users":[],"attributes_type":"T""#, "1 end 1"),
+    ])
+    func aNewRunKeepsTheAppsCardsOnlyForTheSameUsers(audience: String, pushes: String) throws {
+        let poller = try poller()
+        for user in 1...2 { try poller.addNotificationToken(user: user) }
+        try poller.startCard()
+        try poller.put(1, #""users":["u1"],"fallback":true,"run":1"#)
+        _ = poller.pushes()
+        try poller.put(2, audience, #""fallback":true,"run":2"#, go)
+        poller.wait(seconds: 3)
+        #expect(poller.pushes().joined(separator: ", ") == pushes)
+    }
+
     @Test func aRunKeepsItsAttributesAndTheirType() throws {
         let poller = try poller()
         try poller.put(1, anna, #""attributes":{"a":1}"#)
@@ -175,5 +191,8 @@ import Wire
         let poller = try poller()
         try poller.put(1, #""users":["u1"]"#)
         #expect(poller.ack?.warnings.map(\.rule) == ["no-attributes-type"] && poller.pushes() == [])
+        poller.wait(seconds: 900)
+        try poller.put(1, #""users":["u1"]"#)
+        #expect(poller.ack?.put?.isWatched == false)
     }
 }

@@ -116,6 +116,17 @@ import Wire
         #expect(poller.pushes() == pushes && poller.ack?.put?.cards == 0)
     }
 
+    @Test func aLaterWaitingCardGetsItsFullTime() throws {
+        try poller.put(1)
+        try poller.end()
+        try poller.startCard(2)
+        poller.wait(seconds: 590)
+        try poller.startCard(3, user: 3)
+        poller.wait(seconds: 60)
+        try poller.put(2)
+        #expect(poller.pushes().suffix(2).sorted() == ["2 update 2", "3 update 2"])
+    }
+
     @Test func aNameWithoutPutGivesALateTokenItsEnd() throws {
         try poller.cluster.publish("update")
         try poller.end()

@@ -68,7 +68,11 @@ package struct PutBody {
         event.audience = try Audience.read(&fields)
         let type: String = try fields.text("attributes_type", limit: ProducerProtocol.attributesTypeBytesMax)
         let attributes: [UInt8]? = try fields.object("attributes")
-        guard let audience = event.audience else { return ("", []) }
+        guard let audience = event.audience else {
+            // With a type, the call says that its audience is empty.
+            digest.audience = StableHash.of(type)
+            return ("", [])
+        }
         digest.audience = StableHash.of(words: audience.stableHash, StableHash.of(type))
         guard !type.isEmpty else {
             guard audience.topics.isEmpty, attributes == nil else {

@@ -75,7 +75,11 @@ package struct PutRules {
         if namesOtherRun || !run.isOpen, timelineEnd ?? .max <= now {
             return .refuse(Fault(.ended, "the timeline's end has passed, so the call opens no run"))
         }
-        if namesOtherRun { return .open(!run.isOpen ? .follows : call.startsCards ? .replaces : .keepsCards) }
+        if namesOtherRun {
+            // The former run's users must not see a run that is meant for others.
+            let isForOthers: Bool = call.audience != 0 && memory.audience != 0 && call.audience != memory.audience
+            return .open(!run.isOpen ? .follows : call.startsCards || isForOthers ? .replaces : .keepsCards)
+        }
         if let fault = revisionFault { return .refuse(fault) }
         switch run {
         case .none: return .open(.follows)

@@ -24,7 +24,10 @@ extension CardLayer {
         new.topics.removeAll { index.requests(topic: $0, app: app).contains { $0.plan === plan } }
         new.recipients.removeAll { recipient in
             let name: DeviceName = DeviceName(app: app, user: recipient.user, device: recipient.device)
-            return index.requests(naming: name).contains { $0.plan === plan }
+            if index.requests(naming: name).contains(where: { $0.plan === plan }) { return true }
+            // If the app does not identify its cards, a start is closed after `late_start_ms`, and only records remain.
+            return records.policy(of: plan) == nil
+                && registry.table.devices(of: recipient, app: app).contains { plan.ledger.ordinal(of: $0) != nil }
         }
         return new
     }

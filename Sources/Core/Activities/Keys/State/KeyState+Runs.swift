@@ -94,8 +94,12 @@ extension KeyState {
 
     /// When the waiting cards get the last run's end after all, in milliseconds since 1970.
     package var waitingCardsEndMilliseconds: Int64? {
-        guard hasRunMemory, let token = waitingCards.first as? TokenEntry, keepsCardsForNextRun else { return nil }
-        return token.followsSinceMilliseconds + Self.waitingCardMilliseconds
+        guard hasRunMemory, let first = waitingCards.first as? TokenEntry, let last = waitingCards.last as? TokenEntry,
+            keepsCardsForNextRun
+        else { return nil }
+        // A later card gets its full time too, but a stream of cards does not keep the first waiting for ever.
+        let latest: Int64 = first.followsSinceMilliseconds + Self.waitingCardMilliseconds
+        return min(last.followsSinceMilliseconds, latest) + Self.waitingCardMilliseconds
     }
 
     /// Builds the end for cards that no run has claimed: the last run's, without its alert, in the next instance.

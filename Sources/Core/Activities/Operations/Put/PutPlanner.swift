@@ -50,6 +50,8 @@ struct PutPlanner {
             case .skip: try planRepeat(memory)
             }
         plan.memory.usesPut = true
+        let hasFallback: Bool = input.wantsFallback || input.event.timeline?.contains(where: \.fallback) == true
+        if hasFallback, input.audience != nil, !call.startsCards { plan.memory.notifiesUsers = true }
         if call.run != 0 { plan.memory.run = call.run }
         plan.memory.raiseRevision(to: input.event.revision)
         if call.startsCards, call.attributes != plan.memory.attributes { plan.warnings.append(.attributesChanged) }
@@ -66,7 +68,7 @@ struct PutPlanner {
         plan.memory.grownAt = now
         if plan.keepsCards {
             (plan.memory.attributes, plan.memory.attributesType) = (former.attributes, former.attributesType)
-            plan.memory.notifiesUsers = former.notifiesUsers
+            (plan.memory.audience, plan.memory.notifiesUsers) = (former.audience, former.notifiesUsers)
         }
         var update: PublishInput = makeUpdate(remembering: &plan.memory)
         (update.begins, update.replaces) = (true, succession == .replaces)
@@ -157,7 +159,7 @@ struct PutPlanner {
 
     private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(Fault) {
         (plan.memory.audience, plan.memory.grownAt) = (call.audience, now)
-        if !call.startsCards { plan.memory.notifiesUsers = true }
+
         if call.startsCards, plan.memory.attributesType == 0 {
             (plan.memory.attributes, plan.memory.attributesType) = (call.attributes, call.attributesType)
         }
