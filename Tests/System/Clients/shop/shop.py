@@ -8,7 +8,7 @@ carillon = Carillon(os.environ["SHOP_CARILLON_URL"], app="shop", token=os.enviro
 
 
 def checkout(user, order):
-    carillon.start(
-        f"order/{user}/{order}", {"minutes": 25, "driver": "Marco"}, users=[user], id="placed",
+    carillon.put(
+        f"order/{user}/{order}", {"minutes": 25, "driver": "Marco"}, users=[user], run=str(order),
         attributes_type="Order", attributes={}, alert={"title": "Order placed"},
     )

@@ -36,10 +36,10 @@ def test_an_order(carillon_node, round_):
     card = anna.wait_for_card(ORDER, state={"minutes": 25}, alert={"title": "Order placed"})
     assert anna.cards() == [card] and card.alerts == 1
     if round_ % 3 == 1:
-        carillon.end(ORDER, {"minutes": 0})
+        carillon.end(ORDER, {"minutes": 0}, run="9")
         anna.wait_for_card(ORDER, state={"minutes": 0}, status="ended")
     elif round_ % 3 == 2:
-        carillon.start("offer", {"round": round_}, topics=["offers"], alert={"title": "Offer"}, **CARD)
+        carillon.start("offer", {"round": round_}, id="1", topics=["offers"], alert={"title": "Offer"}, **CARD)
         anna.wait_for_card("offer", state={"round": round_})
 
 
