@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Generates clients from a node's /v1/openapi-backend.json with openapi-generator, and runs an order through each,
-# unpatched (Tests/System/Generated). It installs what the languages need.
+# unpatched (Tests/System/Generated). With Go, it also tests Docs/Examples/Go. It installs what the languages need.
 # Arguments are go, java, ruby or php; all without any. CARILLON_BINARY names a program that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 source Tests/System/Clients/tools.sh

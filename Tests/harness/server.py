@@ -5,7 +5,7 @@ import threading
 
 
 class Server(http.server.ThreadingHTTPServer):
-    """Records POST requests. `respond` returns a status, headers and a body, or None to drop the connection."""
+    """Records POSTs and PUTs. `respond` returns a status, headers and a body, or None to drop the connection."""
 
     def __init__(self, respond=lambda request: (204, {}, b""), tls=None):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -32,3 +32,5 @@ class _Handler(http.server.BaseHTTPRequestHandler):
                 self.send_header(name, value)
             self.end_headers()
             self.wfile.write(body)
+
+    do_PUT = do_POST

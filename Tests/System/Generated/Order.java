@@ -7,7 +7,7 @@ import org.openapitools.client.model.*;
 
 /** One step of orders.py, with the generated Java client. */
 public class Order {
-    static final String APP = "shop", MATCH = "match/7";
+    static final String APP = "shop", ORDER = "order/anna/9", MATCH = "match/7";
 
     interface Call {
         void run() throws ApiException;
@@ -35,6 +35,11 @@ public class Order {
             .app(APP).activity(MATCH).idempotencyKey(id).payload(payload);
     }
 
+    static PutRequest arriving(int minutes) {
+        return new PutRequest().state(Map.of("eta", Map.of("minutes", minutes))).run("9").users(List.of("anna"))
+            .attributesType("Order").attributes(Map.of()).alert(new Alert().title("Placed"));
+    }
+
     public static void main(String[] arguments) throws ApiException {
         ApiClient client = new ApiClient();
         client.updateBaseUri(System.getenv("CARILLON_URL"));
@@ -43,6 +48,21 @@ public class Order {
         ActivitiesApi activities = new ActivitiesApi(client);
 
         switch (arguments[0]) {
+            case "place" -> {
+                for (String result : List.of("opened", "unchanged")) {
+                    PutAck ack = activities.putActivity(APP, ORDER, arriving(25), null);
+                    check(ack.getResult().equals(result) && ack.getWatched(), ack);
+                }
+            }
+            case "move" -> {
+                PutEntry end = new PutEntry().atMs(System.currentTimeMillis() + 3_600_000).end(true);
+                PutAck ack = activities.putActivity(APP, ORDER, arriving(5).addTimelineItem(end), "wait=30");
+                check(ack.getResult().equals("updated") && ack.getReached() == 1, ack);
+            }
+            case "deliver" -> {
+                for (int repeat = 0; repeat < 2; repeat++) activities.endActivity(APP, ORDER, new EndRequest(), null);
+                checkRefused(() -> activities.putActivity(APP, ORDER, arriving(4), null), "CRL-P109");
+            }
             case "start" -> {
                 Payload start = score(Aps.EventEnum.START, 0);
                 start.getAps().attributesType("Match").attributes(Map.of()).alert(new Alert().title("Kick-off"));

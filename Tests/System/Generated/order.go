@@ -11,7 +11,7 @@ import (
 	"shop/carillon"
 )
 
-const app, match = "shop", "match/7"
+const app, order, match = "shop", "order/anna/9", "match/7"
 
 var ctx = context.WithValue(context.Background(), carillon.ContextAccessToken, os.Getenv("CARILLON_TOKEN"))
 
@@ -42,6 +42,14 @@ func score(event string, red int) carillon.Payload {
 	return carillon.Payload{Aps: carillon.Aps{Event: event, ContentState: state}}
 }
 
+func arriving(minutes int) carillon.PutRequest {
+	return carillon.PutRequest{
+		State: map[string]any{"eta": map[string]any{"minutes": minutes}}, Run: carillon.PtrString("9"),
+		Users: []string{"anna"}, AttributesType: carillon.PtrString("Order"), Attributes: map[string]any{},
+		Alert: &carillon.Alert{Title: "Placed"},
+	}
+}
+
 func main() {
 	configuration := carillon.NewConfiguration()
 	configuration.Servers[0].URL = os.Getenv("CARILLON_URL")
@@ -50,8 +58,25 @@ func main() {
 	publish := func(id string, payload carillon.Payload) carillon.ApiPublishToActivityRequest {
 		return activities.PublishToActivity(ctx, app, match).IdempotencyKey(id).Payload(payload)
 	}
+	put := activities.PutActivity(ctx, app, order)
 
 	switch os.Args[1] {
+	case "place":
+		for _, result := range []string{"opened", "unchanged"} {
+			ack := must(put.PutRequest(arriving(25)).Execute())
+			check(ack.Result == result && ack.Watched, ack)
+		}
+	case "move":
+		call := arriving(5)
+		call.SetTimeline([]carillon.PutEntry{{AtMs: time.Now().Add(time.Hour).UnixMilli(), End: carillon.PtrBool(true)}})
+		ack := must(put.PutRequest(call).Execute())
+		check(ack.Result == "updated", ack)
+	case "deliver":
+		for repeat := 0; repeat < 2; repeat++ {
+			must(activities.EndActivity(ctx, app, order).EndRequest(carillon.EndRequest{}).Execute())
+		}
+		_, _, err := put.PutRequest(arriving(4)).Execute()
+		checkRefused(err, "CRL-P109")
 	case "start":
 		start := score("start", 0)
 		start.Aps.SetAttributesType("Match")

@@ -3,7 +3,8 @@
 
 use OpenAPI\Client\Api\{ActivitiesApi, ChannelsApi, DevicesApi};
 use OpenAPI\Client\{ApiException, Configuration};
-use OpenAPI\Client\Model\{Alert, Aps, Batch, DeviceUpdate, Event, Payload, TimelineEntry};
+use OpenAPI\Client\Model\{Alert, Aps, Batch, DeviceUpdate, EndRequest, Event, Payload};
+use OpenAPI\Client\Model\{PutEntry, PutRequest, TimelineEntry};
 
 // In place of Composer's autoloader.
 require 'GuzzleHttp/autoload.php';
@@ -14,6 +15,7 @@ spl_autoload_register(function (string $class): void {
 });
 
 const APP = 'shop';
+const ORDER = 'order/anna/9';
 const GAME = 'match/7';
 
 function check(bool $holds, mixed $value): void
@@ -39,6 +41,14 @@ function score(string $event, int $red, array $fields = []): Payload
     return new Payload(['aps' => $aps]);
 }
 
+function arriving(int $minutes): PutRequest
+{
+    return new PutRequest([
+        'state' => ['eta' => ['minutes' => $minutes]], 'run' => '9', 'users' => ['anna'], 'attributes_type' => 'Order',
+        'attributes' => new stdClass(), 'alert' => new Alert(['title' => 'Placed']),
+    ]);
+}
+
 Configuration::getDefaultConfiguration()->setHost(getenv('CARILLON_URL'))->setAccessToken(getenv('CARILLON_TOKEN'));
 $activities = new ActivitiesApi();
 $publish = fn (string $id, Payload $payload, array $options = []) => $activities->publishToActivity(
@@ -46,6 +56,23 @@ $publish = fn (string $id, Payload $payload, array $options = []) => $activities
 );
 
 switch ($argv[1]) {
+    case 'place':
+        foreach (['opened', 'unchanged'] as $result) {
+            $ack = $activities->putActivity(APP, ORDER, arriving(25));
+            check($ack->getResult() === $result && $ack->getWatched(), $ack);
+        }
+        break;
+    case 'move':
+        $end = new PutEntry(['at_ms' => (time() + 3600) * 1000, 'end' => true]);
+        $ack = $activities->putActivity(APP, ORDER, arriving(5)->setTimeline([$end]));
+        check($ack->getResult() === 'updated', $ack);
+        break;
+    case 'deliver':
+        for ($repeat = 0; $repeat < 2; $repeat++) {
+            $activities->endActivity(APP, ORDER, new EndRequest());
+        }
+        checkRefused(fn () => $activities->putActivity(APP, ORDER, arriving(4)), 'CRL-P109');
+        break;
     case 'start':
         $alert = new Alert(['title' => 'Kick-off']);
         $card = ['attributes_type' => 'Match', 'attributes' => new stdClass(), 'alert' => $alert];

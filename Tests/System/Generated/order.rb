@@ -3,6 +3,7 @@ require "openapi_client"
 include OpenapiClient
 
 APP = "shop"
+ORDER = "order/anna/9"
 MATCH = "match/7"
 
 def check(holds, value)
@@ -20,6 +21,13 @@ def score(event, red, **fields)
   Payload.new(aps: Aps.new(event: event, content_state: { score: { red: red } }, **fields))
 end
 
+def arriving(minutes, **fields)
+  PutRequest.new(
+    state: { eta: { minutes: minutes } }, run: "9", users: ["anna"], attributes_type: "Order", attributes: {},
+    alert: Alert.new(title: "Placed"), **fields
+  )
+end
+
 def publish(id, payload, **options)
   ActivitiesApi.new.publish_to_activity(app: APP, activity: MATCH, idempotency_key: id, payload: payload, **options)
 end
@@ -31,6 +39,18 @@ end
 activities = ActivitiesApi.new
 
 case ARGV[0]
+when "place"
+  %w[opened unchanged].each do |result|
+    ack = activities.put_activity(APP, ORDER, arriving(25))
+    check(ack.result == result && ack.watched, ack)
+  end
+when "move"
+  finish = PutEntry.new(at_ms: (Time.now.to_i + 3600) * 1000, _end: true)
+  ack = activities.put_activity(APP, ORDER, arriving(5, timeline: [finish]))
+  check(ack.result == "updated", ack)
+when "deliver"
+  2.times { activities.end_activity(APP, ORDER, EndRequest.new) }
+  check_refused("CRL-P109") { activities.put_activity(APP, ORDER, arriving(4)) }
 when "start"
   start = score("start", 0, attributes_type: "Match", attributes: {}, alert: Alert.new(title: "Kick-off"))
   publish("start", start, user: ["anna"], topic: %w[red blue], _begin: true)

@@ -11,13 +11,14 @@ import tempfile
 import time
 from pathlib import Path
 
+import go_example
 from carillon.testing import Node
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 JAR = os.environ["GENERATOR_JAR"]
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]  # These suit a short run.
-MATCH = "match/7"
+ORDER, MATCH = "order/anna/9", "match/7"
 
 
 def run(*command, directory, **variables):
@@ -41,9 +42,10 @@ def generate(node, directory, language, options):
 
 def build_go(node, directory):
     generate(node, directory, "go", "packageName=carillon,withGoMod=false")
-    (directory / "go.mod").write_text("module shop\n\ngo 1.19\n")
-    shutil.copy(HERE / "order.go", directory)
-    run("go", "build", "-o", "order", ".", directory=directory, GOPROXY="off", GOTOOLCHAIN="local")
+    for name in ("go.mod", "main.go", "retrying.go"):
+        shutil.copy(ROOT / "Docs/Examples/Go" / name, directory)
+    for program, source in (("example", "."), ("order", HERE / "order.go")):
+        run("go", "build", "-o", program, source, directory=directory, GOPROXY="off", GOTOOLCHAIN="local")
     return [directory / "order"]
 
 
@@ -67,13 +69,21 @@ def build_php(node, directory):
     return ["php", HERE / "order.php"]
 
 
-def play(node, program, directory):
-    def step(name):
-        run(*program, name, directory=directory, CARILLON_URL=node.url, CARILLON_TOKEN=node.token)
-
-    node.reset()
+def play_order(node, step):
+    """With `put` and `end`."""
     anna = node.add_phone("anna")
-    fans = [anna, node.add_phone("ben", topics=["red"]), node.add_phone("cleo", topics=["blue"])]
+    step("place")
+    anna.wait_for_card(ORDER, state={"eta": {"minutes": 25}}, alert={"title": "Placed"})
+    step("move")
+    anna.wait_for_card(ORDER, state={"eta": {"minutes": 5}})
+    assert node.client.activity(ORDER)["timeline"]["entries"][0]["event"] == "end"
+    step("deliver")
+    assert anna.wait_for_card(ORDER, state={"eta": {"minutes": 5}}, status="ended").alerts == 1
+
+
+def play_match(node, step):
+    """With events, whose flags and lists are in the query."""
+    fans = [node.add_phone("anna"), node.add_phone("ben", topics=["red"]), node.add_phone("cleo", topics=["blue"])]
     step("start")
     for phone in fans:
         phone.wait_for_card(MATCH, state={"score": {"red": 0}}, alert={"title": "Kick-off"})
@@ -88,13 +98,25 @@ def play(node, program, directory):
     step("channel")
 
 
+def play(node, program, directory):
+    def step(name):
+        run(*program, name, directory=directory, CARILLON_URL=node.url, CARILLON_TOKEN=node.token)
+
+    for scenario in (play_order, play_match):
+        node.reset()
+        scenario(node, step)
+
+
 def main():
     builders = {"go": build_go, "java": build_java, "ruby": build_ruby, "php": build_php}
     with Node.start(app="shop") as node:
         for language in sys.argv[1:]:
             begun = time.monotonic()
             with tempfile.TemporaryDirectory() as name:
-                play(node, builders[language](node, Path(name)), Path(name))
+                directory = Path(name)
+                play(node, builders[language](node, directory), directory)
+                if language == "go":
+                    go_example.check(node, directory / "example")
             print(f"{language}: passed in {time.monotonic() - begun:.0f} s", flush=True)
 
 
