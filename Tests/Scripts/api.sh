@@ -53,12 +53,20 @@ for path in document["paths"].values():
         for parameter in operation["parameters"]:
             if parameter["name"] == "app":
                 parameter["schema"] = {"type": "string", "enum": ["cricket"]}
+            if parameter["name"] == "Prefer":  # RFC 7240 has a server ignore a value that it cannot use.
+                del parameter["schema"]["maxLength"]
 json.dump(document, open(sys.argv[1], "w"))
 END
 # A body that is too long is refused with 413, which schemathesis does not count as a refusal by itself.
 cat >"$home/schemathesis.toml" <<'END'
 [checks.negative_data_rejection]
 expected-statuses = ["4xx", "503"]
+
+# GET works on this path too: it reads the activity NAME/end, for a proxy that decodes %2F.
+[[operations]]
+include-name = "POST /v1/apps/{app}/activities/{activity}/end"
+checks.allow_header_conformance.enabled = false
+checks.unsupported_method.enabled = false
 END
 # CI asks the same every time, so that a change is judged by itself.
 if [ -n "${CI:-}" ]; then set -- --seed 1 "$@"; fi
