@@ -32,9 +32,10 @@ import Testing
         #expect(checks.posted(item(2, 1), to: phone) != nil && checks.drained() == nil)
     }
 
+    /// Starts to topics give a key large and small offers in quick succession, so a wrong order shows here too.
     @Test func tightTurnsLetOffersOvertakeAndSpaceTheTurns() {
         var options = SimulationOptions()
-        (options.nodes, options.plan, options.faults, options.hasTightTurns) = (1, NemesisPlan.none, .stalls, true)
+        (options.nodes, options.plan, options.faults, options.hasTightTurns) = (1, .audiences, .stalls, true)
         (options.chaosMilliseconds, options.restMilliseconds) = (15_000, 20_000)
         let report = Simulation.run(seed: 1, options: options)
         #expect(report.violations.isEmpty, "\(report.violations.map(\.text))")

@@ -10,6 +10,8 @@ package struct MutantHunt: Sendable {
     package let plan: NemesisPlan
     /// The random faults in addition to the plan; nil lets each seed choose.
     package let faults: FaultKinds?
+    /// How long the faults last; nil for the usual time.
+    package let chaosSeconds: Int64?
     /// The invariants whose violation counts as detecting the mutant. Any other violation, or a trap, does not count.
     package let fitting: [Violation.Invariant]
     /// A seed that has detected the mutant. Any code change may make a different seed necessary.
@@ -18,12 +20,13 @@ package struct MutantHunt: Sendable {
     package let equivalent: String?
 
     init(
-        _ mutant: Mutant, _ plan: NemesisPlan, nodes: Int = 3, faults: FaultKinds? = nil,
+        _ mutant: Mutant, _ plan: NemesisPlan, nodes: Int = 3, faults: FaultKinds? = nil, chaosSeconds: Int64? = nil,
         _ fitting: [Violation.Invariant], hint: UInt64, equivalent: String? = nil
     ) {
         self.mutant = mutant
         self.plan = plan
         self.faults = faults
+        self.chaosSeconds = chaosSeconds
         self.nodes = nodes
         self.fitting = fitting
         self.hint = hint
@@ -37,6 +40,7 @@ package struct MutantHunt: Sendable {
         options.plan = plan
         options.faults = faults
         options.mutant = mutant
+        if let chaosSeconds { options.chaosMilliseconds = chaosSeconds * 1_000 }
         return options
     }
 
@@ -46,8 +50,9 @@ package struct MutantHunt: Sendable {
     /// The command-line arguments that run this hunt with one seed.
     package func arguments(seed: UInt64) -> [String] {
         let faults = self.faults.map { ["--faults", $0.words.joined(separator: ",")] } ?? []
+        let chaos: [String] = chaosSeconds.map { ["--chaos", "\($0)s"] } ?? []
         return ["simulate", "--mutant", mutant.rawValue, "--plan", plan.rawValue, "--nodes", "\(nodes)"] + faults
-            + ["--seeds", "\(seed)..\(seed)"]
+            + chaos + ["--seeds", "\(seed)..\(seed)"]
     }
 
     /// The command that repeats a seed.
@@ -72,7 +77,7 @@ package struct MutantHunt: Sendable {
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 40)
+        MutantHunt(.newRunIgnored, .none, faults: [.restarts], [.restartIsSeen], hint: 1)
     ]
 
     private static let coordinator = [
@@ -148,8 +153,11 @@ package struct MutantHunt: Sendable {
         MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 2),
         MutantHunt(.receiptWithheld, .none, [.responsesAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.responsesAreTrue], hint: 1),
-        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.responsesAreTrue], hint: 14),
-        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 4),
+        // `status` remembers only a name's last events, so the faults must be near the end of publishing.
+        MutantHunt(
+            .lostEventsStayOpen, .none, faults: [.crashes, .restarts, .apple, .outages], chaosSeconds: 8,
+            [.responsesAreTrue], hint: 2),
+        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 2),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 4),
@@ -161,7 +169,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.creditKept, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(.receiptToldTwice, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(
-            .outdatedRequestTaken, .echoes, [.acknowledgedIsReplicated, .deviceNeverGoesBack, .responsesAreTrue],
-            hint: 33),
+            .outdatedRequestTaken, .echoes, faults: [.offline],
+            [.acknowledgedIsReplicated, .deviceNeverGoesBack, .responsesAreTrue], hint: 1),
     ]
 }
