@@ -53,8 +53,11 @@ final class Poller {
         try cluster.ask(#""register","kind":"ordinary","token":"\#(token)","user":"u\#(user)","device":"d""#)
     }
 
+    /// A long wait begins with a leap, because a turn for each second would be slow.
     func wait(seconds: Int64) {
-        for _ in 0..<seconds { node.turn(milliseconds: 1_000) }
+        let end = node.wallMilliseconds + seconds * 1_000
+        if seconds > 100 { node.standStill(milliseconds: (seconds - 30) * 1_000) }
+        while node.wallMilliseconds < end { node.turn(milliseconds: min(1_000, end - node.wallMilliseconds)) }
     }
 
     /// An entry for `timeline`, this many seconds from `origin`.

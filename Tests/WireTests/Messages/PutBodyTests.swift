@@ -48,7 +48,9 @@ import Testing
     @Test func theHashesNeverChange() throws {
         let digest = try #require(try decode(Self.full)?.put?.digest)
         let hashes = [digest.content, digest.run, digest.alert, digest.alertID, digest.audience, digest.attributes]
-        #expect(hashes.map { String($0, radix: 16) }.joined(separator: " ") == "HASHES")
+        let known =
+            "3a124b8d12159db4 feccb39d019b0464 5a55fe658e137dc5 7291fb2a1da09ec9 f955421fc4eefbeb 45db93d0d66f7491"
+        #expect(hashes.map { String($0, radix: 16) }.joined(separator: " ") == known)
     }
 
     @Test func differentStatesHaveDifferentHashes() throws {
