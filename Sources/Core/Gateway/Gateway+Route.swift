@@ -45,8 +45,8 @@ extension Gateway {
         }
     }
 
-    /// Records a step in the trace of each key that the event is for. A `put` without an ID has no trace until its owner
-    /// names its event.
+    /// Records a step in the trace of each key that the event is for. A `put` without an ID has no trace until its
+    /// owner names its event.
     mutating func trace(_ publish: Publish, _ step: EventStep) {
         guard publish.put?.digest.hasID != false else { return }
         effects.append(.step(eventID: publish.id.bytes, publish.target.name, step))

@@ -21,7 +21,10 @@ import Wire
 
     private func reopen(_ driver: inout SessionDriver) {
         driver.session.connected(now: driver.now)
-        guard case .greeting(let sequence, _) = driver.session.phase else { return }
+        guard case .greeting(let sequence, _) = driver.session.phase else {
+            Issue.record("the session did not greet: \(driver.session.phase)")
+            return
+        }
         var ready = Ready(sequence: sequence, node: "n", software: "s", credit: 100)
         ready.capabilities = ["put", "timelines", "audiences"]
         driver.receive(.ready(ready))

@@ -32,7 +32,8 @@ package enum EventBody {
     }
 
     /// Copies the event's `known` fields and its timeline into the publish header `json`. Returns the unchanged
-    /// payloads as frames: first the event's, then one for each timeline entry. Fields for which `skips` holds are left out.
+    /// payloads as frames: first the event's, then one for each timeline entry. Fields for which `skips` holds are
+    /// left out.
     static func frames(
         of event: [UInt8], _ known: [Member], into json: inout JSONWriter, skips: (String) -> Bool = { _ in false }
     ) throws(APIRequest.Refused) -> [[UInt8]] {
