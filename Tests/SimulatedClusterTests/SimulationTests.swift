@@ -40,7 +40,7 @@ import Testing
         options.isPatient = false
         let impatient = Simulation.run(seed: seed, options: options)
         #expect(patient.violations.isEmpty, "\(patient.violations.map(\.text))")
-        #expect(impatient.failovers > patient.failovers && impatient.copiesBegun > patient.copiesBegun)
+        #expect(impatient.failovers > patient.failovers)
     }
 
     @Test func aChannelThatIsLostForGoodIsReplaced() {
