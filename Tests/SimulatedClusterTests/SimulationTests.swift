@@ -4,6 +4,9 @@ import Testing
 @testable import CarillonSimulatedCluster
 
 /// Whole clusters in virtual time. `carillon simulate` runs many more of them.
+///
+/// The comment on a large seed says how it once failed. A change to the order of a turn shifts every run, so that seed
+/// may now miss the coincidence.
 @Suite struct SimulationTests {
     /// `Tests/Scripts/soak.sh --scenarios` plays every plan.
     private static let isSoak = getenv("CARILLON_SEEDS") != nil
