@@ -77,7 +77,7 @@ run() { # FIRST LAST OPTION...: prints what is broken among these seeds
 
 stage "soak: from seed $first"
 begun=$SECONDS next=$first round=0
-card_plans=(renewal lifecycle erasure transfer audiences futures)
+card_plans=(renewal lifecycle erasure transfer audiences futures polling)
 while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
     count=10
     if [ -n "$seeds" ]; then

@@ -114,6 +114,9 @@ struct Seat: Sendable {
         case .limits: tightenLimits(&settings.core)
         case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
         case .futures: break
+        case .polling:
+            settings.core.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
+            (settings.core.androidApps, settings.core.startsPerDeviceHourMax) = ([0], 1_000)
         case _ where plan.isStory:
             settings.core.cardPolicies[0] = CardPolicy(
                 renewAfterMilliseconds: renews ? Story.renewalMilliseconds : plan == .transfer ? 27_000_000 : 0)

@@ -60,11 +60,13 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case futures
     /// Turns take time in proportion to their work, while a node loses its disk and returns.
     case strain
+    /// Two replicas of a backend poll their data and call `put` and `end`, sometimes late. No seed draws it.
+    case polling
 
     /// The plans that run a `Story` in the place of the usual producers.
     static let stories: [NemesisPlan] = [.renewal, .lifecycle, .erasure, .transfer]
 
-    var isStory: Bool { Self.stories.contains(self) || self == .futures }
+    var isStory: Bool { Self.stories.contains(self) || self == .futures || self == .polling }
 
     /// Chooses a seed's plan from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
@@ -84,7 +86,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     var disturbing: FaultKinds {
         switch self {
         case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
-            .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer, .futures:
+            .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer, .futures, .polling:
             []
         case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links, .strain:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]
@@ -101,7 +103,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
         case .votes, .tails, .voters, .fence, .gaps, .clocks, .disks, .links, .strain: 3
         case .drains, .echoes: 2
         case .none, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory, .followers, .audiences,
-            .renewal, .lifecycle, .erasure, .transfer, .futures:
+            .renewal, .lifecycle, .erasure, .transfer, .futures, .polling:
             1
         }
     }

@@ -32,6 +32,8 @@ final class Story {
     var calmAt: Int64 = .max / 2
     /// In the plan `futures`, it acts in the place of the phones and activities.
     var futures: Futures?
+    /// In the plan `polling`, it does so.
+    var polling: Polling?
     private let backupAt: Int64
     private let otherEnvironmentOutage: Range<Int64>
     private let chaosMilliseconds: Int64

@@ -12,11 +12,14 @@ extension World {
         let story = Story(scheme.plan, seed: seed, chaosMilliseconds: options.chaosMilliseconds, apple: &apple)
         // A separate generator keeps this choice from changing the other random numbers.
         var own: Dice = Dice(seed: seed ^ 0x510e_527f_ade6_82d1)
-        if scheme.plan != .futures, options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
-        (self.story, storyChecks) = (story, StoryChecks(story: story))
+        let hasOwnPhones: Bool = NemesisPlan.stories.contains(scheme.plan)
+        if hasOwnPhones, options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
+        (self.story, storyChecks) = (story, hasOwnPhones ? StoryChecks(story: story) : nil)
         if scheme.plan == .futures {
-            storyChecks = nil
             story.futures = Futures(
+                seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
+        } else if scheme.plan == .polling {
+            story.polling = Polling(
                 seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
         }
         plan(.story, after: 700)
@@ -26,7 +29,11 @@ extension World {
         plan(.story, after: 100)
         setTime(of: story)
         if !isHealed || nodes.contains(where: \.loop.isResting) { story.calmAt = time + 25_000 }
-        story.step(shards: shards)
+        if let polling = story.polling {
+            if !story.isPaused { polling.step(now: time, isCalm: time > story.calmAt, apple: &apple) }
+        } else {
+            story.step(shards: shards)
+        }
         for sequence in story.client.takeDue() {
             let node: SimulatedNode = nodes[dice.below(nodes.count)]
             if node.isUp { post(.client(UInt64(sequence)), to: node) }
@@ -67,6 +74,7 @@ extension World {
         story.client.now = time
         story.client.receive(response)
         if let problem = story.client.problem { fail(problem.0, node, problem.1) }
+        if let polling = story.polling { checkResponses(of: polling, node) }
     }
 
     func noteStarts(_ item: PushItem, _ places: [Destination], by node: SimulatedNode, in story: Story) {
@@ -90,6 +98,7 @@ extension World {
         {
             return fail(.futuresAreKept, node, text)
         }
+        if let text = story.polling?.deliver(push, apple: &apple) { return fail(.putsAreIdempotent, node, text) }
         storyChecks?.idlePhones.note(push, priority: accepted.item.priority)
         story.deliver(push, apple: &apple)
         if push.isStart { report.starts += 1 }
@@ -106,6 +115,7 @@ extension World {
             return fail(.backupsAreComplete, node, "an import without `resume` has caused a message")
         }
         let delay: Int64 = dice.chance(perMille: 200) ? dice.below(2_000) : 0
+        if let text = story.polling?.deliver(request, after: delay) { fail(.putsAreIdempotent, node, text) }
         for android in story.androids {
             guard let text = android.take(request, delay: delay, calmAt: story.calmAt) else { continue }
             fail(.departuresAreFinal, node, "\(android.user) \(text)")
@@ -124,6 +134,7 @@ extension World {
         wait(for: "a full phone's list") { !story.phones.contains(where: \.mayAwaitRepeats) }
         if let problem = storyChecks?.problemAtRest() { fail(problem.0, nil, problem.1) }
         if let futures = story.futures { checkAtRest(futures) }
+        if let polling = story.polling { checkAtRest(polling) }
         story.isPaused = true
         wait(for: "a request") { story.client.isIdle }
         advance(to: time + Story.latencyMilliseconds)

@@ -78,6 +78,8 @@ package struct Violation: Hashable, Sendable {
         case futuresAreKept = "I38"
         /// A key's offers reach the sending threads once each, and in the order of their release.
         case offersKeepOrder = "I39"
+        /// Repeated and late calls of `put` add no card, alert or push, revive no run, and get true responses.
+        case putsAreIdempotent = "I40"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

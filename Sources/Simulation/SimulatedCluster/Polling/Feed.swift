@@ -1,0 +1,66 @@
+/// The data of one activity in the plan `polling`, which both replicas of the backend read. Times are the world's.
+struct Feed {
+    /// One version of the data.
+    struct Reading {
+        /// Counts the versions over all runs, and is the state that cards show.
+        let number: Int
+        let run: Int
+        let isEnd: Bool
+        /// How many versions its run has had before.
+        let age: Int
+        let alertID: Int?
+        /// The alerts that are planned, at their latest estimates. Some have passed.
+        let entries: [(alertID: Int, at: Int64)]
+    }
+
+    /// Each such period of a run has an alert ID, which the next run uses again.
+    private static let alertMilliseconds: Int64 = 8_000
+    private static let endAlertID: Int = 99
+
+    private(set) var readings: [Reading] = []
+    private let hasSeveralRuns: Bool
+    private var nextAt: Int64 = 0
+    private var runTime: Range<Int64> = 0..<0
+
+    init(hasSeveralRuns: Bool) { self.hasSeveralRuns = hasSeveralRuns }
+
+    /// The number in an alert's text, which is unique over all runs.
+    static func alertNumber(_ id: Int, run: Int) -> Int { run * 1_000 + id }
+
+    func isOver(_ run: Int) -> Bool { readings.last.map { $0.run > run || $0.isEnd } ?? false }
+
+    /// A run lasts at least until it is `acknowledgedRun`, since a late call of an unknown run would look new.
+    mutating func step(now: Int64, acknowledgedRun: Int, _ dice: inout Dice) {
+        guard now >= nextAt else { return }
+        nextAt = now + dice.between(500, 7_000)
+        guard let last = readings.last else { return beginRun(1, now: now, &dice) }
+        if last.isEnd {
+            if hasSeveralRuns { beginRun(last.run + 1, now: now, &dice) }
+        } else if runTime.contains(now) || acknowledgedRun < last.run {
+            addReading(run: last.run, age: last.age + 1, now: now, &dice)
+        } else if hasSeveralRuns, dice.chance(perMille: 400) {
+            beginRun(last.run + 1, now: now, &dice)
+        } else {
+            readings.append(
+                Reading(
+                    number: readings.count, run: last.run, isEnd: true, age: last.age + 1, alertID: Self.endAlertID,
+                    entries: []))
+        }
+    }
+
+    private mutating func beginRun(_ run: Int, now: Int64, _ dice: inout Dice) {
+        runTime = now..<now + dice.between(3_000, hasSeveralRuns ? 25_000 : 50_000)
+        addReading(run: run, age: 0, now: now, &dice)
+    }
+
+    private mutating func addReading(run: Int, age: Int, now: Int64, _ dice: inout Dice) {
+        let period: Int = Int((now - runTime.lowerBound) / Self.alertMilliseconds)
+        let entries: [(alertID: Int, at: Int64)] = [period, period + 1].map { id in
+            (id, runTime.lowerBound + Int64(id) * Self.alertMilliseconds + dice.between(500, 7_500))
+        }
+        readings.append(
+            Reading(
+                number: readings.count, run: run, isEnd: false, age: age,
+                alertID: dice.chance(perMille: 600) ? period : nil, entries: entries))
+    }
+}

@@ -1,0 +1,26 @@
+import Testing
+import Wire
+
+@testable import CarillonSimulatedCluster
+
+/// Two replicas of a polling backend through faults (I40). `Tests/Scripts/soak.sh` runs many more seeds.
+@Suite struct PollingTests {
+    @Test(arguments: [(1, 4), (2, .max)] as [(UInt64, Int)])
+    func repeatedAndLateCallsChangeNothing(seed: UInt64, splitThreshold: Int) throws {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.splitThreshold) = (3, .polling, splitThreshold)
+        options.chaosMilliseconds = 25_000
+        var world = World(seed: seed, options: options)
+        let report = world.live()
+        try #require(report.violations.map(\.text) == [])
+        #expect(report.failovers > 0 && report.starts > 0 && report.androidMessages > 0)
+        #expect((report.partitionOffers > 0) == (splitThreshold < .max))
+        let activities = try #require(world.story?.polling?.activities)
+        for result in [PutReport.Result.opened, .updated, .unchanged, .refreshed] {
+            #expect(activities.contains { $0.ledger.results[result] != nil }, "\(result.rawValue)")
+        }
+        #expect(activities.contains { $0.ledger.run > 1 && $0.ledger.refusals > 0 })
+        #expect(activities.flatMap(\.iPhones).contains { $0.alerts.count > 1 })
+        #expect(activities.flatMap(\.androids).contains { !$0.alerts.isEmpty })
+    }
+}
