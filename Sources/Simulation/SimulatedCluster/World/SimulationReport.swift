@@ -14,8 +14,6 @@ package struct SimulationReport: Sendable {
     package var elections = 0
     /// Undisturbed restarts, which all nodes were required to notice in time.
     package var restartsSeen = 0
-    /// Transfers of several pieces that were begun, or begun again.
-    package var copiesBegun: Int = 0
     /// Replicas that moved to members that had joined.
     package var replicasMoved = 0
     /// One when the run ended with shards at rest in more than one zone.

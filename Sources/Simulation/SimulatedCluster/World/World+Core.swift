@@ -118,7 +118,6 @@ extension World {
         let header = node.core.header(to: member)
         if case .replication(let replication) = message {
             trace(node, "-> \(member.data) \(replication)")
-            if case .rows(let piece) = replication, piece.piece == 0, !piece.isLast { report.copiesBegun += 1 }
             if case .promised(let responses) = replication { checkPromises(responses, by: node) }
             if let problem = checks.sent(replication, header, by: node.index) {
                 return fail(problem.0, node, problem.1)
