@@ -21,6 +21,24 @@ import Wire
         #expect(try items("POST", "activities/\(name)/end", "") == ["put end bus/14"])
     }
 
+    @Test(arguments: [
+        ("PUT", "bus", #"{"state":{}}"#, #"a"b"#), ("POST", "bus/end", "", #"a"b"#),
+        ("PUT", "bus", #"{"state":{},"id":"own"}"#, "own"),
+    ])
+    func theIdempotencyKeyStandsInForTheID(method: String, path: String, body: String, id: String) throws {
+        let request = HTTPRequest(
+            method: method, target: "/v1/apps/a/activities/" + path, header: ["idempotency-key": #"a"b"#],
+            body: Array(body.utf8))
+        let call = try APIRequest.find(method: method, target: request.target).get()
+        guard case .ask(let items) = try call.order(request, first: 1, nowMilliseconds: 0).get(),
+            case .publish(let event)? = try items.first?.get()
+        else {
+            Issue.record("the request did not become an event")
+            return
+        }
+        #expect(event.id.bytes == Array(id.utf8) && event.put?.digest.hasID == true)
+    }
+
     @Test func aBatchMixesCallsAndEvents() throws {
         let lines = [
             #"{"activity":"a","put":{"state":{}}}"#, #"{"end":{},"activity":"b"}"#,

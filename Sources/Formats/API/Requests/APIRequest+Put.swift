@@ -6,6 +6,17 @@ internal import Wire
 extension APIRequest {
     /// The fields of a batch's item that hold a call's body.
     static let putCommands: [String] = ["put", "end"]
+    private static let putLimits: JSONLimits = JSONLimits(bytesMax: PutCall.bodyBytesMax, depthMax: 33)
+
+    /// The request's body, with its `Idempotency-Key` as the `id` unless it has one.
+    func putBody(of request: HTTPRequest) throws(Refused) -> [UInt8] {
+        guard let id = try eventID(request),
+            var fields = RawObject(request.body.isEmpty ? Array("{}".utf8) : request.body, limits: Self.putLimits),
+            fields["id"] == nil
+        else { return request.body }
+        fields["id"] = Array(JSONValue.string(id).line.utf8)
+        return fields.bytes
+    }
 
     func put(_ command: String, body: [UInt8], activity: [UInt8]? = nil, sequence: Int64) -> Item {
         var json: JSONWriter = JSONWriter()
@@ -23,7 +34,7 @@ extension APIRequest {
 
     /// Converts an item of a batch such as `{"activity":"bus/14","put":{"state":…}}`.
     func put(_ command: String, line: [UInt8], sequence: Int64) -> Item {
-        let fields: RawObject? = RawObject(line, limits: JSONLimits(bytesMax: PutCall.bodyBytesMax, depthMax: 33))
+        let fields: RawObject? = RawObject(line, limits: Self.putLimits)
         if let other = fields?.names.first(where: { $0 != "activity" && $0 != command }) {
             let name: String = String(other.prefix(64))
             let text: String = "An item with `\(command)` can have only `activity` beside it, not '\(name)'"

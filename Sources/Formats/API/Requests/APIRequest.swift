@@ -101,7 +101,10 @@ public struct APIRequest: Sendable {
             return Result { () throws(Refused) in .ask(try events(request, first: first)) }
         case .command(let command, let fixed):
             return message(command, fixed, request, first).map { .ask([.success($0)]) }
-        case .put(let command): return put(command, body: request.body, sequence: first).map { .ask([.success($0)]) }
+        case .put(let command):
+            return Result { () throws(Refused) in
+                .ask([.success(try put(command, body: try putBody(of: request), sequence: first).get())])
+            }
         case .lint where request.body.isEmpty:
             return .failure(Refused(HTTPResponse(refusing: .malformed, "The body is empty; send a payload")))
         case .lint where !members.isEmpty: return target.map { .lint($0) }
@@ -185,17 +188,12 @@ public struct APIRequest: Sendable {
         switch route.body {
         case .none, .put, .lines, .source, .envelope: break
         case .payload:
-            guard let id = eventID(request) else {
-                let text = "The header Idempotency-Key is required: give each event an ID, and reuse it for retries"
-                return .failure(Refused(HTTPResponse(refusing: .badField, text, field: "Idempotency-Key")))
-            }
-            // Invalid UTF-8 was replaced with U+FFFD, so two different `Idempotency-Key` values could yield one ID.
-            guard !id.unicodeScalars.contains("\u{FFFD}") else {
-                return .failure(
-                    Refused(HTTPResponse(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key")))
-            }
-            json.member("id", id)
             do throws(Refused) {
+                guard let id = try eventID(request) else {
+                    let text = "The header Idempotency-Key is required: give each event an ID, and reuse it for retries"
+                    throw Refused(HTTPResponse(refusing: .badField, text, field: "Idempotency-Key"))
+                }
+                json.member("id", id)
                 let isWrapped: Bool = EventBody.isWrapped(request.body)
                 payloads = isWrapped ? try EventBody.frames(of: request.body, [], into: &json) : [request.body]
             } catch { return .failure(error) }
@@ -206,8 +204,12 @@ public struct APIRequest: Sendable {
         return read([ProducerProtocol.tag, json.bytes] + payloads)
     }
 
-    private func eventID(_ request: HTTPRequest) -> String? {
+    func eventID(_ request: HTTPRequest) throws(Refused) -> String? {
         guard let key = request.header["idempotency-key"], !key.isEmpty else { return nil }
+        // Invalid UTF-8 was replaced with U+FFFD, so two different `Idempotency-Key` values could yield one ID.
+        guard !key.unicodeScalars.contains("\u{FFFD}") else {
+            throw Refused(HTTPResponse(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key"))
+        }
         // The IETF draft for this header requires quotes, but clients usually omit them.
         return key.count > 2 && key.hasPrefix("\"") && key.hasSuffix("\"") ? String(key.dropFirst().dropLast()) : key
     }
