@@ -127,6 +127,13 @@ import Wire
         #expect(poller.pushes().suffix(2).sorted() == ["2 update 2", "3 update 2"])
     }
 
+    @Test(arguments: [false, true]) func anEndBeforeAnyPutSparesTheNextCard(hasRun: Bool) throws {
+        #expect(try (hasRun ? poller.end(first) : poller.end()) == "ended")
+        _ = poller.pushes()
+        #expect(try poller.startCard(2) == 2 && poller.pushes() == [])
+        #expect(try poller.put(1, second) == "opened" && poller.pushes() == ["2 update 1"])
+    }
+
     @Test func aNameWithoutPutGivesALateTokenItsEnd() throws {
         try poller.cluster.publish("update")
         try poller.end()

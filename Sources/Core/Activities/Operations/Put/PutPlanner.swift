@@ -199,6 +199,9 @@ struct PutPlanner {
         case .end: plan.event = makeEvent(remembering: &plan.memory)
         }
         plan.result = .ended
+        // A ride that is cancelled before its first `put` must not cost the next ride its card.
+        let mayEndPlainEvents: Bool = call.run == 0 && keyState?.newest != nil
+        if !mayEndPlainEvents { plan.memory.usesPut = true }
         if call.run != 0 { plan.memory.run = call.run }
         plan.memory.raiseRevision(to: input.event.revision)
         return plan
