@@ -18,6 +18,8 @@ struct Story: Equatable {
         case channelStartsDoNotWake = "channel starts do not wake the app"
         case shortDeviceIDs = "device IDs are short"
         case threeNodes = "three nodes"
+        /// It calls `put` and `end`, and so schedules no starts.
+        case polling = "the backend polls"
     }
 
     /// Stands in `phones` for an Android phone.

@@ -6,12 +6,14 @@ import Foundation
     private struct Count: Decodable { let devices: Int }
 
     /// Takes the place of an erased user.
-    private static let nobody = Audience.user("nobody")
+    static let nobody = Audience.user("nobody")
 
     let node: StoryNode
     var holders: [any PhoneHolder] = []
     private(set) var matches: [Match] = []
     private let timeline: Timeline
+    /// Takes the place of the events, if the backend polls.
+    private let poller: StoryPoller?
     private var lastEvent = 0
     /// When a user's card of a match was last restarted.
     private var restarts: [String: Int64] = [:]
@@ -20,9 +22,13 @@ import Foundation
     private(set) var erasureCount = 0
     /// How many timeline entries have been due.
     private(set) var entryCount = 0
-    private(set) var retryCount = 0
+    private var retriedEventCount = 0
 
-    init(_ timeline: Timeline, _ node: StoryNode) { (self.timeline, self.node) = (timeline, node) }
+    init(_ timeline: Timeline, _ node: StoryNode, polls: Bool) {
+        (self.timeline, self.node, poller) = (timeline, node, polls ? StoryPoller(timeline, node) : nil)
+    }
+
+    var retryCount: Int { poller?.repeatCount ?? retriedEventCount }
 
     func running(_ name: String) -> Match? {
         open(name).flatMap { $0.firstDueAt <= timeline.now && !$0.hasTimer(near: timeline.now) ? $0 : nil }
@@ -49,6 +55,7 @@ import Foundation
             matches.last(where: { $0.name == name })?.hasTimer(near: timeline.now) != true
         else { return }
         if case .start(let audience, let minutes, let fallback) = action {
+            if minutes > 0, poller != nil { return }
             return start(name, for: audience, in: minutes * Time.minute, fallback: fallback)
         }
         if case .replace(let audience, let plan) = action { return replace(name, for: audience, plan) }
@@ -90,7 +97,7 @@ import Foundation
         else { return }
         let isStartCovered = timeline.now - previous.firstDueAt < 19 * Time.hour
         for request in previous.requests.prefix(isStartCovered ? 1 : 0) + previous.requests.dropFirst().suffix(1) {
-            retryCount += 1
+            retriedEventCount += 1
             post(request.path, request.body, header: ["idempotency-key": request.id]) { [timeline] in
                 if !$0.text.contains(#""repeated":true"#) { timeline.fail("a retry for \(name) is taken as new") }
             }
@@ -137,6 +144,7 @@ import Foundation
         let options = (delay > 0 ? "&not_before_ms=\(start.dueAt)" : "") + (replaces ? "&replace=true" : "")
         let body = wrap(payload, entries: plan.map { adopt($0, for: match) })
         watch(match)
+        if let poller { return poller.start(match) }
         let mayConflict = running != nil && mayBeRefused(start, of: match)
         post(
             match, "events?\(audience.field)=\(audience.name)&fallback=\(fallback)\(options)", body,
@@ -225,6 +233,7 @@ import Foundation
         expect(title, event, of: match, alerting)
         let alert = alerting == .quiet ? "" : #","alert":{"title":"\#(title)","body":"Now"}"#
         (match.state, match.lastEventAt) = (lastEvent, timeline.now)
+        if let poller { return poller.publish(event, to: match, alerting, title: title) }
         let payload = #"{"aps":{"event":"\#(event)","content-state":{"number":\#(lastEvent)}\#(alert)}}"#
         post(match, "events?fallback=\(alerting == .alertWithFallback)", wrap(payload, entries: entries))
     }
@@ -261,6 +270,7 @@ import Foundation
         let devices = own.filter { $0.person.knownSince != nil && [[user], ["", user]].contains($0.person.sessions) }
             .map(\.device)
         for holder in own { holder.wipe() }
+        poller?.dropRepeats()
         // What arrives after the erasure is stored as usual.
         await timeline.run(for: Time.second)
         post("users/erase", #"{"user":"\#(user)"}"#)

@@ -48,7 +48,7 @@ import CarillonPrimitives
         let names = story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
         let node = StoryNode(
             timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount)
-        let backend = StoryBackend(timeline, node)
+        let backend = StoryBackend(timeline, node, polls: story.traits.contains(.polling))
         let handsets = story.phones.enumerated().map {
             Handset(timeline, index: $0, version: $1, isIdle: story.traits.contains(.idlePhones))
         }

@@ -2,6 +2,9 @@ import CarillonRandomness
 
 /// Draws a story from a seed. Starting a node costs as much as many steps, so stories are long and busy.
 struct StoryWriter {
+    /// From this seed on, the backend polls.
+    static let firstPollingSeed: UInt64 = 1_000_000_000_000_000
+
     private static let topics = ["red", "blue"]
     private static let users = ["alice", "alice", "bruno"]
 
@@ -13,8 +16,8 @@ struct StoryWriter {
     /// The activities that are probably running.
     private var running: [String] = []
 
-    /// The backend uses timelines and `replace` in the second half of each million seeds.
-    static func hasPlans(seed: UInt64) -> Bool { seed % 1_000_000 >= 500_000 }
+    /// The backend uses timelines and `replace` in the second half of each million seeds, and whenever it polls.
+    static func hasPlans(seed: UInt64) -> Bool { seed % 1_000_000 >= 500_000 || seed >= firstPollingSeed }
 
     static func isMatchDay(seed: UInt64) -> Bool { seed % 1_000 >= 900 }
 
@@ -22,6 +25,7 @@ struct StoryWriter {
     static func story(seed: UInt64) -> Story {
         var writer = StoryWriter(random: SplitMix64(seed: seed), story: Story(seed: seed), isCrowded: seed % 3 == 0)
         writer.writeSetting()
+        if seed >= firstPollingSeed { writer.story.traits.insert(.polling) }
         if seed % 4 == 3 { writer.split() }
         if isMatchDay(seed: seed) { return writer.matchDays() }
         writer.writeOpening()
@@ -164,7 +168,7 @@ struct StoryWriter {
 
     private mutating func start(_ name: String, after delay: Int64, mayWait: Bool = true) {
         let audience = pickAudience()
-        let minutes: Int64 = mayWait ? pick([0, 0, 0, 0, 0, 5, 100, 600]) : 0
+        let minutes: Int64 = mayWait && !story.traits.contains(.polling) ? pick([0, 0, 0, 0, 0, 5, 100, 600]) : 0
         add(.backend(name, .start(audience, inMinutes: minutes, fallback: chance(60))), after: delay)
         if minutes > 0, chance(15) { return add(.backend(name, .cancel), after: pause()) }
         if minutes > 0, chance(30) { add(.backend(name, .move(toMinutes: pick([1, 45, 700]))), after: pause()) }

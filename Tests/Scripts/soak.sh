@@ -6,7 +6,7 @@
 #   --minutes N   how long (10 unless --seeds is given)
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
-#   --stories N   instead, so many generated stories of phones and their cards
+#   --stories N   instead, so many generated stories of phones and their cards; in a quarter, the backend polls
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
 #                 retention, generated requests and clients, Kubernetes, packaging
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
@@ -36,7 +36,10 @@ fi
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
 if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
     build_asserting carillonPackageTests
-    CARILLON_STORIES="$first..$((first + $2 - 1))" LD_PRELOAD=libjemalloc.so.2 \
+    polling=$(($2 / 4)) first_polling=$((first + 10 ** 15))
+    stories="$first..$((first + $2 - polling - 1))"
+    if ((polling)); then stories+=",$first_polling..$((first_polling + polling - 1))"; fi
+    CARILLON_STORIES=$stories LD_PRELOAD=libjemalloc.so.2 \
         exec .build/stories/release/carillonPackageTests.xctest --testing-library swift-testing
 fi
 while [ $# -gt 0 ]; do
