@@ -32,8 +32,8 @@ import Testing
         #expect(rules(schemas, "match/task/1", "{}") == ["schema-missing-key"])
         #expect(rules(schemas, "match/task/1", #"{"percent":1}"#) == [])
         #expect(rules(schemas, "match/1", "{}").count == 3)
-        #expect(rules(schemas, "other", "{}") == [], "several types, and an update names none")
-        #expect(rules(try self.schemas(nil), "match/1", "{}") == [])
+        #expect(rules(schemas, "other", "{}") == ["fits-no-type"], "several types, and an update names none")
+        #expect(rules(try self.schemas(nil), "match/1", "{}") == ["fits-no-type"])
         #expect(rules(try self.schemas("TaskAttributes"), "any", "{}") == ["schema-missing-key"])
     }
 
