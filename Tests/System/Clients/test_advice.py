@@ -16,7 +16,7 @@ NOT_MET = {
     "malformed", "unsupported-version", "unknown-command", "connection-refused", "client-closed", "bad-endpoint",
     "channel-other-environment", "timeline-in-payload",
 }
-NEEDS_ANOTHER_APP = {"start-without-link", "fits-no-type"}
+NEEDS_ANOTHER_APP = {"start-without-link", "fits-no-type", "not-renewed"}
 
 
 def advised_instance(error):
@@ -154,10 +154,11 @@ class Advice(Case):
 
     @each()
     def test_a_lost_card(self, variant):
-        client, name = variant.connect(), f"lost/{variant.name}"
+        client, name = variant.connect(), f"tokenless/{variant.name}"
         phone, start = self.rider(client, name)
         client.start(name, {"step": 0}, **start)
-        first = wait_for("the card", lambda: nodes.card(phone).get("token"))
+        wait_for("the card", lambda: nodes.card(phone))
+        first = nodes.card(phone)["token"]
         client.register_token(name, first, user=name, device="d")
         client.remove_tokens(name, token=first)
         self.advised("superseded", "`cards/restart`", client.start, name, {"step": 0}, **start)
@@ -188,6 +189,18 @@ class Advice(Case):
         client.register_devices([{"user": name, "device": "d", "ordinary_token": variant.name.encode().hex()}])
         client.start(name, state, **START, users=[name])
         self.assertEqual(client.update(name, state, fallback=True, alert=ALERT).warnings, ())
+
+    @each()
+    def test_warnings_of_put(self, variant):
+        client, name, state = variant.connect(), f"put-warning/{variant.name}", {"step": 1}
+        phone, start = self.rider(client, name)
+        self.warned("no-attributes-type", "Add `attributes_type`", client.put(f"{name}/1", state, users=[name]))
+        self.assertEqual(client.put(f"{name}/1", state, **start).warnings, ())
+        wait_for("the card", lambda: nodes.card(phone).get("state") == state)
+        client.put(f"{name}/2", state, **start, run="1")
+        changed = start | {"attributes": {"driver": "Ann"}}
+        self.warned("attributes-changed", "begin a new `run`", client.put(f"{name}/2", state, **changed, run="1"))
+        self.assertEqual(client.put(f"{name}/2", state, **changed, run="2").warnings, ())
 
     @each()
     def test_conflicting_events(self, variant):
