@@ -21,7 +21,7 @@ package struct RunMemory: LineCoded, Hashable, Sendable {
 
     /// The instance that all other fields, except `pastRuns`, are about.
     package var instance: UInt32 = 1
-    /// Whether a `put` has opened or updated the instance.
+    /// Whether the instance is served by `put`, so that a card started after its end waits for the next run.
     package var usesPut: Bool = false
     /// The `run` of the instance.
     package var run: UInt64 = 0
