@@ -162,7 +162,7 @@ import Wire
         try poller.end()
         #expect(
             poller.pushes().filter { !$0.hasPrefix("channel") }.sorted()
-                == (1...40).flatMap { ["\($0) update 2", "\($0) end"] }.sorted())
+                == (1...40).flatMap { ["\($0) update 2", "\($0) end 2"] }.sorted())
     }
 
     @Test func aDeviceWithoutACardIsNotifiedOnce() throws {

@@ -17,7 +17,18 @@ import Wire
     @Test func aRepeatedEndSucceeds() throws {
         try poller.put(1)
         #expect(try [poller.end(), poller.end()] == ["ended", "unchanged"])
-        #expect(poller.pushes() == ["1 update 1", "1 end"] && poller.ack?.put?.isWatched == false)
+        #expect(poller.pushes() == ["1 update 1", "1 end 1"] && poller.ack?.put?.isWatched == false)
+    }
+
+    @Test(arguments: [#"{"id":"last"}"#, #"{"id":"last","dismiss_after_s":60}"#])
+    func anEndWithoutAStateShowsTheUpdateThatItReplaces(end: String) throws {
+        for (command, body) in [("put", #"{"state":{"n":1}}"#), ("put", #"{"state":{"n":2}}"#), ("end", end)] {
+            _ = poller.node.take(try poller.cluster.request(#""\#(command)","activity":"match""#, lines: [body]))
+        }
+        poller.wait(seconds: 3)
+        #expect(poller.pushes() == ["1 update 1", "1 end 2"])
+        poller.cluster.moveAll()
+        #expect(try poller.call("end", end) == "unchanged")
     }
 
     @Test func withoutARunACallIsLateForAMinute() throws {
@@ -138,7 +149,7 @@ import Wire
         try poller.cluster.publish("update")
         try poller.end()
         _ = poller.pushes()
-        #expect(try poller.startCard(2) == 1 && poller.pushes() == ["2 end"])
+        #expect(try poller.startCard(2) == 1 && poller.pushes() == ["2 end 1"])
     }
 
     @Test func aNameServesAHundredRuns() throws {
@@ -146,7 +157,7 @@ import Wire
             try poller.startCard(run)
             #expect(try poller.put(run, #""run":\#(run)"#, Poller.alert("Go")) == "opened")
             #expect(try poller.end(#""run":\#(run)"#) == "ended")
-            #expect(poller.pushes() == ["\(run) update \(run) Go", "\(run) end"])
+            #expect(poller.pushes() == ["\(run) update \(run) Go", "\(run) end \(run)"])
         }
     }
 

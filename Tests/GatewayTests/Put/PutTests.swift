@@ -69,7 +69,7 @@ import Wire
         try poller.put(2, goal, #""alert_id":2"#)
         try poller.put(3, Poller.alert("Other text"), #""alert_id":"1""#)
         try poller.end(goal, #""alert_id":2"#)
-        #expect(poller.pushes() == ["1 update 1 Goal", "1 update 2 Goal", "1 update 3", "1 end"])
+        #expect(poller.pushes() == ["1 update 1 Goal", "1 update 2 Goal", "1 update 3", "1 end 3"])
         try poller.startCard(2)
         try poller.put(4, goal, #""alert_id":1"#)
         #expect(poller.pushes() == ["2 update 4 Goal"])

@@ -80,6 +80,18 @@ extension KeyState {
 
     package func postponeCheckOfStarts(now: Moment) { runs?.startsCheckedAt = now.bootMilliseconds }
 
+    /// Gives an admitted end without a state the latest one, because it may replace that update before it is sent.
+    package func addShownState(to end: inout PublishInput, now: Moment) {
+        guard let shown = current, shown.isDue(now: now), !shown.isExpired(now: now),
+            let full = TimelinePayload(entry: end.payload, newest: Array(shown.record.payload), kind: .device),
+            !full.droppedAlert, full.bytes != end.payload
+        else { return }
+        // A retry is recognized by the payload as its caller wrote it.
+        var lifecycle: StoredLifecycle = StoredLifecycle()
+        lifecycle.payloadHash = RecentEvents.content(of: end.payload, end.layout)
+        (end.payload, end.layout, end.storedLifecycle) = (full.bytes, full.layout, end.storedLifecycle ?? lifecycle)
+    }
+
     // MARK: Waiting cards
 
     /// Whether a card that the app starts now is kept for the next run, instead of getting the last one's end.

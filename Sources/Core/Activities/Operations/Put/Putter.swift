@@ -139,6 +139,7 @@ package final class Putter {
         let revision: Int64? = event.revision.take()
         let instance: UInt32 = try publisher.checks.admit(&event, event.key.base, keyState).get()
         event.revision = revision
+        if event.event == .end { keyState?.addShownState(to: &event, now: context.now) }
         if plan.event != nil { plan.event = event }
         if var start = plan.start {
             if let fault = publisher.checks.admit(following: &start, keyState, instance: instance) { throw fault }
