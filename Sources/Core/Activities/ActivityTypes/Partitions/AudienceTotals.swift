@@ -38,6 +38,8 @@ package struct AudienceTotals: Hashable, Sendable {
     package var miss: EventOutcome?
     /// Whether the activity must not be forgotten yet.
     package var isInUse: Bool = false
+    /// Nil if no card waits for the next run. `PartitionMessage` codes it.
+    package var waitingCards: WaitingCardTimes?
 
     package init() {}
 
@@ -52,6 +54,7 @@ package struct AudienceTotals: Hashable, Sendable {
             (unsentSeconds, delay, deferral) = (other.unsentSeconds, other.delay, other.deferral)
         }
         (miss, isInUse) = (miss ?? other.miss, isInUse || other.isInUse)
+        waitingCards = waitingCards?.merged(with: other.waitingCards) ?? other.waitingCards
     }
 
     mutating func code(_ coder: inout Coder) {

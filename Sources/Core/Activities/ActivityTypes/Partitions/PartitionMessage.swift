@@ -23,6 +23,8 @@ package struct PartitionMessage: Hashable, Sendable {
         /// Whether the activity's timeline has an entry to come. Always false while a node of release 0.4 is in the
         /// cluster.
         package var hasPendingEntry: Bool = false
+        /// Whether `put` serves `instance` (`RunMemory.usesPut`).
+        package var usesPut: Bool = false
 
         package init() {}
     }
@@ -91,10 +93,10 @@ package struct PartitionMessage: Hashable, Sendable {
             }
             coder.field(&feed.instance)
             coder.count(&feed.otherTokenCount)
-            var flags: UInt8 = (feed.isOver ? 1 : 0) | (feed.hasPendingEntry ? 2 : 0)
+            var flags: UInt8 = (feed.isOver ? 1 : 0) | (feed.hasPendingEntry ? 2 : 0) | (feed.usesPut ? 4 : 0)
             coder.field(&flags)
-            coder.require(flags < 4)
-            (feed.isOver, feed.hasPendingEntry) = (flags & 1 != 0, flags & 2 != 0)
+            coder.require(flags < 8)
+            (feed.isOver, feed.hasPendingEntry, feed.usesPut) = (flags & 1 != 0, flags & 2 != 0, flags & 4 != 0)
         }
         coder.optional(&report, blank: Report()) { report, coder in
             coder.optional(&report.position, blank: .zero) { $0.code(&$1) }
@@ -108,6 +110,7 @@ package struct PartitionMessage: Hashable, Sendable {
                 $0.value.code(&$1)
             }
             report.results = Dictionary(pairs.map { ($0.key, $0.value) }) { first, _ in first }
+            WaitingCardTimes.code(trailing: &report.totals.waitingCards, &coder)
         }
     }
 }

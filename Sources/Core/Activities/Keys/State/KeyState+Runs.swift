@@ -19,8 +19,6 @@ final class RunState {
 
 /// The runs of a key that `put` serves, and the cards that wait for the next one.
 extension KeyState {
-    /// For how long a card that the app has started after the end waits for the next run.
-    private static let waitingCardMilliseconds: Int64 = 600_000
     private static let failedStartsMilliseconds: Int64 = 300_000
     private static let unclaimedEndID: [UInt8] = Array("carillon-unclaimed-end".utf8)
 
@@ -40,6 +38,9 @@ extension KeyState {
     }
 
     package var hasRunMemory: Bool { runs != nil }
+
+    /// Whether `put` serves the newest instance.
+    package var usesPut: Bool { hasRunMemory && runMemory.usesPut }
 
     /// Replaces the memory. Returns the row or deletion to write; nil if the key neither had nor gets one.
     package func setRunMemory(_ memory: RunMemory?) -> RowContent? {
@@ -97,22 +98,22 @@ extension KeyState {
     /// Whether a card that the app starts now is kept for the next run, instead of getting the last one's end.
     package func awaitsNextRun(now: Moment) -> Bool { keepsCardsForNextRun && scheduledEnd(now: now) == nil }
 
-    private var keepsCardsForNextRun: Bool {
-        hasRunMemory && hasEnded && share == nil && instance < .max && runMemory.usesPut
+    private var keepsCardsForNextRun: Bool { hasEnded && instance < .max && usesPut }
+
+    /// The cards that wait for the next run, with those that partitions have reported; nil if there are none.
+    package var waitingCards: WaitingCardTimes? {
+        guard keepsCardsForNextRun else { return nil }
+        let next: UInt32 = instance + 1
+        let others: WaitingCardTimes? = share?.others.waitingCards.flatMap { $0.instance == next ? $0 : nil }
+        let own: [Subscriber] = subscribers.tokens(of: next)
+        guard let first = own.first as? TokenEntry, let last = own.last as? TokenEntry else { return others }
+        return WaitingCardTimes(
+            instance: next, first: first.followsSinceMilliseconds, last: last.followsSinceMilliseconds
+        ).merged(with: others)
     }
 
-    /// The tokens that wait for the next run.
-    package var waitingCards: [Subscriber] { hasEnded && instance < .max ? subscribers.tokens(of: instance + 1) : [] }
-
-    /// When the waiting cards get the last run's end after all, in milliseconds since 1970.
-    package var waitingCardsEndMilliseconds: Int64? {
-        guard hasRunMemory, let first = waitingCards.first as? TokenEntry, let last = waitingCards.last as? TokenEntry,
-            keepsCardsForNextRun
-        else { return nil }
-        // A later card gets its full time too, but a stream of cards does not keep the first waiting for ever.
-        let latest: Int64 = first.followsSinceMilliseconds + Self.waitingCardMilliseconds
-        return min(last.followsSinceMilliseconds, latest) + Self.waitingCardMilliseconds
-    }
+    /// When this key ends the waiting cards, in milliseconds since 1970. A partition gets that end from its activity.
+    var waitingCardsEndMilliseconds: Int64? { stem.isOfPartition ? nil : waitingCards?.endMilliseconds }
 
     /// Builds the end for cards that no run has claimed: the last run's, without its alert, in the next instance.
     package func makeEndForWaitingCards(now: Moment) -> PublishInput? {

@@ -63,6 +63,7 @@ struct PartInspector {
             (totals.delay, totals.deferral) = (cards.delay(of: keyState), keyState.deferral ?? "")
         }
         (totals.miss, totals.isInUse) = (events.monitor.misses[keyState]?.outcome, !retention.isUnused(keyState))
+        totals.waitingCards = keyState.waitingCards
         return totals
     }
 }

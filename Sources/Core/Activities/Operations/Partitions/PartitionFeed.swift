@@ -111,7 +111,7 @@ final class PartitionFeed {
             var feed: PartitionMessage.Feed = PartitionMessage.Feed()
             (feed.base, feed.changes) = log.next(after: link.position)
             (feed.questions, feed.instance, feed.isOver) = (events.questions, keyState.instance, isOver)
-            feed.hasPendingEntry = keyState.hasPendingEntry
+            (feed.hasPendingEntry, feed.usesPut) = (keyState.hasPendingEntry, keyState.usesPut)
             feed.split = link.isMissing ? share.split : nil
             feed.otherTokenCount = keyState.tokenCount + share.others.tokenCount - (totals(of: link)?.tokenCount ?? 0)
             let isRelayed: Bool = links[index].noteSent(feed, now: now)

@@ -144,7 +144,16 @@ final class PartitionReceiver {
             position = change.position
         }
         keyState.noteToken(of: feed.instance)
+        if feed.usesPut, keyState.newest?.record.instance == feed.instance { markServedByPut(keyState) }
         return position
+    }
+
+    /// Stores all that a partition needs of a `RunMemory`: that cards started after the end wait for the next run.
+    private func markServedByPut(_ keyState: KeyState) {
+        guard !keyState.usesPut else { return }
+        var memory: RunMemory = RunMemory(instance: keyState.instance)
+        memory.usesPut = true
+        inspector.events.writer.write(runs: memory, of: keyState)
     }
 
     /// Applies one of the activity's changes to a partition. Returns false if it has to wait. `isReplaced` means that a

@@ -129,6 +129,7 @@ package final class SplitActivities {
         guard let feed = feeds[keyState] else { return }
         guard feed.isDissolved else {
             feed.review()
+            if keyState.hasEnded { inspector.events.timers.watch(keyState) }
             return deadline = min(deadline, feed.deadline)
         }
         let responses: [(origin: UInt64, reply: Reply)] = feed.takeResponses()

@@ -41,7 +41,7 @@ struct PutPlanner {
             call: call, revision: input.event.revision, memory: memory,
             run: keyState?.latestRun(memory, now: context.now) ?? .none, now: now)
         guard input.event.event != .end else { return try planEnd(rules.decideEnd(), memory) }
-        let hasWaitingCards: Bool = keyState?.waitingCards.isEmpty == false
+        let hasWaitingCards: Bool = keyState?.waitingCards != nil
         var plan: PutPlan =
             switch rules.decidePut(timelineEnd: input.timelineEnd, hasWaitingCards: hasWaitingCards) {
             case .refuse(let fault): throw fault

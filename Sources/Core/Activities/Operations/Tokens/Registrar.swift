@@ -144,7 +144,10 @@ package final class Registrar {
         add(input, to: keyState, instance: instance, mayBeLate: mayBeLate, role: role)
         splits.noteToken(of: keyState)
         keyState.recordIfLate(tokenOf: instance, now: now)
-        if instance > keyState.instance { events.timers.watch(keyState) }
+        if instance > keyState.instance {
+            events.timers.watch(keyState)
+            events.keys.splits.noteChange(of: keyState)
+        }
         return registered(true, keyState, instance)
     }
 

@@ -1,0 +1,38 @@
+import Wire
+
+/// When the cards that wait for an activity's next run were registered, in milliseconds since 1970.
+package struct WaitingCardTimes: Hashable, Sendable {
+    /// For how long a card that the app has started after the end waits for the next run.
+    private static let waitMilliseconds: Int64 = 600_000
+    private static let times: Range<Int64> = 0..<1 << 50
+
+    /// The instance that the cards wait in.
+    package private(set) var instance: UInt32
+    private var first: Int64
+    private var last: Int64
+
+    package init(instance: UInt32, first: Int64, last: Int64) {
+        (self.instance, self.first, self.last) = (instance, first, last)
+    }
+
+    /// When the cards get the last run's end after all. A later card gets its full time too, but a stream of cards does
+    /// not keep the first waiting for ever.
+    package var endMilliseconds: Int64 { min(last, first + Self.waitMilliseconds) + Self.waitMilliseconds }
+
+    /// Includes the cards of another part of a split activity.
+    package func merged(with other: WaitingCardTimes?) -> WaitingCardTimes {
+        guard let other else { return self }
+        return WaitingCardTimes(instance: instance, first: min(first, other.first), last: max(last, other.last))
+    }
+
+    /// Codes the last field of a message. Nil takes no bytes, so that nodes without `put` can read that message.
+    static func code(trailing value: inout WaitingCardTimes?, _ coder: inout Coder) {
+        guard coder.isReading ? coder.remaining > 0 : value != nil else { return }
+        var coded: WaitingCardTimes = value ?? WaitingCardTimes(instance: 0, first: 0, last: 0)
+        coder.field(&coded.instance)
+        coder.field(&coded.first)
+        coder.field(&coded.last)
+        coder.require(times.contains(coded.first) && times.contains(coded.last))
+        value = coded
+    }
+}
