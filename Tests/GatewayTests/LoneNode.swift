@@ -44,6 +44,8 @@ final class LoneNode {
     private(set) var lastResponse: GatewayMessage?
     /// Whether APNs accepts what the core offers. Otherwise it never responds.
     var acceptsPushes: Bool = false
+    /// If false, a broadcast is listed in `pushes`, but gets no response.
+    var answersBroadcasts: Bool = true
     /// What APNs has accepted.
     var pushes: [(item: PushItem, destination: Destination)] = []
 
@@ -268,6 +270,7 @@ final class LoneNode {
             case .receipt(let receipt): gateway.tell(receipt, now: now)
             case .offer(let item, let destinations) where acceptsPushes && !item.isRecall:
                 pushes += destinations.map { (item, $0) }
+                if destinations.first?.kind == .channel, !answersBroadcasts { continue }
                 core.handle(.report(destinations.map { LaneReport(item, to: $0, .accepted) }), now: now)
             default: break
             }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonDelivery
 import LiveActivity
 import Testing
 import Wire
@@ -42,6 +43,24 @@ import Wire
         try poller.put(1, topic, go)
         poller.wait(seconds: 15)
         #expect(poller.pushes().filter { $0.hasSuffix("Go") } == ["1 start 1 Go"])
+    }
+
+    @Test func aStartNeverRacesTheBroadcastOfItsAlert() throws {
+        let poller = try Poller()
+        try poller.cluster.addFollowers(1..<2, osVersion: "18.2")
+        let newcomer = #""user":"u2","device":"d","os_version":"18.2","topics":["other"]"#
+        try poller.cluster.ask(
+            #""devices","action":"update""#, lines: [#"{\#(newcomer),"start_token":"bb100002"}"#])
+        try poller.put(1, topic)
+        poller.wait(seconds: 30)
+        _ = poller.pushes()
+        poller.node.answersBroadcasts = false
+        try poller.put(2, #""topics":["t","other"],"attributes_type":"T""#, go)
+        #expect(poller.pushes() == ["channel update 2 Go"])
+        poller.wait(seconds: 10)
+        let start = try #require(poller.node.pushes.first?.item.payload)
+        #expect(String(decoding: start, as: UTF8.self).contains("input-push-token"))
+        #expect(poller.pushes() == ["2 start 2 Go"])
     }
 
     @Test func aStartWaitsForTheUpdateThatHasItsAlert() throws {
@@ -184,7 +203,7 @@ import Wire
         poller.wait(seconds: 1_000)
         if moves { poller.cluster.moveAll() }
         try poller.end(Poller.alert("Done"), #""fallback":true"#)
-        #expect(poller.pushes().sorted() == ["1 end Done", "2 notification Done"])
+        #expect(poller.pushes().sorted() == ["1 end 2 Done", "2 notification Done"])
     }
 
     @Test func usersWithoutATypeOrFallbackGetAWarning() throws {

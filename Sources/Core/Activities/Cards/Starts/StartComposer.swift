@@ -61,7 +61,10 @@ struct StartComposer {
             // An older event still due on the channel would revert the phone's state, so the phone uses a token.
             let isBehind: Bool =
                 keyState.protected.map { $0.originalSequence < update?.originalSequence ?? 0 && own.lacks($0) } ?? false
-            return isBehind ? nil : own.destination.address
+            let wouldRingTwice: Bool =
+                request.options.isLasting && !isMuted
+                && keyState.isBroadcastingAlert(before: request.storedEvent, now: now)
+            return isBehind || wouldRingTwice ? nil : own.destination.address
         }
         channels = (channel(isMuted: false), channel(isMuted: true))
         translations = TranslationChooser(languages: request.targets.alerts.map(\.language))

@@ -25,6 +25,8 @@ final class StartConditions {
     private static let keptRequestsMax: Int = 100_000
 
     private(set) var withheldStarts: [ObjectIdentifier: KeyHolds.Hold] = [:]
+    /// The longest that a start waits for the broadcast of an update with the same alert.
+    private static let broadcastMilliseconds: Int64 = 10_000
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -68,11 +70,15 @@ final class StartConditions {
         }
         // The end of the previous instance goes first.
         if let end = request.keyState.protected, end.isEnd, !end.isReleased { return .wait(.turn) }
-        // So does an update with the same alert, which a new card would otherwise get twice.
-        if request.options.isLasting, request.keyState.hasUnreleasedAlert(before: request.storedEvent) {
-            return .wait(.turn)
-        }
+        if request.options.isLasting, awaitsUpdateWithSameAlert(request) { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send
+    }
+
+    /// A new card would get that alert twice. If the broadcast is stuck, `StartComposer` keeps cards off the channel.
+    private func awaitsUpdateWithSameAlert(_ request: StartRequest) -> Bool {
+        if request.keyState.hasUnreleasedAlert(before: request.storedEvent) { return true }
+        return request.wantsChannel && now.isWithin(Self.broadcastMilliseconds, ofStored: request.dueAt)
+            && request.keyState.isBroadcastingAlert(before: request.storedEvent, now: now)
     }
 
     /// Whether this node's device registry may lack changes that the start must respect, such as an erasure. A loaded

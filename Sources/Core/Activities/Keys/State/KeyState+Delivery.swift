@@ -53,6 +53,16 @@ extension KeyState {
         }
     }
 
+    /// Whether the activity's channel has yet to broadcast an alert that was accepted before `start`. That broadcast
+    /// could arrive after the start, and ring its card.
+    package func isBroadcastingAlert(before start: StoredEvent, now: Moment) -> Bool {
+        guard let channel = channel(of: instance, isMuted: false) else { return false }
+        return [channel.underWay, protected, newest].contains {
+            guard let update = $0, update.isDue(now: now), !update.isExpired(now: now) else { return false }
+            return update.originalSequence < start.originalSequence && channel.awaitsAlert(of: update)
+        }
+    }
+
     /// The subscribers that a record is meant for.
     package func audience(of event: StoredEvent) -> [Subscriber] {
         event.isStart ? [] : subscribers.of(event.record.instance)

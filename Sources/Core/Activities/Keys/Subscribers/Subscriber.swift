@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 package import CarillonDelivery
+import LiveActivity
 
 /// A channel or update token that receives a key's events, and its progress through them.
 ///
@@ -129,6 +130,12 @@ package class Subscriber {
 
     /// The event of the subscriber's latest offer; nil once its lane has given the final report.
     package final var underWay: StoredEvent? { flight?.storedEvent }
+
+    /// Whether the event's alert is on its way to the subscriber, or has yet to be offered to it.
+    final func awaitsAlert(of event: StoredEvent) -> Bool {
+        let sentEarlier: UInt64 = flight.flatMap { $0.storedEvent === event ? $0.sentBefore : nil } ?? sent
+        return event.record.layout.hasAlert && lacks(event) && sentEarlier < event.originalSequence
+    }
 
     /// Whether an event is in the subscriber's lane, or waits to be offered to it.
     package final var isBusy: Bool { flight != nil || isPending }
