@@ -49,6 +49,8 @@ struct PutReview {
         if publish.audience != nil, start == nil, !publish.fallback {
             warnings.append(WireFinding(warning: .noAttributesType, at: "attributes_type"))
         }
+        let hasOnlyType: Bool = publish.audience == nil && call.digest.audience != 0
+        if hasOnlyType { warnings.append(WireFinding(warning: .noAudience, at: "attributes_type")) }
         for case let review? in [event, start] {
             let found: [WireFinding] = review.warnings(reachesAndroid: reachesAndroid, linkAttribute: linkAttribute) {
                 _ in true

@@ -185,6 +185,11 @@ extension Code {
         "CRL-P172", "no-attributes-type", "The call starts no cards, because it has no `attributes_type`.",
         "Add `attributes_type` to start cards. If the app starts them, add `fallback` or leave the users out.")
 
+    /// A warning: a `put` has an attributes type, but nobody to start a card for.
+    public static let noAudience: Code = Code(
+        "CRL-P173", "no-audience", "The call starts no cards, because it names nobody.",
+        "Add `users`, `devices` or `topics`. If the app starts the cards, leave `attributes_type` out.")
+
     /// A warning: an update or end has an alert without text or sound.
     public static let alertBlank: Code = Code(
         "CRL-P154", "alert-blank",
@@ -253,6 +258,6 @@ extension Code {
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
-        notRenewed, noAttributesType,
+        notRenewed, noAttributesType, noAudience,
     ]
 }

@@ -214,4 +214,18 @@ import Wire
         try poller.put(1, #""users":["u1"]"#)
         #expect(poller.ack?.put?.isWatched == false)
     }
+
+    @Test func aPutTakesOverFromAPlainStart() throws {
+        let poller = try poller()
+        try poller.cluster.publish("start", #","user":"u1""#)
+        try poller.startCard(1, user: 1, #","generation":1"#)
+        try poller.put(2, anna, Poller.alert("a"))
+        #expect(poller.pushes() == ["1 start 1 a", "1 update 2"] && poller.ack?.warnings == [])
+    }
+
+    @Test func aTypeWithoutAnAudienceGetsAWarning() throws {
+        let poller = try poller()
+        try poller.put(1, #""attributes_type":"T""#)
+        #expect(poller.ack?.warnings.map(\.rule) == ["no-audience"] && poller.pushes() == [])
+    }
 }

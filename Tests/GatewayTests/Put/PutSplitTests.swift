@@ -41,4 +41,18 @@ import Wire
         try poller.put(2, #""run":"b""#)
         #expect(pushes(to: 50) == ["50 end"])
     }
+
+    @Test func aUserWhoReturnsAfterAnErasureGetsACard() throws {
+        let audience = #""users":["u50","u51"],"attributes_type":"T""#
+        try poller.cluster.addFollowers(50..<52)
+        try poller.put(1, audience)
+        #expect(pushes(to: 50) == ["50 start 1"])
+        try poller.cluster.ask(#""devices","action":"erase","user":"u50""#)
+        poller.wait(seconds: 301)
+        try poller.cluster.addFollowers(50..<51)
+        try poller.put(1, audience)
+        #expect(poller.pushes() == ["50 start 1"])
+        poller.wait(seconds: 301)
+        #expect(try poller.put(1, audience) == "unchanged")
+    }
 }

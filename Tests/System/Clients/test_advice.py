@@ -195,6 +195,7 @@ class Advice(Case):
         client, name, state = variant.connect(), f"put-warning/{variant.name}", {"step": 1}
         phone, start = self.rider(client, name)
         self.warned("no-attributes-type", "Add `attributes_type`", client.put(f"{name}/1", state, users=[name]))
+        self.warned("no-audience", "Add `users`", client.put(f"{name}/1", state, attributes_type="Ride"))
         self.assertEqual(client.put(f"{name}/1", state, **start).warnings, ())
         wait_for("the card", lambda: nodes.card(phone).get("state") == state)
         client.put(f"{name}/2", state, **start, run="1")

@@ -32,7 +32,7 @@ package struct StableHash {
 
     /// The hash of a valid JSON value, or 0 for nil. Spacing, escapes and the order of keys do not matter. If the value
     /// is an object, its own keys in `ignoring` are left out.
-    static func of(json: [UInt8]?, ignoring keys: [String] = []) -> UInt64 {
+    package static func of(json: [UInt8]?, ignoring keys: [String] = []) -> UInt64 {
         guard let json else { return 0 }
         var visitor: Visitor = Visitor(ignored: keys.map { SipHash.hash(Array($0.utf8)[...], seed: (0, 0)) }, json)
         try? JSONScanner.scan(json.span, limits: PutBody.limits, visitor: &visitor)

@@ -38,6 +38,11 @@ extension CardLayer {
         -> [StartTargets.Recipient]
     {
         guard let plan = records[keyState], plan.hasAllRecords else { return [] }
+        // Partitions have the records. A split activity sees only that a start has lost a name, as by an erasure.
+        guard keyState.share == nil else {
+            guard records.policy(of: plan) != nil else { return [] }
+            return newNames(in: StartTargets(recipients: recipients), startsCards: true, of: keyState).recipients
+        }
         return recipients.filter { recipient in
             registry.table.devices(of: recipient, app: keyState.account.app).contains {
                 selector.deservesRetry($0, attributesType: attributesType, in: plan)

@@ -54,6 +54,9 @@ struct PutPlanner {
         if hasFallback, input.audience != nil, !call.startsCards { plan.memory.notifiesUsers = true }
         if call.run != 0 { plan.memory.run = call.run }
         plan.memory.raiseRevision(to: input.event.revision)
+        if call.startsCards, plan.memory.attributesType == 0 {
+            (plan.memory.attributes, plan.memory.attributesType) = (call.attributes, call.attributesType)
+        }
         if call.startsCards, call.attributes != plan.memory.attributes { plan.warnings.append(.attributesChanged) }
         return plan
     }
@@ -85,10 +88,16 @@ struct PutPlanner {
 
     private func planUpdate(_ memory: RunMemory) throws(Fault) -> PutPlan {
         var plan: PutPlan = PutPlan(result: .updated, memory: memory)
-        if !memory.usesPut { plan.memory.grownAt = now }
+        if !memory.usesPut { (plan.memory.grownAt, plan.memory.alert) = (now, alertOfNewestEvent) }
         plan.event = makeUpdate(remembering: &plan.memory)
         try serveAudience(in: &plan)
         return plan
+    }
+
+    /// For the first `put` of a run that ordinary events have served so far, the newest of them is the previous call.
+    private var alertOfNewestEvent: UInt64 {
+        guard let newest = keyState?.newest, newest.isDue(now: context.now), !newest.isCancelled else { return 0 }
+        return StableHash.of(json: RawObject(RawObject(Array(newest.record.payload))?["aps"] ?? [])?["alert"])
     }
 
     private func planRepeat(_ memory: RunMemory) throws(Fault) -> PutPlan {
@@ -145,8 +154,7 @@ struct PutPlanner {
             plan.result = .updated
             return try addStart(for: names, alerts: input.event.layout.hasAlert, to: &plan)
         }
-        guard call.startsCards, !audience.recipients.isEmpty, keyState.share == nil,
-            keyState.beginsCheckOfStarts(now: context.now)
+        guard call.startsCards, !audience.recipients.isEmpty, keyState.beginsCheckOfStarts(now: context.now)
         else { return }
         let failed: [StartTargets.Recipient] = cards.unserved(
             audience.recipients, attributesType: input.call.attributesType, of: keyState)
@@ -159,10 +167,6 @@ struct PutPlanner {
 
     private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(Fault) {
         (plan.memory.audience, plan.memory.grownAt) = (call.audience, now)
-
-        if call.startsCards, plan.memory.attributesType == 0 {
-            (plan.memory.attributes, plan.memory.attributesType) = (call.attributes, call.attributesType)
-        }
         if !names.isEmpty { plan.start = try makeStart(for: names, alerts: alerts) }
     }
 
