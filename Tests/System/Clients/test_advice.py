@@ -181,6 +181,18 @@ class Advice(Case):
         self.assertEqual(lines, [])
         wait_for("the state", lambda: nodes.card(phone).get("state") == {"step": 1})
 
+    @each(HTTP[:1])
+    def test_why_knows_cards_that_the_app_starts(self, variant):
+        client, name, user = variant.connect(), "app-started/bus", "app-started-rider"
+        client.register_devices([{"user": user, "device": "d", "ordinary_token": user.encode().hex()}])
+        client.put(name, {"step": 1}, users=[user], fallback=True)
+        self.assertIn("the backend starts none", nodes.run(f"why {user}"))
+        wait_for("the update", lambda: "get its alerts as notifications" in nodes.run(f"why {name}"))
+        client.end(name, None, missing_ok=True)
+        client.register_token(name, nodes.add_phone(tokens="activity")[1], user=user, device="d")
+        for subject in (user, name):
+            self.assertIn("waits for the next run", nodes.run(f"why {subject}"))
+
     @each()
     def test_a_fallback_for_nobody(self, variant):
         client, name, state = variant.connect(), f"nobody/{variant.name}", {"step": 1}

@@ -155,6 +155,7 @@ struct ActivityDocuments {
                     json.raw(judged(name))
                 }
                 if let card = row.card { json.object("card") { json in devices.write(card, &json) } }
+                if row.isLeftToApp { json.member("is_left_to_app", true) }
                 if let token = row.token { json.object("token") { json in write(token, &json) } }
                 if let start = row.start { json.object("start") { json in write(start, &json) } }
             }
@@ -200,6 +201,8 @@ struct ActivityDocuments {
         if let time = row.nextEntryAt { json.member("next_entry_at_ms", time) }
         if let instance = row.lateTokenInstance { json.count("late_token_instance", instance) }
         if let time = row.lateTokenAt { json.member("late_token_at_ms", time) }
+        if let time = row.waitingCardsEndAt { json.member("waiting_cards_end_at_ms", time) }
+        if row.notifiesUsers { json.member("notifies_users", true) }
         if row.isCancelled { json.member("is_cancelled", true) }
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             json.count("lost_count", row.lostPlans.count)
@@ -349,6 +352,7 @@ struct ActivityDocuments {
         json.member("registered_at_ms", token.registeredAtMilliseconds)
         json.member("is_behind", token.isBehind)
         if token.destination.provider == .fcm { json.member("is_subscriber", token.destination.kind == .token) }
+        if token.awaitsNextRun { json.member("awaits_next_run", true) }
         if token.isLate { json.member("is_late", true) }
         if token.isOnChannel { json.member("is_on_channel", true) }
         json.member("quarantine", token.fault?.name ?? "")

@@ -11,6 +11,7 @@ struct CardStatus {
     private let start: JSONValue?
     /// The device's token for this activity, preferring the latest that is not quarantined; nil if there is none.
     private let token: JSONValue?
+    private let isLeftToApp: Bool
     private let now: Int64
 
     /// `rows` are the search results for this device and activity.
@@ -19,6 +20,7 @@ struct CardStatus {
         (self.key, self.device, self.now) = (key.seen(on: device.platform), device, now)
         card = rows.compactMap { $0["card"] }.first ?? [:]
         start = rows.compactMap { $0["start"] }.first
+        isLeftToApp = rows.contains { $0["is_left_to_app"]?.bool == true }
         let usable: [JSONValue] = tokens.filter { $0.text("quarantine").isEmpty }
         token = usable.max { $0.metric("registered_at_ms") < $1.metric("registered_at_ms") } ?? tokens.first
     }
@@ -33,14 +35,18 @@ struct CardStatus {
     /// Whether the card is waiting for an update token, or has lost it, so that `refusal` of one explains its state.
     private func isExplained(by refusal: Refusal) -> Bool {
         let reasons: [String] = ["no-update-token", "awaiting-phone"] + (refusal.isTemporary ? [] : ["token-lost"])
-        return refusal.activity == key.name && reasons.contains(reason) && !hasWorkingToken && !isOnChannel
+        return refusal.activity == key.name && (reasons.contains(reason) || isLeftToApp) && !hasWorkingToken
+            && !isOnChannel
     }
 
     /// The finding about this card. `isWhole` says that the search has missed no token. `refusals` are the device's.
     func finding(isWhole: Bool, refusals: [Refusal]) -> Finding {
+        if token?["awaits_next_run"]?.bool == true, let waiting = Finding.waitingCard(of: key, now: now) {
+            return waiting
+        }
         // With a working update token, these reasons mean that the app started the card itself, so they are no problem.
         let isOwn: Bool = hasWorkingToken && ["not-in-audience", "too-late", "no-start-token"].contains(reason)
-        let own: Finding = reason.isEmpty || isOwn ? undecided(isWhole: isWhole) : decided
+        let own: Finding = reason.isEmpty || isOwn || isLeftToApp ? undecided(isWhole: isWhole) : decided
         var found: Finding = cancelledAt == nil ? own.explainingIdleEnd(of: key, now: now) : own
         if let refusal = refusals.first(where: isExplained) { found = refusal.finding(now: now) }
         found.reason = reason
@@ -51,6 +57,7 @@ struct CardStatus {
     /// the case if the app started the card, or if the owner runs an older release.
     private func undecided(isWhole: Bool) -> Finding {
         if device.isOff, key.event != "end" { return Self.off(key, on: device.platform) }
+        if isLeftToApp, token == nil { return Finding.cardLeftToApp(of: key, on: device.platform) }
         // A node of release 0.2, which sends no start counts, does not link a start to its update token.
         guard let token else {
             return Finding(start: start ?? [:], key: key, lacksToken: isWhole && key.details["start_counts"] != nil)

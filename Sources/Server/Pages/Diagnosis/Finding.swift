@@ -30,16 +30,20 @@ extension Finding {
     /// events, if any.
     static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
         if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
+        let cardless: Finding? = waitingCard(of: key, now: now) ?? notificationsOnly(of: key)
         let problems: [Finding?] = [
             lostChannel(of: key), lateToken(of: key, now: now),
-            failedStart(of: key, events: events) ?? problem(of: key), channelProblem(of: key),
+            failedStart(of: key, events: events) ?? (cardless == nil ? problem(of: key) : stall(of: key)),
+            channelProblem(of: key),
             staleness(of: key, at: key.details["stale_at_ms"]?.integer, now: now),
         ]
         var facts: Set<HTML> = []
         let all: [Finding] = explainingTypes(problems.compactMap(\.self) + audienceProblems(of: key), of: key)
         let found: [Finding] = (all + plans(of: key, now: now)).filter { facts.insert($0.fact).inserted }
         let causes: [Finding] = found.filter(\.isCause)
-        let result: Finding = (causes.first ?? status(of: key, now: now)).explainingIdleEnd(of: key, now: now)
+        let result: Finding =
+            causes.first?.explainingIdleEnd(of: key, now: now) ?? cardless
+            ?? status(of: key, now: now).explainingIdleEnd(of: key, now: now)
         return [result] + causes.dropFirst() + found.filter { !$0.isCause }
     }
 
@@ -79,6 +83,8 @@ extension Finding {
         let platform: Platform = token.isFCMToken ? .android : .ios
         if let rejection = Self.rejection(of: token, app: app, on: platform) {
             self = rejection
+        } else if token["awaits_next_run"]?.bool == true, let key, let waiting = Self.waitingCard(of: key, now: now) {
+            self = waiting
         } else if token["is_late"]?.bool == true, let key, let late = Self.lateToken(token, of: key, now: now) {
             self = late
         } else if let key = key?.seen(on: platform) {

@@ -57,6 +57,8 @@ package struct ActivityToken: Hashable, Sendable {
     package var isOnChannel: Bool = false
     /// Whether the update token joined its instance after the end.
     package var isLate: Bool = false
+    /// Whether the update token's card was started after the end, and waits for the next run.
+    package var awaitsNextRun: Bool = false
 
     package init(
         destination: Destination, attributesType: [UInt8], name: DeviceName, registeredAtMilliseconds: Int64,

@@ -36,12 +36,16 @@ package struct CardQueries {
     /// Up to `count` of the activities that have starts.
     package func activities(atMost count: Int) -> [KeyState] { records.plans.last(count).map(\.key) }
 
-    package typealias Request = (targets: StartTargets, attributesType: [UInt8], cancelledAt: Int64?)
+    package typealias Request = (
+        targets: StartTargets, attributesType: [UInt8], cancelledAt: Int64?, startsNoCards: Bool
+    )
 
     /// The audience, attributes type and cancellation time of up to `count` starts of the newest instance, in no order.
     package func requests(of keyState: KeyState, atMost count: Int) -> [Request] {
         let requests: [StartRequest] = records[keyState]?.requests.prefix(count).map(\.value) ?? []
-        return requests.map { ($0.targets, $0.options.attributesType, $0.isCancelled ? $0.dueAt : nil) }
+        return requests.map {
+            ($0.targets, $0.options.attributesType, $0.isCancelled ? $0.dueAt : nil, $0.options.startsNoCards)
+        }
     }
 
     /// Whether a start was published for the newest instance.

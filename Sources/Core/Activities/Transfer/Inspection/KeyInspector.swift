@@ -229,6 +229,8 @@ package final class KeyInspector {
         (row.isCancelled, row.nextEntryAt) = (cards.isCancelled(keyState), keyState.nextEntryMilliseconds)
         row.endsAt = keyState.scheduledEnd(now: now)
         (row.lateTokenInstance, row.lateTokenAt) = (keyState.lateTokens?.instance, keyState.lateTokens?.latestAt)
+        row.waitingCardsEndAt = keyState.waitingCards?.endMilliseconds
+        row.notifiesUsers = keyState.hasRunMemory && keyState.runMemory.notifiesUsers
         row.lostPlans = cards.lostPlans(of: keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
@@ -376,6 +378,7 @@ extension ArraySlice<UInt8> {
 extension ActivityToken {
     init(_ token: TokenEntry) {
         self.init(token.destination, token.row, isBehind: token.isBehind)
+        awaitsNextRun = token.owner.instance == token.keyState.waitingCards?.instance
         guard let late = token.keyState.lateTokens else { return }
         isLate = token.instance == late.instance && token.followsSinceMilliseconds >= late.firstAt
     }

@@ -40,6 +40,10 @@ package struct KeyRow: Hashable, Sendable {
     /// The ended instance that a new token has joined most recently, and when, in milliseconds since 1970.
     package var lateTokenInstance: UInt32?
     package var lateTokenAt: Int64?
+    /// When the cards that wait for the next run get the last one's end, in milliseconds since 1970.
+    package var waitingCardsEndAt: Int64?
+    /// Whether its users who have no card get its alerts as notifications.
+    package var notifiesUsers: Bool = false
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
     /// The scheduled events and timeline entries that a recovery or restore has dropped, the earliest first.

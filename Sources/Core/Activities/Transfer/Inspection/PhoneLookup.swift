@@ -84,8 +84,8 @@ package final class PhoneLookup {
         search.follow(direct, among: Array(known.joined()), isComplete: !isLarge)
         let devices: [DeviceName] = Array(search.sortedDevices.prefix(DeviceTable.devicesPerUserMax))
         let named: [DeviceName] = devices.filter(\.isNamed)
-        let cancellations: [Pair: Int64] = self.cancellations(of: named, among: activities)
-        let pairs: [Pair] = self.pairs(named, among: activities).union(cancellations.keys).sorted {
+        let (cancellations, leftToApp): ([Pair: Int64], Set<Pair>) = cardlessPairs(of: named, among: activities)
+        let pairs: [Pair] = self.pairs(named, among: activities).union(cancellations.keys).union(leftToApp).sorted {
             $0.keyState > $1.keyState
         }
         if isLarge { inUse += indexedTokens(of: devices, pairs) }
@@ -103,7 +103,7 @@ package final class PhoneLookup {
             else { continue }
             rows.append(row(entry, now))
         }
-        rows += pairs.map { row($0, cancelledAt: cancellations[$0], now) }
+        rows += pairs.map { row($0, cancelledAt: cancellations[$0], isLeftToApp: leftToApp.contains($0), now) }
         if context.shards.owns(Shard.registry) {
             for device in devices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
         }
@@ -119,12 +119,20 @@ package final class PhoneLookup {
             unregistered: direct.isEmpty ? unregistered(text, among: activities, now) : [], isWhole: isWhole)
     }
 
-    /// When each device's start was last cancelled, in milliseconds since 1970.
-    private func cancellations(of devices: [DeviceName], among activities: [KeyState]) -> [Pair: Int64] {
-        let times: [(Pair, Int64)] = inspector.starts.cancelledStarts(for: devices, among: activities).map {
-            (Pair(keyState: $0.keyState, device: $0.name), $0.cancelledAt ?? 0)
+    /// When each device's start was last cancelled, in milliseconds since 1970, and whose card only the app starts.
+    private func cardlessPairs(of devices: [DeviceName], among activities: [KeyState]) -> (
+        cancellations: [Pair: Int64], leftToApp: Set<Pair>
+    ) {
+        var (cancellations, leftToApp): ([Pair: Int64], Set<Pair>) = ([:], [])
+        for match in inspector.starts.cardlessStarts(for: devices, among: activities) {
+            let pair: Pair = Pair(keyState: match.keyState, device: match.name)
+            if let time = match.cancelledAt {
+                cancellations[pair] = max(cancellations[pair] ?? time, time)
+            } else {
+                leftToApp.insert(pair)
+            }
         }
-        return Dictionary(times, uniquingKeysWith: max)
+        return (cancellations, leftToApp)
     }
 
     private func unregistered(_ text: [UInt8], among activities: [KeyState], _ now: Moment) -> [UnregisteredRow] {
@@ -169,11 +177,12 @@ package final class PhoneLookup {
         return Set(patterns).flatMap { tokens.active.tokens(matching: $0) } + reported.compactMap { tokens.active[$0] }
     }
 
-    private func row(_ pair: Pair, cancelledAt: Int64?, _ now: Moment) -> PhoneRow {
+    private func row(_ pair: Pair, cancelledAt: Int64?, isLeftToApp: Bool, _ now: Moment) -> PhoneRow {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
         var row: PhoneRow = PhoneRow(
             app: device.app, name: inspector.keyRow(keyState, now),
             start: cards.queries.starts(of: keyState).start(on: device))
+        row.isLeftToApp = isLeftToApp && row.start == nil
         guard let explanation = cards.queries.explain(device, in: keyState) else { return row }
         row.card = card(pair, explanation, cancelledAt: row.start == nil ? cancelledAt : nil)
         if let limit = explanation.limit, row.start?.reason != limit.rawValue {

@@ -24,6 +24,8 @@ package struct PhoneRow: Hashable, Sendable {
     package var token: ActivityToken?
     package var start: ActivityStart?
     package var card: Card?
+    /// Whether a `put` names the device's user, but leaves it to the app to start the card.
+    package var isLeftToApp: Bool = false
 }
 
 /// What the registry knows of a device. Times are in milliseconds since 1970.

@@ -34,10 +34,11 @@ struct StartInspector {
     let table: DeviceTable
     let cards: CardLayer
 
-    func cancelledStarts(for devices: [DeviceName], among activities: [KeyState]) -> [Match] {
+    /// The starts that name these devices but give them no card: cancelled ones, and those that leave it to the app.
+    func cardlessStarts(for devices: [DeviceName], among activities: [KeyState]) -> [Match] {
         guard !devices.isEmpty else { return [] }
         return matches(among: activities, comparisons: devices.count) { keyState, start in
-            guard start.cancelledAt != nil else { return [] }
+            guard start.cancelledAt != nil || start.startsNoCards && !keyState.hasEnded else { return [] }
             return devices.filter {
                 $0.app == keyState.account.app && includes($0, start.targets) && table.isServed($0, by: keyState)
             }
