@@ -6,6 +6,11 @@ public struct HealthCondition: Hashable, Sendable {
     public let about: String
     /// What is wrong, with names and numbers, as a sentence without its final period.
     public let text: String
+    /// The step that applies to this very case, with real names; nil if only the code's general advice is known.
+    package var remedy: String?
+
+    /// What to do about it.
+    package var advice: String { remedy ?? code.action }
 
     /// Creates a condition.
     public init(_ code: Code, about: String, _ text: String) {

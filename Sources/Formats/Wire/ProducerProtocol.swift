@@ -24,8 +24,10 @@ public enum ProducerProtocol {
     /// The longest payload frame of a request, in bytes. It exceeds the APNs limit, so that a refusal can state the
     /// excess.
     public static let payloadBytesMax = 32_768
-    /// The maximum size in bytes of the JSON document in a `node-status` or `devices` response.
+    /// The maximum size in bytes of the JSON document in a `devices` response.
     public static let documentBytesMax = 1_048_576
+    /// The same for a `node-status` response, which grows with the number of apps. It fits a mesh frame.
+    package static let statusBytesMax: Int = 4_000_000
     /// The maximum number of fields in a JSON header. A header with more is refused.
     public static let headerMembersMax = 64
 

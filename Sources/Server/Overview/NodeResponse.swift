@@ -16,9 +16,9 @@ public struct NodeResponse: Sendable {
     /// The node's document; nil when it did not respond.
     public var document: JSONValue? { try? result.get() }
 
-    /// Parses a document of up to 1 MiB, the protocol's limit.
+    /// Parses a node's document.
     public static func read(_ bytes: [UInt8]) -> Result<JSONValue, Fault> {
-        guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
+        guard let document = try? JSONValue(parsing: bytes.span, limits: .nodeReport) else {
             return .failure(Fault(.malformed, "the node's response is not valid JSON"))
         }
         return .success(document.bounded)

@@ -26,7 +26,7 @@ enum MetricsCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let bytes = try status(program, invocation)
-        guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
+        guard let document = try? JSONValue(parsing: bytes.span, limits: .nodeReport) else {
             throw Fault(.malformed, "the node's status is not valid JSON")
         }
         let text: String = NodeMetrics.text(document, withNames: true)

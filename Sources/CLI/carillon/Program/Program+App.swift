@@ -55,7 +55,7 @@ extension Program {
     }
 
     private static func apps(in document: [UInt8]) -> [String] {
-        let entries: [JSONValue] = (try? JSONValue(parsing: document.span))?["apps"]?.array ?? []
+        let entries: [JSONValue] = (try? JSONValue(parsing: document.span, limits: .nodeReport))?["apps"]?.array ?? []
         return Set(entries.compactMap { $0["app"]?.string }).sorted()
     }
 }

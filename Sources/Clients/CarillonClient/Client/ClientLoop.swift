@@ -150,7 +150,7 @@ final class ClientLoop {
         var options = SocketOptions()
         options.lingerMilliseconds = 500
         options.sendHighWater = 100_000
-        options.frameBytesMax = Int64(ProducerProtocol.documentBytesMax)
+        options.frameBytesMax = Int64(ProducerProtocol.statusBytesMax)
         if settings.nodes.count > 1 {
             // The kernel must stop retransmitting to a node that was left. Its limit is a little longer than the
             // session's, which would otherwise first try to connect to the same node again. A busy node is not hit,

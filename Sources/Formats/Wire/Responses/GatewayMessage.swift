@@ -140,7 +140,7 @@ extension GatewayMessage {
             return .devices(sequence: sequence, document: try body(frames, ProducerProtocol.documentBytesMax))
         case "node-status":
             let sequence = try header.requireSequence()
-            return .nodeStatus(sequence: sequence, document: try body(frames, ProducerProtocol.documentBytesMax))
+            return .nodeStatus(sequence: sequence, document: try body(frames, ProducerProtocol.statusBytesMax))
         default: throw header.unknownCommand()
         }
     }

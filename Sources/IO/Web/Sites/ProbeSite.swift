@@ -93,7 +93,7 @@ final class ProbeSite: HTTPHandler {
     func take(_ number: Int64, _ bytes: [UInt8]) {
         if statusNumber == number { statusNumber = nil }
         // If the document cannot be parsed, the probes keep waiting until `look` times them out.
-        guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 16 << 20)) else { return }
+        guard let document = try? JSONValue(parsing: bytes.span, limits: .nodeReport) else { return }
         let waiting = questions.removeValue(forKey: number) ?? []
         status = (document, Clock.bootMilliseconds())
         for question in waiting { question.exchange.respond(response(question.probe, document)) }

@@ -5,7 +5,7 @@ extension Forward {
     /// The maximum number of frames in a request or response.
     public static let framesMax = ProducerProtocol.batchFramesMax
     /// Longest frame in bytes.
-    public static let frameBytesMax = ProducerProtocol.documentBytesMax
+    public static let frameBytesMax: Int = ProducerProtocol.statusBytesMax
 
     /// Returns a blank `Forward` for the decoder to fill in. The caller chooses the case of `content` from the
     /// `MeshKind`, because the message's body does not encode it.
