@@ -42,6 +42,10 @@ package struct BulkUpload: Sendable {
         let isNDJSON = contentType.lowercased().prefix { $0 != ";" }.hasSuffix("ndjson")
         guard activity == nil || isNDJSON || splitter.isArray || upcoming?.numbers.first != upcoming?.numbers.last
         else { return nil }
+        guard upcoming == nil, splitter.isArray else { return }
+        // Only the core knows whether the app exists, so an empty array is sent as a blank line that has no number.
+        upcoming = RecordSplitter.Batch()
+        upcoming?.lines.append([UInt8]())
     }
 
     package var isFinished: Bool { inFlight.isEmpty && (upcoming == nil || failure != nil) }
@@ -64,6 +68,10 @@ package struct BulkUpload: Sendable {
             return
         }
         window = now - sentAt > Self.promptMilliseconds ? 1 : min(2 * window, Self.windowMax)
+        guard !numbers.isEmpty else {
+            if case .nack(let nack) = message, nack.known == .unknownApp { failure = (1, nack) }
+            return
+        }
         if let document = message.devicesDocument { return result.add(BulkResult(document), numbers: numbers) }
         guard let line = numbers.first, line < failure?.line ?? .max else { return }
         if case .nack(let nack) = message { failure = (line, nack) } else { failure = (line, Self.timeout) }

@@ -9,6 +9,8 @@ package struct RecordSplitter: Sendable {
         package var lines: JSONLines = JSONLines()
         /// For each line, the input line on which it began, or its position in the array. Counted from 1.
         package var numbers: [Int] = []
+
+        package init() {}
     }
 
     /// Says at which record reading stopped because the input is broken, and why. Nothing from there on was read.
