@@ -163,7 +163,9 @@ package final class WriteBuffer {
             default: false
             }
         }
-        for case .reply(let origin, _) in refused { outbox.refuseNotStored(origin) }
+        // The failed batch is written again, and replicas may have it already.
+        let detail: String = "disk writes are failing; the event may still be sent, with its alert, once they succeed"
+        for case .reply(let origin, _) in refused { outbox.refuse(origin, .notStored, detail) }
     }
 
     package func storeRecovered() { storeIsFailing = false }
