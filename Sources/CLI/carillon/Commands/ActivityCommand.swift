@@ -44,6 +44,7 @@ enum ActivityCommand {
         ]
         func cell(_ text: String) -> Table.Cell { Table.Cell(text) }
         rows += report.scheduled.map { ["start", "", "", "scheduled", "", $0.summary].map(cell) }
+        if report.isCancelled { rows.append(["start", "", "", "cancelled", "", ""].map(cell)) }
         if let time = report.endsAtMilliseconds {
             rows.append(["end", "", "", "scheduled", "", "at \(TimeText.utc(milliseconds: time))"].map(cell))
         }
@@ -96,6 +97,7 @@ enum ActivityCommand {
             "key": .string(report.key.description), "instance": .count(report.key.instance),
             "state": .string(report.state), "event": .string(report.event), "token_count": .count(report.tokenCount),
             "funnel": report.funnel?.json ?? JSONValue.null, "timeline": report.timeline?.json ?? JSONValue.null,
+            "is_cancelled": .bool(report.isCancelled),
             "ends_at_ms": report.endsAtMilliseconds.map(JSONValue.integer) ?? JSONValue.null,
             "scheduled_count": .count(report.scheduledCount), "scheduled": .array(report.scheduled.map(\.json)),
             "starts": .array(

@@ -20,7 +20,7 @@ extension ActivityReport {
         funnel = response.funnel.map { FunnelView($0) }
         (scheduled, scheduledCount) = (response.scheduled, response.scheduledCount)
         timeline = response.timeline
-        endsAtMilliseconds = response.endsAt
+        (endsAtMilliseconds, isCancelled) = (response.endsAt, response.isCancelled)
     }
 }
 

@@ -29,6 +29,8 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     public var timeline: TimelineView?
     /// When the activity's scheduled end is due, in milliseconds since 1970; nil if it has none.
     public var endsAtMilliseconds: Int64?
+    /// Whether all of its starts were cancelled, so that it has no card although `state` is `live`.
+    public var isCancelled: Bool = false
 
     /// Makes the message.
     public init(
@@ -58,6 +60,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
             .map(ScheduledStartView.init)
         timeline = try header.tree("timeline").map { TimelineView($0) }
         endsAtMilliseconds = try header.integer("ends_at_ms", in: 0...Int64.max)
+        isCancelled = try header.flag("is_cancelled")
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -70,6 +73,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         header.count("scheduled_count", Int64(scheduledCount))
         if !scheduled.isEmpty { header.json("scheduled", JSONValue.array(scheduled.map(\.json)).line) }
         if let endsAtMilliseconds { header.integer("ends_at_ms", endsAtMilliseconds) }
+        header.flag("is_cancelled", isCancelled)
         if let timeline { header.json("timeline", timeline.json.line) }
         if !tokens.isEmpty { header.objects("tokens", tokens) { $1.write(&$0) } }
         if !starts.isEmpty { header.objects("starts", starts) { $1.write(&$0) } }

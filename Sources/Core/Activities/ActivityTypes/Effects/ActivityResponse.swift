@@ -25,6 +25,7 @@ package struct ActivityResponse: Hashable, Sendable {
     package var timeline: TimelineView?
     /// When its scheduled end is due, in milliseconds since 1970.
     package var endsAt: Int64?
+    package var isCancelled: Bool = false
 
     package init(
         key: Key, event: EventKind? = nil, tokenCount: Int, tokens: [ActivityToken], starts: [ActivityStart],

@@ -61,6 +61,7 @@ package final class KeyQueries {
         var response: ActivityResponse = inspector.activity(keyState)
         response.scheduled = cards.schedules.views(of: keyState)
         response.endsAt = keyState.scheduledEnd(now: context.now)
+        response.isCancelled = cards.isCancelled(keyState)
         response.scheduledCount = cards.schedules.count(of: keyState)
         for (index, start) in response.starts.enumerated() {
             response.starts[index].card = cards.queries.explain(start.name, in: keyState)?.reason
