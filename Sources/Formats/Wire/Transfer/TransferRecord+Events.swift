@@ -58,6 +58,8 @@ extension TransferRecord {
         package var fallback: Bool = false
         /// For a start: whether it is in force for its whole run (`StartAudience.isLasting`).
         package var isLasting: Bool = false
+        /// For a scheduled start: its `stale_from_event`.
+        package var isStaleFromEvent: Bool = false
         package var lifecycle: StoredLifecycle?
         package var payload: [UInt8] = []
 
@@ -85,6 +87,7 @@ extension TransferRecord {
             coder.text("device", &device)
             coder.flag("fallback", &fallback)
             coder.flag("lasting", &isLasting)
+            coder.flag("stale_from_event", &isStaleFromEvent)
             coder.optional("lifecycle", &lifecycle)
             coder.text("payload", &payload, 1...ProducerProtocol.payloadBytesMax)
         }

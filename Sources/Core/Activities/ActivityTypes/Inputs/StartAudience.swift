@@ -16,6 +16,8 @@ package struct StartAudience: Hashable, Sendable {
     /// Whether the audience is to have its cards for the whole run. They are then renewed even without
     /// `renew_after_ms`, and a card that the app has started counts however old it is.
     package var isLasting: Bool = false
+    /// For a scheduled start: whether its stale date counts from itself, and not from its timeline's next entry.
+    package var isStaleFromEvent: Bool = false
 
     package init(
         user: [UInt8], device: [UInt8] = [], attributesType: [UInt8], followsChannel: Bool = false,
@@ -57,9 +59,9 @@ package struct StartAudience: Hashable, Sendable {
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.bytes(&attributesType, limit: DeviceName.bytesMax)
         coder.field(&followsChannel)
-        var flags: UInt8 = (fallback ? 1 : 0) | (isLasting ? 2 : 0)
+        var flags: UInt8 = (fallback ? 1 : 0) | (isLasting ? 2 : 0) | (isStaleFromEvent ? 4 : 0)
         coder.field(&flags)
-        coder.require(flags < 4)
-        (fallback, isLasting) = (flags & 1 != 0, flags & 2 != 0)
+        coder.require(flags < 8)
+        (fallback, isLasting, isStaleFromEvent) = (flags & 1 != 0, flags & 2 != 0, flags & 4 != 0)
     }
 }

@@ -156,8 +156,8 @@ package struct ScheduleEditor {
     private func reschedule(_ request: StartRequest, to time: Int64, movesTimeline: Bool) {
         let event: StoredEvent = request.storedEvent
         // A stale date that counts from the next entry stays put with that entry if the start is moved earlier.
-        let next: TimelineEntry? = movesTimeline ? nil : request.keyState.timeline?.pending.first
-        let since: Int64 = next?.lifecycle.isStaleFromEvent == false ? max(time, request.dueAt) : time
+        let countsFromEntry: Bool = request.keyState.hasPendingEntry && !request.options.isStaleFromEvent
+        let since: Int64 = countsFromEntry && !movesTimeline ? max(time, request.dueAt) : time
         event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: since))
         guard request.keyState.newest === event else { return }
         events.writer.touchRecord(request.keyState)

@@ -14,5 +14,6 @@ extension TransferRecord.Event {
         (fallback, lifecycle) = (record.flags.contains(.fallback), record.lifecycle)
         guard let options = StartAudience(packed: record.audience) else { return }
         (user, device, fallback, isLasting) = (options.user, options.device, options.fallback, options.isLasting)
+        isStaleFromEvent = options.isStaleFromEvent
     }
 }

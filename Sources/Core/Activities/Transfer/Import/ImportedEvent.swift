@@ -41,7 +41,7 @@ struct ImportedEvent {
             user: event.user, device: event.device,
             attributesType: Array(report.attributesTypeRange.map { payload[$0] } ?? []),
             followsChannel: report.followsChannel, fallback: event.fallback)
-        options.isLasting = event.isLasting
+        (options.isLasting, options.isStaleFromEvent) = (event.isLasting, event.isStaleFromEvent)
         guard key.kind == .activity, options.isShort else {
             throw Fault(.badField, "a start needs an activity and an attributes type of at most 128 bytes")
         }
