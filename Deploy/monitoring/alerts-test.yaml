@@ -240,6 +240,15 @@ tests:
         exp_samples: [{labels: '{reason="none"}', value: 0}]
       - {expr: *conditions, eval_time: 3m, exp_samples: [{labels: '{reason="disk-slow"}', value: 1}]}
       - {expr: *conditions, eval_time: 5m, exp_samples: []}
+  - name: a paused app fires only its own alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="carillon",instance="n1"}', values: "1x10"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="app-paused",severity="warning"}', values: "1x10"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="CarillonAppPaused"}', value: 1}]
   - name: a limit warns at 80% of the ceiling of its own node
     interval: 1m
     input_series:

@@ -46,6 +46,7 @@ final class LoneNode {
     var acceptsPushes: Bool = false
     /// If false, a broadcast is listed in `pushes`, but gets no response.
     var answersBroadcasts: Bool = true
+    var ageOfNewestUnsent: Int64 { core.ageOfNewestUnsent(now: now) }
     /// What APNs has accepted.
     var pushes: [(item: PushItem, destination: Destination)] = []
 

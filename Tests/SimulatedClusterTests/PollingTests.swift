@@ -15,6 +15,7 @@ import Wire
         try #require(report.violations.map(\.text) == [])
         #expect(report.failovers > 0 && report.starts > 0 && report.androidMessages > 0)
         #expect((report.partitionOffers > 0) == (splitThreshold < .max))
+        #expect((world.story?.polling?.admin?.pauseCount ?? 0 > 0) == seed.isMultiple(of: 2))
         let activities = try #require(world.story?.polling?.activities)
         for result in [PutReport.Result.opened, .updated, .unchanged, .refreshed] {
             #expect(activities.contains { $0.ledger.results[result] != nil }, "\(result.rawValue)")

@@ -26,6 +26,8 @@ package enum ClusterCommand: Hashable, Sendable {
     case override(NodeID, MemberOverride)
     /// An admin pauses (true) or resumes (false) rebalancing. Ignored below the level of `placementCommands`.
     case pause(Bool)
+    /// An admin pauses or resumes an app's pushes. Ignored below the level of `incidentCommands`.
+    case pauseApp(AppPause)
 
     /// Most commands in one log entry.
     static let countMax = 8192
@@ -45,6 +47,7 @@ package enum ClusterCommand: Hashable, Sendable {
         case upgrade = 8
         case override = 9
         case pause = 10
+        case pauseApp = 11
 
         /// A placeholder command for the decoder to fill in.
         var blank: ClusterCommand {
@@ -58,6 +61,7 @@ package enum ClusterCommand: Hashable, Sendable {
             case .channel: .channel(key: [], value: nil)
             case .override: .override(.none, MemberOverride())
             case .pause: .pause(false)
+            case .pauseApp: .pauseApp(AppPause(app: ""))
             case .upgrade: .upgrade(.newest)
             }
         }
@@ -74,6 +78,7 @@ package enum ClusterCommand: Hashable, Sendable {
         case .channel: .channel
         case .override: .override
         case .pause: .pause
+        case .pauseApp: .pauseApp
         case .upgrade: .upgrade
         }
     }
@@ -132,6 +137,7 @@ package enum ClusterCommand: Hashable, Sendable {
         switch self {
         case .enrol, .remove, .generation, .describe, .place, .confirm, .channel: .release02
         case .override, .pause: FeatureLevel.Feature.placementCommands.level
+        case .pauseApp: FeatureLevel.Feature.incidentCommands.level
         case .upgrade(let level): max(level, .release03)
         }
     }
@@ -179,6 +185,9 @@ package enum ClusterCommand: Hashable, Sendable {
         case .pause(var isPaused):
             coder.field(&isPaused)
             self = .pause(isPaused)
+        case .pauseApp(var pause):
+            pause.code(&coder)
+            self = .pauseApp(pause)
         }
     }
 }

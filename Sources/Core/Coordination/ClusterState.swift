@@ -34,6 +34,8 @@ package struct ClusterState: Hashable, Sendable {
     package private(set) var featureLevel: FeatureLevel = .oldest
     /// Whether an admin has paused the moves that only improve the balance or drain a member.
     package private(set) var isPaused: Bool = false
+    /// The latest pause of each app that has had one.
+    package private(set) var appPauses: [AppPause] = []
 
     /// The state before the first command.
     package init() {}
@@ -47,6 +49,8 @@ package struct ClusterState: Hashable, Sendable {
     package func member(named name: String) -> EnrolledMember? {
         present.first { $0.member.name == name }
     }
+
+    package func pause(of app: String) -> AppPause { appPauses.first { $0.app == app } ?? AppPause(app: app) }
 
     // MARK: Commands
 
@@ -85,6 +89,9 @@ package struct ClusterState: Hashable, Sendable {
         case .override(let node, let value):
             if featureLevel.supports(.placementCommands) { members[node]?.override = value }
         case .pause(let value): isPaused = featureLevel.supports(.placementCommands) && value
+        case .pauseApp(let pause):
+            guard featureLevel.supports(.incidentCommands) else { return }
+            appPauses = appPauses.filter { $0.app != pause.app } + [pause]
         }
     }
 
@@ -196,7 +203,7 @@ package struct ClusterState: Hashable, Sendable {
         var stored = Stored(
             nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
             channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
-        stored.isPaused = isPaused
+        (stored.isPaused, stored.appPauses) = (isPaused, appPauses)
         stored.level = featureLevel
         return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
     }
@@ -206,7 +213,7 @@ package struct ClusterState: Hashable, Sendable {
         var stored = Stored(placement: placement)
         guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }
         featureLevel = stored.level
-        isPaused = stored.isPaused
+        (isPaused, appPauses) = (stored.isPaused, stored.appPauses)
         nextNumber = stored.nextNumber
         placement = stored.placement
         for member in stored.members {
@@ -227,8 +234,9 @@ package struct ClusterState: Hashable, Sendable {
         var placement: Placement
         var channels: [(key: [UInt8], value: [UInt8])] = []
         var isPaused: Bool = false
+        var appPauses: [AppPause] = []
 
-        private var hasOverrides: Bool { isPaused || members.contains { !$0.override.isEmpty } }
+        private var hasOverrides: Bool { isPaused || !appPauses.isEmpty || members.contains { !$0.override.isEmpty } }
 
         mutating func code(_ coder: inout Coder) {
             coder.choice(&level)
@@ -245,6 +253,10 @@ package struct ClusterState: Hashable, Sendable {
             }
             coder.field(&isPaused)
             for index in members.indices { members[index].override.code(&coder) }
+            if level.supports(.incidentCommands), coder.isReading ? coder.remaining > 0 : !appPauses.isEmpty {
+                coder.list(&appPauses, limit: Int(UInt16.max), smallest: 3, blank: AppPause(app: "")) { $0.code(&$1) }
+                coder.require(!appPauses.isEmpty)
+            }
             coder.require(hasOverrides)
         }
     }

@@ -14,6 +14,10 @@ extension Coordinator {
         case .status: return []
         case .pauseRebalancing: return state.isPaused ? [] : [.pause(true)]
         case .resumeRebalancing: return state.isPaused ? [.pause(false)] : []
+        case .pauseApp, .resumeApp:
+            let former: AppPause = state.pause(of: request.app)
+            let next: AppPause = former.setting(isPaused: request.action == .pauseApp, now: now.wallMilliseconds)
+            return next == former ? [] : [.pauseApp(next)]
         case .drain, .resume, .weight, .resetWeight: break
         }
         let situation = situation(state, view, now.bootMilliseconds)

@@ -64,6 +64,8 @@ extension FeatureLevel {
         /// the age of its predecessor, and when a card in a page has stopped.
         case keptFacts
         case lifecycleFields
+        /// Pausing an app, an admin's end of an activity, and listing activities by topic.
+        case incidentCommands
         /// Event IDs of over 64 bytes, and timelines of over 16 entries.
         case longEvents
         /// Remembering the starts of earlier instances.
@@ -82,6 +84,8 @@ extension FeatureLevel {
         case raisedLimits
         /// Starts with `replace`.
         case replacingStarts
+        /// Storing `stale_from_event` with a scheduled start.
+        case staleDateOrigins
         case timelines
         /// `stale_from_event`, and moving a timeline with its start.
         case timelineOptions
@@ -103,7 +107,7 @@ extension FeatureLevel {
             case .formerTokens: .release08
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
-            case .put: .release08
+            case .incidentCommands, .put, .staleDateOrigins: .release08
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }

@@ -1,7 +1,9 @@
+import CarillonActivityTypes
 import CarillonCluster
 import CarillonCoordination
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonOwner
 import CarillonPrimitives
 import Codes
 import Wire
@@ -16,6 +18,9 @@ extension Gateway {
             }
             let detail = "Draining and rebalancing by command need version 0.3 on all nodes"
             let fault = isMixed ? Fault(.placementRefused, detail) : Fault(.noCoordinator)
+            return refuse(pending(request.sequence, kind, call), fault)
+        }
+        if request.action.isAboutApp, let fault = refusal(toPause: request.app, core) {
             return refuse(pending(request.sequence, kind, call), fault)
         }
         direct(.placement(request), kind, call, core.routeCoordinator(), core, now: now) { origin in
@@ -38,4 +43,15 @@ extension Gateway {
         case .nowhere(let fault): refuse(pending(reload.sequence, .reload, call), fault)
         }
     }
+
+    private func refusal(toPause app: String, _ core: NodeCore) -> Fault? {
+        guard core.featureLevel.supports(.incidentCommands) else { return Fault(.upgradeIncomplete) }
+        // An app that was removed while it was paused can still be resumed.
+        let isKnown: Bool = core.owner.settings.apps.contains(app) || core.state.pause(of: app).isPaused
+        return isKnown ? nil : Fault(.unknownApp, at: "app")
+    }
+}
+
+extension WireFinding {
+    static let pushesPaused: WireFinding = WireFinding(warning: .pushesPaused, at: "app")
 }

@@ -1,4 +1,6 @@
+import CarillonActivityTypes
 package import CarillonCluster
+import CarillonOwner
 package import CarillonPrimitives
 import Codes
 import LiveActivity
@@ -280,6 +282,7 @@ extension Gateway {
             if review.isStart, let warning = warning(ofStart: publish, app, core) {
                 warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
             }
+            if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
             func route(_ event: Publish) {

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCluster
+import CarillonOwner
 import CarillonPrimitives
 import Codes
 import LiveActivity
@@ -24,6 +25,7 @@ extension Gateway {
             var warnings: [WireFinding] = review.warnings(
                 reachesAndroid: settings.androidApps.contains(app), linkAttribute: settings.linkAttributes[app])
             if let warning = warning(ofStart: publish, app, core) { warnings.insert(warning, at: 0) }
+            if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
             let call: Call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
             accept(review.routed, inspection, call, app: app, core, now: now)

@@ -330,7 +330,7 @@ extension Code {
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         memoryFull, memoryShort, cpuShort, phonesRefused,
-        limitReached, limitNear, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
+        limitReached, limitNear, appPaused, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
         certificateExpired, certificateEnds,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,
     ]

@@ -104,6 +104,10 @@ extension Code {
     public static let limitNear = condition(
         181, "limit-near", "A node, producer, app or activity has used 80% of a limit.",
         "A producer's settings apply after carillon reload, and those in [limits] after a restart.", isWarning: true)
+    /// An admin has paused an app.
+    public static let appPaused: Code = condition(
+        210, "app-paused", "An admin has paused an app, so its events are stored but not sent.",
+        "When its backend is right again, run carillon app resume with the app's name.", isWarning: true)
     /// The cluster refuses new data for lack of memory. Updates, ends and replacement tokens are still accepted.
     public static let memoryFull: Code = condition(
         187, "memory-full", "A node is short of memory, so the cluster refuses new devices, tokens and keys.",

@@ -61,10 +61,11 @@ extension Code {
     public static let draining = Code(
         "CRL-P113", "draining", "This node is shutting down.", "Send to another node.", retryable: true,
         exit: .temporary)
-    /// Storing failed; the event was not accepted.
+    /// Storing failed. An event in the write that failed first may still take effect.
     public static let notStored = Code(
-        "CRL-P114", "not-stored", "The event could not be written to disk and was not accepted.",
-        "Retry. If it keeps failing, check the node's log for storage errors.", retryable: true, exit: .temporary)
+        "CRL-P114", "not-stored", "The event could not be written to disk.",
+        "Retry with the same ID. If it keeps failing, check the node's log for storage errors.", retryable: true,
+        exit: .temporary)
     /// A channel was not created or deleted, because APNs was unreachable or refused the request.
     public static let channelFailed = Code(
         "CRL-P115", "channel-failed", "The APNs channel request failed.",
@@ -190,6 +191,11 @@ extension Code {
         "CRL-P173", "no-audience", "The call starts no cards, because it names nobody.",
         "Add `users`, `devices` or `topics`. If the app starts the cards, leave `attributes_type` out.")
 
+    /// A warning: an event was accepted for an app that an admin has paused.
+    public static let pushesPaused: Code = Code(
+        "CRL-P174", "pushes-paused", "The event is stored, but not sent while its app is paused.",
+        "Keep publishing. Each card gets its latest state after `carillon app resume`.")
+
     /// A warning: an update or end has an alert without text or sound.
     public static let alertBlank: Code = Code(
         "CRL-P154", "alert-blank",
@@ -258,6 +264,6 @@ extension Code {
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
-        notRenewed, noAttributesType, noAudience,
+        notRenewed, noAttributesType, noAudience, pushesPaused,
     ]
 }

@@ -52,4 +52,16 @@ import Testing
         bench.offer(PushItem(recalling: later.ticket, upTo: 4))
         #expect(bench.send() != nil)
     }
+
+    @Test func aPausedAppGetsItsItemsBack() throws {
+        var bench = LaneBench()
+        bench.offer(item(1, important: true))
+        bench.offer(item(2))
+        bench.table.pausedApps = [0]
+        #expect(bench.send() == nil && bench.reports() == ["1: stale", "2: stale"])
+        var end = item(3)
+        end.passesPause = true
+        bench.offer(end)
+        #expect(bench.send() != nil)
+    }
 }

@@ -112,6 +112,7 @@ import Wire
             }
         ),
         (.limitNear, "n1 device_tokens", facts { $0.fillings = [Filling(.deviceTokens, count: 80, most: 100)] }),
+        (.appPaused, "shop", facts { $0.pausedApps = ["shop"] }),
         (.memoryFull, "n1", facts { $0.memory = MemoryLoad(used: 7 << 30, failoverReserve: 2 << 30, limit: 10 << 30) }),
         (.cpuShort, "n1", facts { $0.cpuWaitPercent = 80 }),
         (.memoryShort, "n1", facts { $0.memory = MemoryLoad(used: 8 << 30, failoverReserve: 0, limit: 10 << 30) }),

@@ -110,6 +110,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} full; run carillon status"
+      - alert: CarillonAppPaused
+        expr: count by (job) (carillon_trouble{reason="app-paused"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An app is paused and sends no pushes; run carillon status"
       - alert: CarillonPhonesRefused
         expr: count by (job) (carillon_trouble{reason="phones-refused"} > 0)
         for: 5m

@@ -11,13 +11,23 @@ public struct Grammar: Sendable {
     public let globals: [CommandOption]
     /// All commands, in the order of the help.
     public let commands: [Command]
+    /// The commands under their headings in the help.
+    let groups: [(title: String, commands: [Command])]
 
     /// Makes a grammar. `--help`, `-h` and `--version` are always there.
     public init(
         program: String, summary: String, examples: [CommandExample], globals: [CommandOption], commands: [Command]
     ) {
+        self.init(
+            program: program, summary: summary, examples: examples, globals: globals, groups: [("Commands", commands)])
+    }
+
+    package init(
+        program: String, summary: String, examples: [CommandExample], globals: [CommandOption],
+        groups: [(title: String, commands: [Command])]
+    ) {
         (self.program, self.summary, self.examples) = (program, summary, examples)
-        (self.globals, self.commands) = (globals, commands)
+        (self.globals, self.groups, commands) = (globals, groups, groups.flatMap(\.commands))
     }
 
     /// The first words of all commands, without repetition.

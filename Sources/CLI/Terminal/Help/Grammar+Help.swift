@@ -7,7 +7,7 @@ extension Grammar {
         var page = HelpPage(summary)
         page.addExamples(examples)
         page.addUsage("\(program) [options] COMMAND [arguments]")
-        page.addEntries("Commands", commands.map { ($0.name, $0.summary) })
+        for group in groups { page.addEntries(group.title, group.commands.map { ($0.name, $0.summary) }) }
         page.addEntries("Options", globals.map(entry) + closingEntries)
         page.add("\nRun '\(program) COMMAND --help' for details on a command.\n")
         return page.text

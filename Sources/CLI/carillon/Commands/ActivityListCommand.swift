@@ -6,9 +6,20 @@ internal import Wire
 
 /// `carillon activity list`.
 enum ActivityListCommand {
+    private enum Order: String, CaseIterable {
+        case audience, recent
+
+        /// The highest comes first.
+        func rank(of entry: ActivityList.Entry) -> Int64 {
+            self == .audience ? Int64(entry.cardCount) : entry.updatedAtMilliseconds
+        }
+    }
+
     private static let filters: [CommandOption] = [
         .text("prefix", "TEXT", "Only names that begin with this."),
         .word("status", ActivityListing.Status.allCases.map(\.rawValue), "Only activities with this status."),
+        .text("topic", "TOPIC", "Only activities that were started for this topic."),
+        .word("sort", Order.allCases.map(\.rawValue), "List the whole cluster's largest or latest activities first."),
         .integer("limit", 1...1_000_000, "The most activities to list.").fallback("100"),
         .text("cursor", "CURSOR", "Continue a previous listing."),
     ]
@@ -23,24 +34,29 @@ enum ActivityListCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let app: String = try program.app(invocation)
-        let list: ActivityList = try program.ask(invocation) { client throws(Refusal) in
-            let limit: Int = invocation.integer("limit") ?? 100
-            var (entries, cursor): ([ActivityList.Entry], String?) = ([], invocation.text("cursor"))
-            repeat {
-                let page: ActivityList = try await client.listActivities(
-                    app: app, prefix: invocation.text("prefix") ?? "",
-                    status: invocation.text("status").flatMap(ActivityListing.Status.init), cursor: cursor,
-                    limit: min(limit - entries.count, DeviceRequest.pageMax))
-                entries += page.activities
-                cursor = page.next
-            } while entries.count < limit && cursor != nil
-            return ActivityList(entries.sorted { $0.activity < $1.activity }, next: cursor)
+        let selection: ActivitySelection = ActivitySelection(
+            app: try program.app(invocation), prefix: invocation.text("prefix") ?? "",
+            topic: invocation.text("topic") ?? "",
+            status: invocation.text("status").flatMap(ActivityListing.Status.init))
+        let (limit, cursor): (Int, String?) = (invocation.integer("limit") ?? 100, invocation.text("cursor"))
+        let order: Order? = invocation.text("sort").flatMap(Order.init)
+        if order != nil {
+            try invocation.refuse(["cursor"], because: "a sorted list has no pages; raise --limit instead")
         }
-        let columns: [Table.Column] = [
+        let list: ActivityList = try program.ask(invocation) { client throws(Refusal) in
+            let found: ActivityList = try await selection.read(
+                with: client, cursor: cursor, limit: order == nil ? limit : .max)
+            let sorted: [ActivityList.Entry] = found.activities.sorted {
+                (order?.rank(of: $1) ?? 0, $0.activity) < (order?.rank(of: $0) ?? 0, $1.activity)
+            }
+            return ActivityList(Array(sorted.prefix(limit)), next: found.next)
+        }
+        var columns: [Table.Column] = [
             .text("ACTIVITY"), .number("INSTANCE"), .text("STATUS"), .number("TOKENS"), .text("NEXT START"),
         ]
-        program.console.show(Table(columns).with(list.activities.map(row)), json: list.json)
+        if order != nil { columns += [.number("CARDS"), .text("UPDATED")] }
+        let rows: [[Table.Cell]] = list.activities.map { Array(row($0).prefix(columns.count)) }
+        program.console.show(Table(columns).with(rows), json: list.json)
         if let next = list.next, program.console.format != .json {
             program.console.say("For more, add --cursor \(Printable.text(next))")
         }
@@ -62,6 +78,8 @@ enum ActivityListCommand {
             entry.activity + (entry.isChannel ? " (channel)" : ""), "\(entry.instance)", status(of: entry) + end,
             "\(entry.tokenCount)",
             (entry.scheduled.first?.summary ?? "-") + later,
+            "\(entry.cardCount)",
+            entry.updatedAtMilliseconds > 0 ? TimeText.utc(milliseconds: entry.updatedAtMilliseconds) : "-",
         ]
         return texts.map { Table.Cell(Printable.text($0)) }
     }

@@ -12,7 +12,8 @@ enum ForgetCommands {
         "activity forget", "Delete an activity's stored event, tokens and starts.",
         details: """
             By default, an activity is deleted 12 hours after its last event or registration. Deletion also removes \
-            the record that it has ended, so a late event creates a new activity with the same name.
+            the record that it has ended, so a late event creates a new activity with the same name. It leaves the \
+            cards running on the phones, so end them first with carillon activity end.
             """,
         arguments: [CommandArgument("NAME", "Activity name.")], options: options,
         examples: [
@@ -32,7 +33,9 @@ enum ForgetCommands {
         let kind: Key.Kind = invocation.command == channel.name ? .channel : .activity
         let name = invocation.argument("NAME") ?? ""
         let target: Target = try program.target(kind, invocation)
-        let change: String = "delete the stored data of \(kind.name) \(name)"
+        let change: String =
+            "delete the stored data of \(kind.name) \(name)"
+            + (kind == .activity ? ", and leave its cards running (carillon activity end ends them)" : "")
         if let status = Confirmation.withhold(change, program, invocation) { return status }
         let wasKnown = try program.ask(invocation) { client throws(Refusal) in try await client.forget(target) }
         program.console.report(

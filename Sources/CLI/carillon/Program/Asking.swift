@@ -89,7 +89,7 @@ extension Program {
     }
 
     /// A refusal as a fault, with what the linter found.
-    private func explain(_ refusal: Refusal) -> Fault {
+    func explain(_ refusal: Refusal) -> Fault {
         guard let nack = refusal.nack else { return refusal.fault }
         for finding in nack.findings {
             console.say(

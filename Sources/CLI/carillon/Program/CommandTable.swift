@@ -4,24 +4,64 @@ internal import Codes
 /// Every command with what it runs.
 enum CommandTable {
     typealias Body = @Sendable (Program, Invocation) throws(Fault) -> ExitStatus
+    typealias Entry = (command: Command, body: Body)
 
-    static let all: [(command: Command, body: Body)] = [
+    /// The commands by task, in the order of the help.
+    static let groups: [(title: String, entries: [Entry])] = [
+        ("Every day", everyday), ("Stop a bad deploy", incident), ("Get started", start), ("Events and cards", events),
+        ("Devices and tokens", devices), ("Channels", channels), ("Investigate", investigation),
+        ("Settings and keys", settings), ("Nodes", nodes), ("Backup and recovery", recovery), ("Other", other),
+    ]
+
+    static let all: [Entry] = groups.flatMap(\.entries)
+
+    private static let everyday: [Entry] = [
+        (StatusCommand.command, StatusCommand.run),
+        (WhyCommand.command, WhyCommand.run),
+        (PutCommands.put, PutCommands.put),
+        (PutCommands.end, PutCommands.end),
+        (GetCommand.command, GetCommand.run),
+        (ActivityListCommand.command, ActivityListCommand.run),
+        (ActivityCommand.command, ActivityCommand.run),
+    ]
+
+    private static let incident: [Entry] = [
+        (AppPauseCommands.pause, AppPauseCommands.pause),
+        (ActivityEndCommand.command, ActivityEndCommand.run),
+        (AppPauseCommands.resume, AppPauseCommands.resume),
+    ]
+
+    private static let start: [Entry] = [
         (DemoCommand.command, DemoCommand.run),
         (InitCommand.command, InitCommand.run),
-        (MigrateCommand.command, MigrateCommand.run),
-        (DoctorCommand.command, DoctorCommand.run),
         (NodeCommand.command, NodeCommand.run),
-        (MembersCommand.alias, MembersCommand.run),
-        (PlacementCommands.drain, PlacementCommands.drain),
-        (PlacementCommands.resume, PlacementCommands.resume),
-        (PlacementCommands.weight, PlacementCommands.weight),
-        (NodeRemoveCommand.command, NodeRemoveCommand.run),
+        (DoctorCommand.command, DoctorCommand.run),
         (SimulatorCommand.command, SimulatorCommand.run),
-        (SimulateCommand.command, SimulateCommand.run),
-        (KeysCommands.new, KeysCommands.new),
-        (KeysCommands.list, KeysCommands.list),
-        (KeysExportCommand.command, KeysExportCommand.run),
-        (KeysRotateCommand.command, KeysRotateCommand.run),
+        (SchemaCommand.command, SchemaCommand.run),
+        (LintCommand.command, LintCommand.run),
+    ]
+
+    private static let events: [Entry] = [
+        (PublishCommand.command, PublishCommand.run),
+        (EventCommand.command, EventCommand.run),
+        (CardCommands.restart, CardCommands.run),
+        (CardCommands.end, CardCommands.run),
+        (ScheduleCommands.move, ScheduleCommands.move),
+        (ScheduleCommands.cancel, ScheduleCommands.cancel),
+        (ForgetCommands.activity, ForgetCommands.run),
+    ]
+
+    private static let devices: [Entry] = [
+        (RegisterCommands.register, RegisterCommands.register),
+        (RegisterCommands.unregister, RegisterCommands.unregister),
+        (DeviceCommands.add, DeviceCommands.add),
+        (DeviceCommands.list, DeviceCommands.list),
+        (DeviceCommands.remove, DeviceCommands.remove),
+        (DeviceCommands.topic, DeviceCommands.topic),
+        (UserEraseCommand.command, UserEraseCommand.run),
+    ]
+
+    private static let channels: [Entry] = [
         (ChannelCommands.create, ChannelCommands.create),
         (ChannelCommands.list, ChannelCommands.list),
         (ChannelCommands.show, ChannelCommands.show),
@@ -29,45 +69,48 @@ enum CommandTable {
         (ChannelCommands.restore, ChannelCommands.restore),
         (ReconcileCommand.command, ReconcileCommand.run),
         (ForgetCommands.channel, ForgetCommands.run),
-        (PutCommands.put, PutCommands.put),
-        (PutCommands.end, PutCommands.end),
-        (PublishCommand.command, PublishCommand.run),
-        (GetCommand.command, GetCommand.run),
-        (EventCommand.command, EventCommand.run),
-        (ActivityListCommand.command, ActivityListCommand.run),
-        (ActivityCommand.command, ActivityCommand.run),
-        (ForgetCommands.activity, ForgetCommands.run),
-        (CardCommands.restart, CardCommands.run),
-        (CardCommands.end, CardCommands.run),
-        (ScheduleCommands.move, ScheduleCommands.move),
-        (ScheduleCommands.cancel, ScheduleCommands.cancel),
-        (RegisterCommands.register, RegisterCommands.register),
-        (RegisterCommands.unregister, RegisterCommands.unregister),
-        (DeviceCommands.add, DeviceCommands.add),
-        (DeviceCommands.list, DeviceCommands.list),
-        (DeviceCommands.remove, DeviceCommands.remove),
-        (UserEraseCommand.command, UserEraseCommand.run),
-        (DeviceCommands.topic, DeviceCommands.topic),
-        (ExportCommand.command, ExportCommand.run),
-        (ImportCommand.command, ImportCommand.run),
-        (LintCommand.command, LintCommand.run),
-        (SchemaCommand.command, SchemaCommand.run),
-        (StatusCommand.command, StatusCommand.run),
-        (BudgetCommand.command, BudgetCommand.run),
-        (ReloadCommand.command, ReloadCommand.run),
-        (MembersCommand.command, MembersCommand.run),
-        (PlacementCommands.rebalance, PlacementCommands.rebalance),
-        (ShardsCommand.command, ShardsCommand.run),
-        (ShardRecoverCommand.command, ShardRecoverCommand.run),
-        (ClusterRecoverCommand.command, ClusterRecoverCommand.run),
-        (TraceCommand.command, TraceCommand.run),
+    ]
+
+    private static let investigation: [Entry] = [
         (NamesCommand.command, NamesCommand.run),
-        (WhyCommand.command, WhyCommand.run),
+        (TraceCommand.command, TraceCommand.run),
+        (BudgetCommand.command, BudgetCommand.run),
         (MetricsCommand.command, MetricsCommand.run),
+        (ErrorsCommand.command, ErrorsCommand.run),
+    ]
+
+    private static let settings: [Entry] = [
         (ConfigCommands.check, ConfigCommands.check),
         (ConfigCommands.explain, ConfigCommands.explain),
         (ConfigCommands.initial, ConfigCommands.initial),
-        (ErrorsCommand.command, ErrorsCommand.run),
+        (ReloadCommand.command, ReloadCommand.run),
+        (KeysCommands.new, KeysCommands.new),
+        (KeysCommands.list, KeysCommands.list),
+        (KeysExportCommand.command, KeysExportCommand.run),
+        (KeysRotateCommand.command, KeysRotateCommand.run),
+    ]
+
+    private static let nodes: [Entry] = [
+        (MembersCommand.command, MembersCommand.run),
+        (MembersCommand.alias, MembersCommand.run),
+        (PlacementCommands.drain, PlacementCommands.drain),
+        (PlacementCommands.resume, PlacementCommands.resume),
+        (PlacementCommands.weight, PlacementCommands.weight),
+        (NodeRemoveCommand.command, NodeRemoveCommand.run),
+        (PlacementCommands.rebalance, PlacementCommands.rebalance),
+        (ShardsCommand.command, ShardsCommand.run),
+    ]
+
+    private static let recovery: [Entry] = [
+        (ExportCommand.command, ExportCommand.run),
+        (ImportCommand.command, ImportCommand.run),
+        (ShardRecoverCommand.command, ShardRecoverCommand.run),
+        (ClusterRecoverCommand.command, ClusterRecoverCommand.run),
+        (MigrateCommand.command, MigrateCommand.run),
+    ]
+
+    private static let other: [Entry] = [
+        (SimulateCommand.command, SimulateCommand.run),
         (CompletionCommand.command, CompletionCommand.run),
         (VersionCommand.command, { program, _ in VersionCommand.run(program) }),
     ]
@@ -84,7 +127,7 @@ enum CommandTable {
 extension Grammar {
     /// The command line of `carillon`.
     static let carillon = Grammar(
-        program: "carillon", summary: "Deliver iOS Live Activity updates.",
+        program: "carillon", summary: "Deliver iOS Live Activities and Android Live Updates.",
         examples: [
             CommandExample("carillon demo", "Replays a cricket match to simulated phones."),
             CommandExample("carillon init", "Creates a single-node cluster for your app or the simulator."),
@@ -97,5 +140,5 @@ extension Grammar {
             OutputFormat.option,
             .flag("no-color", "Disable colored output. NO_COLOR has the same effect."),
         ],
-        commands: CommandTable.all.map(\.command))
+        groups: CommandTable.groups.map { ($0.title, $0.entries.map(\.command)) })
 }

@@ -63,9 +63,11 @@ extension CarillonProducer {
     }
 
     package func listActivities(
-        app: String, prefix: String = "", status: ActivityListing.Status?, cursor: String?, limit: Int
+        app: String, prefix: String = "", topic: String = "", status: ActivityListing.Status?, cursor: String?,
+        limit: Int
     ) async throws(Refusal) -> ActivityList {
         var listing: ActivityListing = ActivityListing(prefix: prefix, status: status, limit: limit)
+        listing.topic = topic
         if let cursor {
             guard let place = ActivityListing.Cursor(cursor) else {
                 throw Refusal(Fault(.badField, "must be the `next` of the previous page", at: "cursor"))
@@ -73,6 +75,11 @@ extension CarillonProducer {
             listing.cursor = place
         }
         return ActivityList(try await deviceDocument(DeviceRequest(app: app, .listActivities(listing))))
+    }
+
+    /// Ends an activity as an admin, and returns how many cards it had at most.
+    package func endAsAdmin(_ activity: Target, removesCards: Bool) async throws(Refusal) -> Int {
+        try await count("devices", .endActivity(removesCards: removesCards), activity)
     }
 
     private func count(

@@ -16,6 +16,8 @@ extension OwnerCore {
     // MARK: OwnerContext
 
     package var settings: OwnerSettings { _read { yield context.settings } }
+    package var pauses: PauseRules { _read { yield context.pauses } }
+    package func setPauses(_ new: [AppPause]) { context.setPauses(new) }
     package var maySend: Bool {
         get { context.maySend }
         set { context.maySend = newValue }

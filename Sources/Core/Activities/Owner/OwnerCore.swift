@@ -46,6 +46,8 @@ package final class OwnerCore {
     private let publisher: Publisher
     private let putter: Putter
     private let waitingCards: WaitingCards
+    private let adminEnds: AdminEnds
+    private let resumer: Resumer
     private let partitions: PartitionLayer
     let partRequests: PartRequests
     private let releaser: Releaser
@@ -77,6 +79,8 @@ package final class OwnerCore {
         putter = Putter(
             context: context, events: events, cards: cards, retention: retention, splits: splits, publisher: publisher)
         waitingCards = WaitingCards(context: context, events: events, signOuts: signOuts)
+        adminEnds = AdminEnds(context: context, keys: events.keys, cards: cards, splits: splits, publisher: publisher)
+        resumer = Resumer(context: context, events: events, cards: cards)
         partitions = PartitionLayer(
             context: context, registry: registry, events: events, cards: cards, retention: retention,
             activities: splits, publisher: publisher)
@@ -155,6 +159,7 @@ package final class OwnerCore {
         case .channelChanged(let key, let entry): channels.setChannel(key.base, entry)
         case .cards(let request): if !waitingCards.serves(request) { cards.requests.serve(request) }
         case .schedule(let request): partitions.activities.serve(request)
+        case .adminEnd(let request): adminEnds.serve(request)
         case .transfer(let request): transfers.serve(request)
         case .committed(let shard, let batch):
             context.buffer.committed(shard, upTo: batch)
@@ -230,7 +235,10 @@ package final class OwnerCore {
         if !context.buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
         fullPhones.takeTurn()
         cards.followRegistry()
-        if releaser.mayRelease { publisher.publishDue() }
+        if releaser.mayRelease {
+            resumer.resumeKeys()
+            publisher.publishDue()
+        }
         releaser.releaseDue()
         if releaser.mayRelease { events.settler.settleExpired() }
         retention.forgetUnused()
@@ -259,7 +267,7 @@ package final class OwnerCore {
             mayRelease
                 ? min(
                     events.scheduler.deadline, events.timers.deadline(now: now),
-                    events.reminders.deadline, events.repeats.deadline) : .max,
+                    events.reminders.deadline, events.repeats.deadline, resumer.deadline) : .max,
             retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
             cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline, fullPhones.deadline,
             context.buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))
@@ -287,6 +295,7 @@ package final class OwnerCore {
         case .registerAll(let origin, let key, _): (origin, context.shards.shard(of: key), nil)
         case .cards(let input): (input.origin, context.shards.shard(of: input.key), nil)
         case .schedule(let input): (input.origin, context.shards.shard(of: input.key), nil)
+        case .adminEnd(let input): (input.origin, context.shards.shard(of: input.key), nil)
         case .transfer(let input): (input.origin, input.shard, nil)
         case .devices(let input): (input.origin, Shard.registry, nil)
         case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):

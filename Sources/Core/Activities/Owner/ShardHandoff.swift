@@ -114,7 +114,8 @@ package final class ShardHandoff {
         }
         guard context.shards[shard].putBack <= context.shards[shard].committed else { return false }
         return events.keys.states(in: shard).allSatisfy {
-            !$0.awaitsReports && !$0.settlementIsDirty && $0.pendingBeforeHandoff == nil
+            !$0.awaitsReports && !$0.settlementIsDirty
+                && ($0.pendingBeforeHandoff == nil || context.holdsEvents(of: $0))
         }
     }
 

@@ -38,6 +38,7 @@ package final class OwnerContext {
     /// written.
     package var featureLevel: FeatureLevel = .newest
     package var memoryRoom: MemoryRoom = .unlimited
+    package private(set) var pauses: PauseRules = PauseRules()
     /// Returns one list of shards for each node that owns any. The device registry's shard is left out.
     package var shardsByOwner: () -> [[UInt16]] = { [] }
     /// The time of the input that is being handled.
@@ -74,6 +75,7 @@ package final class OwnerContext {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
         }
         settings.apps = new.apps
+        pauses = PauseRules(pauses.all, appIndex: appIndex)
         settings.cardPolicies = new.cardPolicies
         settings.androidApps = new.androidApps
         for app in settings.appsWithOtherProject(in: new) { projectChangedAt[app] = now }
@@ -88,6 +90,10 @@ package final class OwnerContext {
         settings.channelScopes = new.channelScopes
         settings.exclusiveApps = new.exclusiveApps
         settings.endedChannelMilliseconds = new.endedChannelMilliseconds
+    }
+
+    package func setPauses(_ new: [AppPause]) {
+        if new != pauses.all { pauses = PauseRules(new, appIndex: appIndex) }
     }
 
     package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.bootMilliseconds) }

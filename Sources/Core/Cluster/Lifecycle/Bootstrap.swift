@@ -137,6 +137,7 @@ final class Bootstrap {
         consensus.start()
         log.join(bootstrapConfig, consensus: consensus)
         owner.featureLevel = log.featureLevel
+        owner.setPauses(log.state.appPauses)
         let voters = settings.voters.isEmpty ? bootstrapConfig.voters.map(\.name) : settings.voters
         trust.begin(voters: voters, now: now.bootMilliseconds)
         var coordination = settings.coordinator

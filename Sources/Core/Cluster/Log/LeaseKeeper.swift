@@ -21,6 +21,8 @@ final class LeaseKeeper {
     private(set) var clock: NodeClock
     private(set) var hadLease: Bool = false
     private var announcedLease: SendingLease = SendingLease(untilBootMilliseconds: .min)
+    /// The apps that the lease does not let send.
+    var pausedApps: Set<UInt16> = []
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox,
@@ -129,7 +131,7 @@ final class LeaseKeeper {
     private var sendingLease: SendingLease {
         let until = settings.mutant == .sendWithoutLease ? Int64.max : leaseUntil
         var lease = SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
-        lease.shares = client.shares.current
+        (lease.shares, lease.pausedApps) = (client.shares.current, pausedApps)
         return lease
     }
 

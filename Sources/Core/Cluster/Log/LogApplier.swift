@@ -84,6 +84,7 @@ final class LogApplier {
             let before = log.state.placement
             let changes = log.apply(entry.payload)
             owner.featureLevel = log.featureLevel
+            owner.setPauses(log.state.appPauses)
             for change in changes { take(change, before, now: now) }
             countMembers()
         }
@@ -136,6 +137,7 @@ final class LogApplier {
         let before = log.state
         if log.install(installed, now: now.bootMilliseconds) { outbox.emit(.clusterNotice(.gaveWay)) }
         owner.featureLevel = log.featureLevel
+        owner.setPauses(log.state.appPauses)
         countMembers()
         membership.setStateIndex(index)
         noteMembers()

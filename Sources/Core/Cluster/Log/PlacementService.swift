@@ -13,7 +13,7 @@ final class PlacementService {
     private let membership: Membership
     private let log: ClusterLog
     private let outbox: Outbox
-    private var pending: (origin: UInt64, index: UInt64)?
+    private var pending: (origin: UInt64, request: PlacementRequest, index: UInt64)?
 
     init(_ membership: Membership, _ log: ClusterLog, _ outbox: Outbox) {
         self.membership = membership
@@ -34,12 +34,12 @@ final class PlacementService {
             if request.isDryRun || commands.isEmpty {
                 var state = log.state
                 _ = state.apply(payload)
-                return reply(to: origin, state, isDryRun: request.isDryRun, coordinator, now: now)
+                return reply(to: origin, request, state, coordinator, now: now)
             }
             guard let index = log.consensus?.propose(payload, now: now.bootMilliseconds) else {
                 throw Fault(.noCoordinator)
             }
-            pending = (origin, index)
+            pending = (origin, request, index)
         } catch {
             outbox.emit(.reply(origin: origin, .refused(error, retryMilliseconds: error.code.retryable ? 100 : nil)))
         }
@@ -50,7 +50,7 @@ final class PlacementService {
     func confirm(_ coordinator: Coordinator, now: Moment) {
         guard let pending, pending.index <= log.stateIndex else { return }
         self.pending = nil
-        reply(to: pending.origin, log.state, isDryRun: false, coordinator, now: now)
+        reply(to: pending.origin, pending.request, log.state, coordinator, now: now)
     }
 
     /// Tells the caller of a pending change to repeat it with the next coordinator.
@@ -59,10 +59,13 @@ final class PlacementService {
     }
 
     private func reply(
-        to origin: UInt64, _ state: ClusterState, isDryRun: Bool, _ coordinator: Coordinator, now: Moment
+        to origin: UInt64, _ request: PlacementRequest, _ state: ClusterState, _ coordinator: Coordinator, now: Moment
     ) {
+        guard !request.action.isAboutApp else {
+            return outbox.emit(.reply(origin: origin, .appPause(state.pause(of: request.app))))
+        }
         var report = coordinator.report(state: state, view: membership.rows, voters: log.voters, now: now)
-        report.isDryRun = isDryRun
+        report.isDryRun = request.isDryRun
         outbox.emit(.reply(origin: origin, .placement(report)))
     }
 }

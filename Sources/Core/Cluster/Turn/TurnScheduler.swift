@@ -1,3 +1,4 @@
+import CarillonActivityTypes
 import CarillonOwner
 import CarillonPrimitives
 import CarillonReplication
@@ -53,6 +54,7 @@ final class TurnScheduler {
         health.watchDisk(now: now)
         timers.advance(now: now)
         loop.settle(now: now)
+        lease.pausedApps = owner.pauses.pausedApps
         if lease.announce(now: now) { applier.noteMembers() }
         failover.adoptActivated(now: now)
         channels.respondToOverdue(now: now)

@@ -261,6 +261,12 @@ final class Lane {
         reports.append(LaneReport(old.item, to: destination, outcome))
     }
 
+    /// Gives back what a paused app may not send. It is reported as stale, since it will need a new timestamp.
+    func giveBackForPause(_ reports: inout [LaneReport]) {
+        if current?.item.passesPause == false { finish(.stale, &reports) }
+        if waiting?.item.passesPause == false { finishWaiting(.stale, &reports) }
+    }
+
     // MARK: Sending
 
     /// Chooses what goes out now and makes it the current item; nil when nothing is left to send.

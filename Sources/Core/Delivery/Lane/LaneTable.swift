@@ -36,6 +36,8 @@ public final class LaneTable {
     public let settings: LaneSettings
     /// Counts since the table was created.
     public private(set) var counters = LaneCounters()
+    /// These apps' items are given back to the core when their turn comes.
+    package var pausedApps: Set<UInt16> = []
 
     /// The lanes by `Lane.slot`.
     private var slots: [Lane?] = []
@@ -162,6 +164,7 @@ public final class LaneTable {
         guard outlet.index < outlets.count else { return }
         trust.advance(now)
         var left = room
+        let isPaused: Bool = !pausedApps.isEmpty && pausedApps.contains(outlet.app)
         sends.reserveCapacity(sends.count + max(0, min(room, readyCount(outlet))))
         while left > 0, let lane = nextReady(outlet.index) {
             // The trust in the token or its producer may have changed since the lane became ready.
@@ -169,6 +172,7 @@ public final class LaneTable {
                 enqueue(lane, again: false)
                 continue
             }
+            if isPaused { lane.giveBackForPause(&reports) }
             let device: Int? = pacer == nil || !lane.hasWork ? nil : DevicePacer.device(of: lane.destination)
             if let device, let wait = pacer?.wait(for: device, lane.nextMessage, now: now.bootMilliseconds), wait > 0 {
                 sleep(lane, milliseconds: wait, .paced, now)

@@ -27,6 +27,8 @@ public struct PushItem: Sendable, Hashable {
     /// Whether its audience is so large that the key is likely to have a newer item before this one has been sent to
     /// all.
     package var isHuge: Bool = false
+    /// Whether the item is sent even while its app is paused.
+    package var passesPause: Bool = false
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8
     /// `apns-expiration` in seconds since 1970; 0 is one attempt, not stored.

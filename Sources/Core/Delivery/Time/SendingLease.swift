@@ -16,6 +16,8 @@ public struct SendingLease: Hashable, Sendable {
     public var clockMilliseconds: Int64?
     /// This node's share of each app's cluster-wide rate limit. The shares expire with the lease.
     package var shares: [CeilingShare] = []
+    /// The apps that an admin has paused.
+    package var pausedApps: Set<UInt16> = []
 
     /// Makes a lease; without `clockMilliseconds` the wall clock counts as right, whatever it shows.
     public init(untilBootMilliseconds: Int64, clockMilliseconds: Int64? = nil) {

@@ -43,7 +43,7 @@ extension Gateway {
         let kind: PendingRequest.Kind =
             switch operation {
             case .checkCard: .activity
-            case .restartCards, .endCards: .cards
+            case .restartCards, .endCards, .endActivity: .cards
             case .moveStarts, .cancelStarts: .schedule
             }
         guard core.featureLevel.supports(.cardControl) else {
@@ -53,6 +53,9 @@ extension Gateway {
             }
             let check: PendingRequest = pending(request.sequence, kind, call)
             return finish(check, GatewayMessage(card: .keep(nil), to: check))
+        }
+        if case .endActivity = operation, !core.featureLevel.supports(.incidentCommands) {
+            return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
         }
         if operation.movesTimeline, !core.featureLevel.supports(.timelineOptions) {
             let fault: Fault = Fault(.upgradeIncomplete, "`with_timeline` needs every node to be newer than 0.5")
@@ -76,6 +79,9 @@ extension Gateway {
             case .checkCard(let generation): return cards(.check(generation: generation))
             case .moveStarts(let id, let time, _): return schedule(.move(notBeforeMilliseconds: time), id)
             case .cancelStarts(let id): return schedule(.cancel, id)
+            case .endActivity(let removes):
+                return .request(
+                    .adminEnd(AdminEndInput(origin: origin, key: target.name, admin: call.user, removesCards: removes)))
             }
         }
     }
@@ -85,7 +91,10 @@ extension Gateway {
         now: Moment
     ) {
         let way: Routing = core.route(shard: listing.partOf ?? listing.cursor.shard, now: now)
-        guard core.featureLevel.supports(.cardControl) else {
+        guard
+            core.featureLevel.supports(
+                listing.topic.isEmpty && listing.status != .held ? .cardControl : .incidentCommands)
+        else {
             return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
         }
         if case .session = call.caller { return askOwners(listing, in: request, app, call, core, now: now) }

@@ -19,7 +19,9 @@ extension Route {
             query: [
                 .text("prefix", 200, "Only names that begin with this."),
                 .word("status", ActivityListing.Status.allCases.map(\.rawValue), "Only activities with this status."),
-            ] + paging, backend: .activities("listActivities")),
+            ] + paging + [
+                .text("topic", DeviceRequest.topicBytesMax, "Only activities that were started for this topic.")
+            ], backend: .activities("listActivities")),
         operation("cards", "restart", "Quietly start the card of a user or device again", holder, id: "restartCards"),
         operation("cards", "end", "End the card of a user or device", holder, id: "endCards"),
         operation(

@@ -79,7 +79,7 @@ extension Schema {
         optional: [
             "event": .text, "token_count": .integer, "scheduled_count": .integer, "tokens": .list(token),
             "starts": .list(start), "scheduled": .list(scheduled), "funnel": funnel, "ends_at_ms": endsAt,
-            "timeline": timelineReport,
+            "timeline": timelineReport, "is_cancelled": .flag,
         ])
     private static let lostPlan: Schema = .object("LostPlan", ["kind": .text, "id": .text, "due_at_ms": .integer])
     private static let listed: Schema = .object(
@@ -87,7 +87,11 @@ extension Schema {
         [
             "activity": .text, "status": .text, "instance": .integer, "updated_at_ms": .integer,
             "token_count": .integer, "scheduled_count": .integer, "scheduled": .list(scheduled),
-        ], optional: ["ends_at_ms": endsAt, "lost_count": .integer, "lost": .list(lostPlan), "is_channel": .flag])
+        ],
+        optional: [
+            "ends_at_ms": endsAt, "lost_count": .integer, "lost": .list(lostPlan), "is_channel": .flag,
+            "card_count": .integer, "is_cancelled": .flag, "is_held": .flag, "held_start_count": .integer,
+        ])
     static let activityPage: Schema = .object("ActivityPage", ["activities": .list(listed), "next": next])
     static let changedCards: Schema = .object("ChangedCards", ["devices": .integer])
     static let changedStarts: Schema = .object(

@@ -38,6 +38,14 @@ public struct ActivityList: Hashable, Sendable {
         public package(set) var isChannel: Bool = false
         /// When the activity's scheduled end is due, in milliseconds since 1970; nil if it has none.
         public package(set) var endsAtMilliseconds: Int64?
+        /// An upper bound on its cards, including those on channels.
+        public package(set) var cardCount: Int = 0
+        /// Whether all of its starts were cancelled.
+        public package(set) var isCancelled: Bool = false
+        /// Whether it has an update or end that waits because its app is paused.
+        public package(set) var isHeld: Bool = false
+        /// About how many devices wait for their card because the app is paused.
+        public package(set) var heldStartCount: Int = 0
 
         package init(activity: String, instance: UInt32, status: String) {
             (self.activity, self.instance, self.status) = (activity, instance, status)
@@ -52,6 +60,9 @@ public struct ActivityList: Hashable, Sendable {
             (lostCount, isChannel) = (json.number("lost_count"), json["is_channel"]?.bool == true)
             lost = (json["lost"]?.array ?? []).map { PlanView($0) }
             endsAtMilliseconds = json["ends_at_ms"]?.integer
+            // An older node counts only the tokens.
+            (cardCount, heldStartCount) = (max(tokenCount, json.number("card_count")), json.number("held_start_count"))
+            (isCancelled, isHeld) = (json["is_cancelled"]?.bool == true, json["is_held"]?.bool == true)
         }
 
         var json: JSONValue {
@@ -66,6 +77,10 @@ public struct ActivityList: Hashable, Sendable {
                 members += [.init("lost_count", .count(lostCount)), .init("lost", .array(lost.map(\.json)))]
             }
             if isChannel { members.append(.init("is_channel", .bool(true))) }
+            if cardCount > 0 { members.append(.init("card_count", .count(cardCount))) }
+            if isCancelled { members.append(.init("is_cancelled", .bool(true))) }
+            if isHeld { members.append(.init("is_held", .bool(true))) }
+            if heldStartCount > 0 { members.append(.init("held_start_count", .count(heldStartCount))) }
             return .object(members)
         }
 

@@ -36,6 +36,8 @@ package struct ActivityListing: Hashable, Sendable {
         case scheduled, live, ended
         /// A recovery or restore has dropped a scheduled event of the activity, and it has not been published again.
         case lost
+        /// The app is paused, and the activity or channel has something to send. Its entry keeps its own status.
+        case held
     }
 
     /// The size of entries, in bytes, at which a page ends. It keeps the response within
@@ -44,6 +46,8 @@ package struct ActivityListing: Hashable, Sendable {
 
     package var prefix: String
     package var status: Status?
+    /// If not empty, only activities whose latest instance was started for this topic.
+    package var topic: String = ""
     /// The position at which the page begins.
     package var cursor: Cursor
     package var limit: Int
@@ -58,6 +62,7 @@ package struct ActivityListing: Hashable, Sendable {
     init(_ header: inout HeaderReader) throws(WireFault) {
         prefix = try header.text("prefix", limit: Key.nameBytesMax)
         status = try header.text("status").isEmpty ? nil : header.requireWord("status", Status.self)
+        topic = try header.text("topic", limit: DeviceRequest.topicBytesMax)
         let text: String = try header.text("cursor")
         guard let cursor = text.isEmpty ? Cursor(shard: 0) : Cursor(text), cursor < .end else {
             throw header.fault("cursor", "must be the `next` of the previous page")
@@ -70,6 +75,9 @@ package struct ActivityListing: Hashable, Sendable {
     func write(_ header: inout HeaderWriter) {
         header.text("prefix", prefix)
         header.text("status", status?.rawValue ?? "")
+        header.text("topic", topic)
+        // An older node must refuse the topic, not list all activities.
+        header.flag("strict", !topic.isEmpty)
         header.string("cursor", cursor.text)
         header.integer("limit", Int64(limit))
         header.integer("part_of", partOf.map { Int64($0) })

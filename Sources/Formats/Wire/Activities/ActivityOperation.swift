@@ -7,9 +7,12 @@ package enum ActivityOperation: Hashable, Sendable {
     /// `withTimeline`, the pending entries move by as much as the earliest of them.
     case moveStarts(EventID?, toMilliseconds: Int64, withTimeline: Bool = false)
     case cancelStarts(EventID?)
+    /// An admin's silent end of the whole activity, which is sent even while its app is paused.
+    case endActivity(removesCards: Bool)
 
     private enum CardAction: String, CaseIterable {
         case restart, end, check
+        case endAll = "end-all"
     }
 
     private enum ScheduleAction: String, CaseIterable {
@@ -28,6 +31,7 @@ package enum ActivityOperation: Hashable, Sendable {
         switch self {
         case .restartCards: ("cards", "restart")
         case .endCards: ("cards", "end")
+        case .endActivity: ("cards", "end-all")
         case .checkCard: ("cards", "check")
         case .moveStarts: ("schedule", "move")
         case .cancelStarts: ("schedule", "cancel")
@@ -36,8 +40,17 @@ package enum ActivityOperation: Hashable, Sendable {
 
     init(cards header: inout HeaderReader) throws(WireFault) {
         let (user, device) = (try header.subject("user"), try header.subject("device"))
-        guard !(user + device).isEmpty else { throw header.fault("user", "specify a user, a device or both") }
-        switch try header.requireWord("action", CardAction.self) {
+        let action: CardAction = try header.requireWord("action", CardAction.self)
+        guard (user + device).isEmpty == (action == .endAll) else {
+            throw header.fault(
+                "user", action == .endAll ? "not allowed with this action" : "specify a user, a device or both")
+        }
+        switch action {
+        case .endAll:
+            guard try header.count("instance") == 0 else {
+                throw header.fault("instance", "not allowed with this action")
+            }
+            self = .endActivity(removesCards: try header.flag("remove"))
         case .restart: self = .restartCards
         case .end: self = .endCards
         case .check:
@@ -69,6 +82,7 @@ package enum ActivityOperation: Hashable, Sendable {
         header.string("action", words.action)
         switch self {
         case .restartCards, .endCards: break
+        case .endActivity(let removesCards): header.flag("remove", removesCards)
         case .checkCard(let generation): header.integer("generation", Int64(generation))
         case .moveStarts(let id, let time, let withTimeline):
             if let id { header.string("id", id.bytes) }

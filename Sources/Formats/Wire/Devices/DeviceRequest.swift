@@ -75,8 +75,15 @@ public struct DeviceRequest: Hashable, Sendable {
 extension DeviceRequest {
     var traits: RequestTraits {
         RequestTraits(
-            auditCommand, right: transfer == nil ? .publish : .administer, scope: .devices(self), weight: weight,
+            auditCommand, right: right, scope: .devices(self), weight: weight,
             dependsOnOrder: !isReadOnly, audit: audit)
+    }
+
+    private var right: Right {
+        switch action {
+        case .transfer, .operate(_, .endActivity): .administer
+        default: .publish
+        }
     }
 
     private var weight: Int {
@@ -89,7 +96,7 @@ extension DeviceRequest {
 
     private var audit: RequestTraits.Audit {
         switch action {
-        case .transfer, .erase: .always
+        case .transfer, .erase, .operate(_, .endActivity): .always
         default: isReadOnly ? .never : .admins
         }
     }
@@ -106,6 +113,7 @@ extension DeviceRequest {
         case .listActivities: "activity list"
         case .operate(_, .restartCards): "card restart"
         case .operate(_, .endCards): "card end"
+        case .operate(_, .endActivity): "activity end"
         case .operate(_, .checkCard): "card check"
         case .operate(_, .moveStarts): "schedule move"
         case .operate(_, .cancelStarts): "schedule cancel"

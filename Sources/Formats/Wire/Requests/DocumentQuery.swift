@@ -32,6 +32,8 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     package enum List: String, CaseIterable, Sendable {
         /// Only the channels and activities that have this status.
         case live, scheduled, ended, failing
+        /// The activities that were started for the topic that the query's text names.
+        case ofTopic = "of-topic"
         case topics
         /// The scheduled starts.
         case starts

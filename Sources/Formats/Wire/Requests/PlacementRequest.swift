@@ -1,4 +1,5 @@
-/// `placement`: reads or changes how shards are spread over the nodes. The response is a `PlacementReport`.
+/// `placement`: reads or changes how shards are spread over the nodes. The response is a `PlacementReport`. It also
+/// pauses and resumes an app, which the coordinator commits in the same way; the response is then an `AppPause`.
 public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "placement"
     package static let weights: ClosedRange<Int64> = 0...1000
@@ -8,8 +9,12 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
         case resetWeight = "reset-weight"
         case pauseRebalancing = "pause-rebalancing"
         case resumeRebalancing = "resume-rebalancing"
+        case pauseApp = "pause-app"
+        case resumeApp = "resume-app"
 
-        var needsNodes: Bool { ![.status, .pauseRebalancing, .resumeRebalancing].contains(self) }
+        package var isAboutApp: Bool { self == .pauseApp || self == .resumeApp }
+
+        var needsNodes: Bool { [.drain, .resume, .weight, .resetWeight].contains(self) }
     }
 
     package var sequence: Int64 = 0
@@ -18,8 +23,13 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
     /// The new weight, for `Action.weight`.
     package let weight: UInt16?
     package let isDryRun: Bool
+    /// Empty unless the action is about an app.
+    package let app: String
 
-    package init(_ action: Action, nodes: [String] = [], weight: UInt16? = nil, isDryRun: Bool = false) {
+    package init(
+        _ action: Action, nodes: [String] = [], weight: UInt16? = nil, app: String = "", isDryRun: Bool = false
+    ) {
+        self.app = app
         self.action = action
         self.nodes = nodes
         self.weight = weight
@@ -38,6 +48,8 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
             case .weight, .resetWeight: ("node weight", "\(names) \(weight?.description ?? "default")")
             case .pauseRebalancing: ("rebalance pause", "")
             case .resumeRebalancing: ("rebalance resume", "")
+            case .pauseApp: ("app pause", app)
+            case .resumeApp: ("app resume", app)
             }
         return RequestTraits(
             command, right: action == .status ? .look : .administer, scope: .cluster, weight: 2_500,
@@ -57,6 +69,7 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
         self.nodes = nodes
         weight = action == .weight ? UInt16(try header.require("weight", in: Self.weights)) : nil
         isDryRun = try header.flag("dry_run")
+        app = action.isAboutApp ? try header.requireText("app", limit: Key.appBytesMax) : ""
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -65,5 +78,6 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
         header.strings("nodes", nodes)
         header.integer("weight", weight.map { Int64($0) })
         header.flag("dry_run", isDryRun)
+        header.text("app", app)
     }
 }

@@ -106,7 +106,10 @@ final class SendWorker {
         placeOffers()
         settle()
         tick()
-        if !loop.fence.isOpen { cutUndelivered() } else if stopDeadline == nil { dispatch() }
+        let isOpen: Bool = loop.fence.isOpen
+        // Read second, so that a renewed lease never goes with the pauses of an earlier one.
+        sender.lanes.pausedApps = loop.fence.pausedApps
+        if !isOpen { cutUndelivered() } else if stopDeadline == nil { dispatch() }
         flush()
         confirmTokens()
         watchReach()

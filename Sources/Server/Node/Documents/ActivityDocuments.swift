@@ -203,6 +203,7 @@ struct ActivityDocuments {
         if let time = row.lateTokenAt { json.member("late_token_at_ms", time) }
         if let time = row.waitingCardsEndAt { json.member("waiting_cards_end_at_ms", time) }
         if row.notifiesUsers { json.member("notifies_users", true) }
+        if row.isAppPaused { json.member("is_app_paused", true) }
         if row.isCancelled { json.member("is_cancelled", true) }
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             json.count("lost_count", row.lostPlans.count)

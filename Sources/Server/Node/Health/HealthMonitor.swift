@@ -4,6 +4,7 @@ internal import CarillonAPNs
 import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonConfiguration
+import CarillonCoordination
 import CarillonDelivery
 internal import CarillonGateway
 internal import CarillonMembership
@@ -60,6 +61,7 @@ final class HealthMonitor {
     func conditions(_ view: ClusterView, _ gateway: Gateway, now: Moment) -> [HealthCondition] {
         var facts = view.facts(core)
         facts.apps = appFacts(now: now)
+        facts.pausedApps = core.state.appPauses.filter(\.isPaused).map(\.app)
         let descriptors = DescriptorUsage.current()
         facts.descriptors = (descriptors.limit, DescriptorLimit.needed(settings))
         facts.openDescriptors = descriptors.open

@@ -183,6 +183,7 @@ struct NodeFacts {
     /// How many keys recently had their last state rejected or expire, and the names of some of them.
     var missed: (count: Int, names: [String]) = (0, [])
     var fillings: [Filling] = []
+    var pausedApps: [String] = []
     var memory: MemoryLoad?
     var cpuWaitPercent: Int = 0
     /// Why the phone listener last turned a phone away, and how many milliseconds ago.

@@ -328,6 +328,7 @@ struct NodeHealth {
         phonesRefused,
         filling(.limitReached, isFull: true),
         filling(.limitNear, isFull: false),
+        Rule(.appPaused) { $0.pausedApps.map { ($0, "the app \($0) is paused, and sends no pushes") } },
         skewedClock,
         leaptTimestamps,
         flooded,
@@ -438,6 +439,7 @@ struct NodeHealth {
         case .rights: return "the producer is no longer authorized"
         case .devices: return "the start is waiting for device tokens"
         case .lease: return "the node has no lease"
+        case .pause: return "the app is paused"
         case .disk: return "disk writes are failing"
         case .replicas: return "waiting for replication"
         case .move: return "the shard is moving to another node"

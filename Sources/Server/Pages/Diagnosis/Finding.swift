@@ -30,6 +30,7 @@ extension Finding {
     /// events, if any.
     static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
         if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
+        if let pause = pause(of: key) { return [pause] }
         let cardless: Finding? = waitingCard(of: key, now: now) ?? notificationsOnly(of: key)
         let problems: [Finding?] = [
             lostChannel(of: key), lateToken(of: key, now: now),

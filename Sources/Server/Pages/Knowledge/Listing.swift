@@ -32,12 +32,14 @@ struct Listing {
 
     /// The top of a list page: its title, `result` as a one-line summary, and the search form. `filter` is an extra
     /// field for that form.
-    func head(_ place: Frame.Place, _ result: HTML, label: String, text: String, filter: HTML = "") -> HTML {
+    func head(_ place: Frame.Place, _ result: HTML, label: String, text: String, filter: HTML = "", more: HTML = "")
+        -> HTML
+    {
         """
         <section class="head"><h1>\(place.title)</h1><p class="lead">\(result)</p>
         <form action="\(place.address)" role="search"><label for="text">\(label)</label>
         <div class="row"><input id="text" name="text" type="search" value="\(text)" maxlength="200" autocomplete="off">
-        \(filter)<button>Search</button></div></form></section>\(warning)
+        \(filter)<button>Search</button></div></form>\(more)</section>\(warning)
         """
     }
 }

@@ -30,7 +30,18 @@ struct KeyListPage {
         }
         let filter: HTML =
             "<select name=\"status\" aria-label=\"Status\"><option value=\"\">Any status</option>\(options)</select>"
-        return "\(listing.head(.names, result, label: "Name contains", text: text, filter: filter))\(table)\(more)"
+        let head: HTML = listing.head(
+            .names, result, label: "Name contains", text: status == .ofTopic ? "" : text, filter: filter,
+            more: topicForm)
+        return "\(head)\(table)\(more)"
+    }
+
+    private var topicForm: HTML {
+        """
+        <form action="/console/names" role="search" aria-label="By topic"><label for="topic">Or started for the \
+        topic</label><div class="row"><input id="topic" name="topic" type="search" \
+        value="\(status == .ofTopic ? text : "")" maxlength="128" autocomplete="off"><button>List</button></div></form>
+        """
     }
 
     private var result: HTML {
@@ -67,6 +78,7 @@ struct KeyListPage {
         if let time = row.startsAt { return "scheduled<small>\(Format.date(time))</small>" }
         if row.isCancelled { return "cancelled" }
         if let time = row.endsAt { return "end scheduled<small>\(Format.date(time))</small>" }
+        if row.isAppPaused, row.unsent != nil { return "<mark>held</mark><small>the app is paused</small>" }
         if row.isLate {
             return "<mark>pending for \(Format.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
         }
@@ -82,7 +94,10 @@ struct KeyListPage {
 
     private var more: HTML {
         guard !next.isEmpty else { return "" }
-        let address = Link("/console/names", ("text", text), ("status", status?.rawValue ?? ""), ("after", next))
+        let address: Link =
+            status == .ofTopic
+            ? Link("/console/names", ("topic", text), ("after", next))
+            : Link("/console/names", ("text", text), ("status", status?.rawValue ?? ""), ("after", next))
         return "<p class=\"after\"><a href=\"\(address.text)\">Next page</a></p>"
     }
 }

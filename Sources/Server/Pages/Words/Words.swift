@@ -6,6 +6,7 @@ enum Words {
         case "key-interval": "updates of one key are paced"
         case "channel-budget": "the channel has reached its rate limit"
         case "app-budget": "the app has reached its rate limit"
+        case "app-paused": "an admin has paused the app"
         case "not-before": "it is scheduled for later"
         case "withheld": "its producer no longer has permission to publish it"
         case "start-tokens": "its node's copy of the device registry is behind, or rejected tokens are being retried"

@@ -10,17 +10,21 @@ final class Polling {
     private(set) var reportedAt: Int64?
     /// The pushes to each address since `beginCounting`.
     private var counts: [String: Int]?
+    /// Nil in the seeds without pauses, which are the odd ones.
+    let admin: PausingAdmin?
     private let changesUntil: Int64
     private var dice: Dice
 
     init(seed: UInt64, chaosMilliseconds: Int64, client: StoryClient, apple: inout AppleSide) {
         (dice, changesUntil) = (Dice(seed: seed ^ 0x5be0_cd19_137e_2179), chaosMilliseconds)
+        admin = seed.isMultiple(of: 2) ? PausingAdmin(seed: seed, until: chaosMilliseconds, client: client) : nil
         for (index, style) in PollingStyle.all.enumerated() {
             activities.append(PolledActivity(index, style, client: client, apple: &apple))
         }
     }
 
     func step(now: Int64, isCalm: Bool, apple: inout AppleSide) {
+        admin?.step()
         for activity in activities { activity.step(isChanging: now < changesUntil, &dice, apple: &apple) }
         guard isCalm, reportedAt == nil else { return }
         reportedAt = now

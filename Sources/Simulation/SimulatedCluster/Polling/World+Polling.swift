@@ -1,4 +1,5 @@
 internal import CarillonCoreTypes
+internal import CarillonDelivery
 
 /// The plan `polling`: two replicas of a backend call `put` and `end` through any node, and guarantee 13 holds (I40).
 extension World {
@@ -17,6 +18,10 @@ extension World {
                 .putsAreIdempotent, node, "\(activity.name) is unchanged by state \(number), which \(copies) disks have"
             )
         }
+    }
+
+    mutating func checkPause(before request: PushRequest, _ node: SimulatedNode) {
+        if let text = story?.polling?.admin?.problem(with: request, now: time) { fail(.pausesStopPushes, node, text) }
     }
 
     /// The replicas go on calling, and that must cause nothing but refreshes.

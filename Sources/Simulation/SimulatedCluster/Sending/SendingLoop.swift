@@ -89,6 +89,7 @@ final class SendingLoop {
 
     /// Fires the timers that are due, and chooses as many items as the pools have room for.
     func run(now: Moment) {
+        for lanes in [sender.lanes, fcm?.sender.lanes] { lanes?.pausedApps = lease.pausedApps }
         effects += fcm?.run(mayWrite: mayWrite(now), now: lease.corrected(now)).map(SendingEffect.android) ?? []
         sender.tick(now: lease.corrected(now))
         settle(now)

@@ -80,6 +80,8 @@ package struct Violation: Hashable, Sendable {
         case offersKeepOrder = "I39"
         /// Repeated and late calls of `put` add no card, alert or push, revive no run, and get true responses.
         case putsAreIdempotent = "I40"
+        /// A paused app sends nothing, on any node.
+        case pausesStopPushes = "I41"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

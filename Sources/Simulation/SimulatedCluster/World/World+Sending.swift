@@ -52,8 +52,12 @@ extension World {
             if nemesis.pausesBetweenCheckAndWrite(&dice, aimed: isAimed) {
                 inject(.stallLoop(node.index, milliseconds: dice.between(200, 8_000)))
             }
-        case .write(let request): write(node, request)
-        case .android(let request): deliver(toAndroid: request, from: node)
+        case .write(let request):
+            checkPause(before: request, node)
+            write(node, request)
+        case .android(let request):
+            checkPause(before: request, node)
+            deliver(toAndroid: request, from: node)
         case .connect(let id):
             let isOpen = appleWeather.isReached(by: node.index, at: time)
             let news: AppleNews = isOpen ? .opened(id) : .closed(id)

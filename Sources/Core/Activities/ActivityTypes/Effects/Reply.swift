@@ -39,6 +39,7 @@ package enum Reply: Hashable, Sendable {
     indirect case compared(ChannelComparison)
     /// The progress of rebalancing.
     indirect case placement(PlacementReport)
+    indirect case appPause(AppPause)
     /// The shards whose data loss the operator has accepted. Requested shards that were not stuck (see `StuckShard`)
     /// are left out.
     case lossAccepted([StuckShard])

@@ -32,6 +32,7 @@ package enum OwnerInput: Sendable {
     indirect case cards(CardInput)
     /// Moves or cancels scheduled starts.
     indirect case schedule(ScheduleInput)
+    indirect case adminEnd(AdminEndInput)
     /// Exports a page of data, or imports a batch.
     indirect case transfer(TransferInput)
     /// Another node reports to the owner of the device registry that APNs refused a device token. A nil fault means

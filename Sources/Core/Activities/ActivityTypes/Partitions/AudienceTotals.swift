@@ -18,7 +18,7 @@ package struct AudienceTotals: Hashable, Sendable {
     /// change.
     private static let delays: [Delay] = [
         .response, .budget(.key), .budget(.channel), .budget(.app), .budget(.notBefore), .rights, .devices, .turn,
-        .lease, .disk, .replicas, .move, .lanes, .apns, .channel,
+        .lease, .disk, .replicas, .move, .lanes, .apns, .channel, .pause,
     ]
 
     package var tokenCount: Int = 0

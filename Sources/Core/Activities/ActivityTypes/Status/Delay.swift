@@ -26,6 +26,8 @@ package enum Delay: Hashable, Sendable {
     case channel
     /// APNs has not responded yet.
     case response
+    /// An admin has paused the app.
+    case pause
 
     /// The name of the delay in JSON output.
     package var name: String {
@@ -45,6 +47,7 @@ package enum Delay: Hashable, Sendable {
         case .apns: "apns-trouble"
         case .channel: "no-channel"
         case .response: "apns-answer"
+        case .pause: "app-paused"
         }
     }
 }

@@ -59,6 +59,7 @@ extension CardLayer {
 
     /// Why the key's newest state has not reached its devices yet. Call it only for a key that has an unsent state.
     package func delay(of keyState: KeyState) -> Delay {
+        if context.holdsEvents(of: keyState) { return .pause }
         if !context.maySend { return .lease }
         if context.buffer.storeIsFailing { return .disk }
         let shard = context.shards[keyState.shard]

@@ -49,7 +49,8 @@ extension CardLayer {
     /// Whether the shard has no start or fallback notification in a lane, and no start record that has yet to be
     /// written.
     package func isQuiet(_ shard: UInt16) -> Bool {
-        !sender.isSending(in: shard) && !fallbacks.inFlight.hasAny(of: shard) && !records.hasUnwritten(in: shard)
+        !sender.isSending(in: shard) && !fallbacks.inFlight.hasAny(of: shard, pauses: context.pauses)
+            && !records.hasUnwritten(in: shard)
     }
 
     /// The key's events without an outcome, including the starts that were added to it.

@@ -143,7 +143,9 @@ package struct CardRequests {
             }
         }
         let last: StoredEvent? = instance == keyState.instance ? keyState.current : keyState.protected
-        return CardResponse(CardRules.decideCheck(in: state(of: instance, last, keyState)), latest: last, began: began)
+        return CardResponse(
+            CardRules.decideCheck(in: state(of: instance, last, keyState)),
+            latest: context.isAppPaused(keyState) ? nil : last, began: began)
     }
 
     private func state(of instance: UInt32, _ last: StoredEvent?, _ keyState: KeyState) -> CheckedInstance {

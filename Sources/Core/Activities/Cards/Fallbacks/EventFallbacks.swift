@@ -75,6 +75,8 @@ final class EventFallbacks {
     /// Whether fallback notifications of this instance are still to be sent, and would be lost if the next instance
     /// began now.
     func needs(_ plan: StartPlan) -> Bool {
+        // Nothing leaves during a pause, so the next instance would wait for all of it.
+        guard !context.isAppPaused(plan.keyState) else { return false }
         guard passCounts[plan.keyState] == nil else { return true }
         guard let end = plan.keyState.newest, end.record.flags.contains(.fallback) else { return false }
         return !end.isReleased && end.isDue(now: now)
@@ -151,7 +153,9 @@ final class EventFallbacks {
         let cardless: [DeviceName] = checked.filter { ordinaryToken(ifCardless: $0, pass) != nil }
         if !cardless.isEmpty { pass.found.append(cardless) }
         // Only the sending waits. A later walk would miss the cards that have shown the alert and gone since.
-        guard context.hasCurrentDevices, !awaitsBroadcast(pass), let found = pass.found.removeFirst() else {
+        guard context.hasCurrentDevices, !awaitsBroadcast(pass), !context.isAppPaused(keyState),
+            let found = pass.found.removeFirst()
+        else {
             resume(pass, after: pass.walk.isFinished && !pass.found.isEmpty ? Self.pauseMilliseconds : 0)
             return checked.count
         }
@@ -173,7 +177,10 @@ final class EventFallbacks {
         waiting.append(TimeLine.Entry(item: pass, milliseconds: now.bootMilliseconds + milliseconds))
     }
 
-    private func isWanted(_ pass: Pass) -> Bool { pass.plan.isCurrent && !pass.event.storedEvent.isExpired(now: now) }
+    private func isWanted(_ pass: Pass) -> Bool {
+        pass.plan.isCurrent && !pass.event.storedEvent.isExpired(now: now)
+            && !context.silencesAlert(of: pass.event.storedEvent, pass.event.keyState)
+    }
 
     private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }

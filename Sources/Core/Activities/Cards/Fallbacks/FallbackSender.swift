@@ -35,6 +35,7 @@ final class FallbackSender {
     @discardableResult func add(_ ordinal: Int, of request: StartRequest) -> Bool {
         let device = request.plan.ledger.device(at: ordinal)
         guard request.storedEvent.record.layout.hasAlert, request.closure == nil,
+            !context.silencesAlert(of: request.storedEvent, request.keyState),
             let token = registry.table.token(of: device, .ordinaryToken, []),
             let candidate = registry.table.candidate(device, attributesType: request.options.attributesType),
             registry.mayUse(token, ifRefused: registry.mayTryDevices(device.app))
@@ -105,7 +106,11 @@ final class FallbackSender {
 
     /// Offers alerts again that their lanes had no room for.
     func retry() {
-        for fallback in inFlight.takeDue(now: context.now.bootMilliseconds) {
+        for fallback in inFlight.takeDue(now: context.now.bootMilliseconds, pauses: context.pauses) {
+            guard !context.silencesAlert(of: fallback.event.storedEvent, fallback.keyState) else {
+                settle(LaneReport(fallback.item, to: fallback.destination, .expired))
+                continue
+            }
             context.buffer.afterWrites(fallback.keyState.shard, .offer(fallback.item, [fallback.destination]))
         }
     }

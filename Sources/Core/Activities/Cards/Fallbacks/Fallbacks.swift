@@ -1,3 +1,4 @@
+import CarillonActivityTypes
 import CarillonDelivery
 import CarillonKeys
 
@@ -35,7 +36,7 @@ struct Fallbacks {
     mutating func settle(_ report: LaneReport) -> FallbackEvent? {
         guard var alerts = byToken[report.destination], let index = alerts.firstIndex(where: { $0.isMeant(by: report) })
         else { return nil }
-        if report.outcome == .overloaded, !report.mayHaveArrived {
+        if report.outcome == .overloaded || report.outcome == .stale, !report.mayHaveArrived {
             waiting.append(report)
             return nil
         }
@@ -45,13 +46,17 @@ struct Fallbacks {
     }
 
     /// Whether an alert of the shard is in a lane, or waits for room there.
-    func hasAny(of shard: UInt16) -> Bool { byToken.values.contains { $0.contains { $0.keyState.shard == shard } } }
+    func hasAny(of shard: UInt16, pauses: PauseRules) -> Bool {
+        byToken.contains { !pauses.isPaused($0.key.app) && $0.value.contains { $0.keyState.shard == shard } }
+    }
 
-    mutating func takeDue(now: Int64) -> [Fallback] {
+    mutating func takeDue(now: Int64, pauses: PauseRules) -> [Fallback] {
         guard !waiting.isEmpty, now >= dueAt else { return [] }
         dueAt = now + Self.pauseMilliseconds
-        defer { waiting = [] }
-        return waiting.compactMap { report in byToken[report.destination]?.first { $0.isMeant(by: report) } }
+        defer { waiting.removeAll { !pauses.isPaused($0.destination.app) } }
+        return waiting.filter { !pauses.isPaused($0.destination.app) }.compactMap { report in
+            byToken[report.destination]?.first { $0.isMeant(by: report) }
+        }
     }
 
     mutating func remove(_ token: Destination) -> [Fallback] { byToken.removeValue(forKey: token) ?? [] }

@@ -205,7 +205,7 @@ final class ActivityChannels {
                 context.buffer.write(binding.shard, .activityChannel, Array(binding.key.nameBytes), nil)
                 continue
             }
-            context.buffer.afterWrites(binding.shard, .channelUnwanted(binding.key))
+            if !mayAwaitPausedEnd(binding) { context.buffer.afterWrites(binding.shard, .channelUnwanted(binding.key)) }
             deletions.append(TimeLine.Entry(item: binding, milliseconds: now.wallMilliseconds + Self.retryMilliseconds))
         }
     }
@@ -283,5 +283,13 @@ final class ActivityChannels {
         guard let keyState = keyState(of: binding) else { return }
         keyState.setChannels(subscribers(of: binding, keyState), of: binding.key, repeats: repeats, now: now)
         settler.review(keyState)
+    }
+
+    /// Whether a pause has delayed the channel's end, which then gets its full time after the resume.
+    private func mayAwaitPausedEnd(_ binding: Binding) -> Bool {
+        guard let app = keyState(of: binding)?.account.app,
+            let time = context.pauses.excusesLatenessUntil(app, now: now.wallMilliseconds)
+        else { return false }
+        return now.wallMilliseconds < time + keepMilliseconds
     }
 }

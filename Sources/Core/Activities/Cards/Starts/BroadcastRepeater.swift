@@ -149,7 +149,7 @@ final class BroadcastRepeater {
     private func mustWait(_ repeats: Repeats) -> Bool {
         let keyState: KeyState = repeats.keyState
         let awaitsRelease: Bool = keyState.protected.map { !$0.isReleased && !$0.isStart } ?? false
-        return !context.shards.releases(keyState.shard) || awaitsRelease
+        return !context.shards.releases(keyState.shard) || awaitsRelease || context.holdsEvents(of: keyState)
             || keyState.channels(of: repeats.instance).contains(where: \.isBusy)
     }
 
@@ -178,7 +178,7 @@ final class BroadcastRepeater {
             StoredEvent(loaded: end, ticket: keyState.tickets.current), of: keyState, payload: Array(end.payload),
             layout: end.layout, timestamp: max(end.timestampSeconds, context.now.wallSeconds),
             storedSeconds: context.settings.storedSeconds)
-        (item.offer, item.quiet) = (Offer(subject: .reminder), true)
+        (item.offer, item.quiet, item.passesPause) = (Offer(subject: .reminder), true, keyState.passesPause)
         if channel.account.scope == .channelUnstored { item.expirationSeconds = 0 }
         context.buffer.afterWrites(keyState.shard, .offer(item, [channel.destination]))
     }

@@ -57,6 +57,7 @@ final class StartConditions {
         if request.storedEvent.record.notBeforeMilliseconds ?? .min > now.wallMilliseconds {
             return .wait(.budget(.notBefore))
         }
+        if context.isAppPaused(request.keyState) { return .wait(.pause) }
         if let since = hold(request) {
             let isOver = now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds
             return isOver ? .close(.failed(reason: Code.notAllowed.slug)) : .wait(.rights)

@@ -71,6 +71,12 @@ final class StartQueue {
         return ready.removeFirst()
     }
 
+    /// Parks a start until its paused app is resumed.
+    func hold(_ request: StartRequest) {
+        if request.wait == .idle, request.closure == nil { request.wait = .timer(.pause) }
+        scheduler.paused.add(request.keyState)
+    }
+
     // MARK: Budget
 
     /// Asks `Admission` for the budget to start a chunk's devices. Each chunk has a ticket of its own, so the pacing of

@@ -152,6 +152,14 @@ final class StartReconciler {
     /// Has the next `follow` treat the device as changed.
     func reconsider(_ device: DeviceName) { changed.append(device) }
 
+    /// Lets the starts go on that waited while their app was paused.
+    func resume(_ plan: StartPlan) {
+        for (_, request) in plan.requests.all where request.wait == .timer(.pause) {
+            request.wait = .idle
+            queue.wake(request)
+        }
+    }
+
     func admit(_ device: DeviceName, to request: StartRequest) {
         guard registry.table.isServed(device, by: request.keyState) else { return }
         request.walks[registry.table.provider(of: device)].addLatecomer(device)
@@ -161,6 +169,11 @@ final class StartReconciler {
     /// Sends the starts that `CardReviewer` found due, such as repeats and renewals. Returns nil if that is done, or
     /// else after how many milliseconds to try again.
     func send(_ due: [(ordinal: Int, facts: CardFacts, decision: CardDecision)], of request: StartRequest) -> Int64? {
+        guard !context.isAppPaused(request.keyState) else {
+            // The resume has the records reviewed again.
+            queue.hold(request)
+            return nil
+        }
         guard conditions.mayStartAgain(request) else {
             return conditions.isSurelyAbandoned(request.plan) ? 3_600_000 : 10_000
         }
@@ -227,6 +240,7 @@ final class StartReconciler {
         case .wait(.budget(.notBefore)):
             request.wait = .timer(.budget(.notBefore))
             queue.setAlarm(for: request, at: conditions.prepare(request))
+        case .wait(.pause): queue.hold(request)
         case .wait(let delay): queue.pause(request, for: delay == .rights ? 1_000 : 50, because: delay)
         }
         return false

@@ -61,6 +61,7 @@ final class StartSender {
             now: now)
         var groups: LargeMap<StartComposer.Variant, [StartChoice]> = LargeMap()
         let settings: OwnerSettings = context.settings
+        let isSilenced: Bool = context.silencesAlert(of: event, keyState)
         for choice in choices {
             guard !plan.attempts.contains(choice.key) else {
                 yieldToFormerName(choice, of: request)
@@ -70,6 +71,7 @@ final class StartSender {
             var variant = composer.variant(
                 for: choice.device, token: choice.token, hasChannels: hasChannels, isMuted: choice.isMuted)
             variant.adapt(to: choice, after: plan.ledger.card(at: choice.ordinal), identifies: policy != nil)
+            if isSilenced { (variant.isQuiet, variant.alert) = (true, nil) }
             groups.change(variant, from: []) { $0.append(choice) }
         }
         keyState.numberOffer()

@@ -64,7 +64,7 @@ package final class StateReminders {
         for _ in 0..<context.settings.releasesPerTurn {
             guard let keyState = checks.takeDue(now) else { return }
             guard let pace = paces.removeValue(forKey: keyState), keyState.isUsed else { continue }
-            let isBusy: Bool = !context.shards.releases(keyState.shard)
+            let isBusy: Bool = !context.shards.releases(keyState.shard) || context.isAppPaused(keyState)
             if now < (pace.fleetingAt ?? pace.storedAt) + Self.lifetime || pace.fleetingAt != nil && isBusy {
                 watch(keyState, pace)
             } else if pace.fleetingAt != nil, let state = keyState.current {

@@ -68,6 +68,10 @@ package final class Dispatcher {
         // The budgets were charged only for what the key asked to send. An event that has become due since then must
         // ask again.
         let releases: Bool = keyState.takeAskedTurn()?.releases == true
+        guard !context.holdsEvents(of: keyState) else {
+            scheduler.paused.add(keyState)
+            return nil
+        }
         guard !context.shards[keyState.shard].isPaused else {
             finishGivenBack(keyState)
             return nil

@@ -120,6 +120,7 @@ final class OfferBuilder {
             timestamp: event.record.timestampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds
+        item.passesPause = event.isEnd && (event.isAdminEnd || keyState.passesPause)
         item.isHuge =
             subscribers.count > Self.smallAudienceMax
             && subscribers.count + keyState.otherTokenCount(of: event.record.instance) >= Self.hugeAudienceMin
@@ -149,10 +150,11 @@ final class OfferBuilder {
             of: event, keyState, in: registry.table, now: now.bootMilliseconds)
         let (alerts, isLow): (Bool, Bool) = (event.record.layout.hasAlert, event.record.priority != 10)
         let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
+        let isSilenced: Bool = alerts && (context.isAppPaused(keyState) || context.silencesAlert(of: event, keyState))
         for subscriber in subscribers {
             let isRepeat: Bool = subscriber.needsRepeat(event)
             let treatment = Treatment(
-                isQuiet: subscriber.sent >= event.originalSequence
+                isQuiet: isSilenced || subscriber.sent >= event.originalSequence
                     || alerts && mutes.isMuted(subscriber, topics: topics),
                 counts: !isRepeat && event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,

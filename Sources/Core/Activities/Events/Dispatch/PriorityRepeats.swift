@@ -102,7 +102,9 @@ package final class PriorityRepeats {
     /// because the first push is unfinished, their hourly allowance is used up, or the shard is moving.
     private func repeatState(_ state: StoredEvent, of keyState: KeyState) -> Bool {
         // Until the event is settled, a second offer would count in its receipt.
-        guard state.isSettled, context.shards.releases(keyState.shard) else { return false }
+        guard state.isSettled, context.shards.releases(keyState.shard), !context.isAppPaused(keyState) else {
+            return false
+        }
         let spending: PriorityAllowance.Spending = scheduler.priorities.spending(of: keyState, now: now)
         var (isComplete, repeats): (Bool, Bool) = (true, false)
         for subscriber in keyState.audience(of: state) {

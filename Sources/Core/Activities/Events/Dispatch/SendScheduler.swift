@@ -12,6 +12,7 @@ package final class SendScheduler {
     private static let withheldPauseMilliseconds: Int64 = 10_000
 
     package let holds: KeyHolds = KeyHolds()
+    package let paused: PausedKeys
     package private(set) var admission: Admission
     package private(set) var priorities: PriorityAllowance
     /// The apps whose `SendBudget` is used up, so that their requests wait in the lanes.
@@ -31,6 +32,7 @@ package final class SendScheduler {
 
     init(context: OwnerContext, admission: AdmissionSettings) {
         self.context = context
+        paused = PausedKeys(context: context)
         resends = ResendQueue(sendingMax: context.settings.resendingKeysMax)
         var admission = admission
         // Leave room for every key, even loaded ones beyond `keysMax`, so that a release request never fails.
@@ -48,7 +50,11 @@ package final class SendScheduler {
 
     /// Asks `Admission` for the turn that the key needs, or withdraws the request if it has nothing to send.
     func requestTurn(_ keyState: KeyState) {
-        let next: KeyState.Turn? = keyState.nextTurn(now: now)
+        var next: KeyState.Turn? = keyState.nextTurn(now: now)
+        if next != nil, context.holdsEvents(of: keyState) {
+            paused.add(keyState)
+            next = nil
+        }
         if next.map({ isPlainBulk($0, of: keyState) }) == true {
             plainBulk.insert(keyState)
         } else {
@@ -77,6 +83,7 @@ package final class SendScheduler {
 
     /// Makes a loaded key yield to other keys, because its former owner has probably sent `event`.
     func queueResend(of event: StoredEvent, _ keyState: KeyState) {
+        guard !context.isAppPaused(keyState) else { return }
         resends.add(keyState, acceptedAt: event.record.acceptedAtMilliseconds, now: now.bootMilliseconds)
     }
 
@@ -130,6 +137,7 @@ package final class SendScheduler {
     func remove(_ keyState: KeyState) {
         withdraw(ticket: keyState.tickets.first)
         priorities.remove(keyState)
+        paused.remove(keyState)
         plainBulk.remove(keyState)
         holds.endHold(of: keyState)
     }

@@ -142,8 +142,10 @@ package final class DeliveryMonitor {
             keyState.clearUnsent()
             return false
         }
-        // An event with `not_before_ms` is late only from that time on.
-        guard let wanted = keyState.newest?.record.notBeforeMilliseconds else { return true }
+        // An event with `not_before_ms` is late only from that time on, and one of a paused app from its resume.
+        let excused: Int64? = context.pauses.excusesLatenessUntil(keyState.account.app, now: now.wallMilliseconds)
+        let wanted: Int64 = max(keyState.newest?.record.notBeforeMilliseconds ?? .min, excused ?? .min)
+        guard wanted > .min else { return true }
         let due = now.bootMilliseconds - (now.wallMilliseconds - Moment.bounded(milliseconds: wanted))
         guard due > entry.milliseconds else { return true }
         keyState.postponeUnsent(to: due)

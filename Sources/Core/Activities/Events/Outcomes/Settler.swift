@@ -108,7 +108,7 @@ package final class Settler {
     }
 
     /// Empties the key's protected slot: stops offering that event, and deletes its row.
-    func dropProtected(_ keyState: KeyState, as outcome: EventOutcome = .superseded) {
+    package func dropProtected(_ keyState: KeyState, as outcome: EventOutcome = .superseded) {
         guard let protected = keyState.protected else { return }
         giveUp(protected, of: keyState, as: outcome)
         keyState.clearProtected(now: now)

@@ -35,7 +35,8 @@ package final class EventHandoff {
 
     /// Whether an alert or important event of the shard is on its way, which a handoff now could cut short.
     package func isSendingFragile(in shard: UInt16) -> Bool {
-        context.shards.owns(shard) && keys.states(in: shard).contains { $0.isSendingFragile }
+        context.shards.owns(shard)
+            && keys.states(in: shard).contains { $0.isSendingFragile && !context.holdsEvents(of: $0) }
     }
 
     /// Whether a lane has yet to give back an event of the shard that was recalled for a handoff. A lane does so at

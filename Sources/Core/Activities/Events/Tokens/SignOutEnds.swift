@@ -48,8 +48,9 @@ package final class SignOutEnds {
 
     package func isReplacing(_ destination: Destination) -> Bool { pending[destination]?.token.row.isReplaced == true }
 
-    /// Begins sending the end to a token that was just removed from its activity.
-    package func begin(for token: TokenEntry) {
+    /// Begins sending the end to a token that was just removed from its activity. While the app is paused, only that
+    /// of a sign-out is sent.
+    package func begin(for token: TokenEntry, isSignOut: Bool = false) {
         let keyState = token.keyState
         // A scheduled state must not show before its time.
         let state = [keyState.newest, keyState.protected].compactMap { $0 }.first {
@@ -62,7 +63,7 @@ package final class SignOutEnds {
             timestampSeconds: keyState.dismissalTimestamp(now: now), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
-        item.registrant = token.registrant
+        (item.registrant, item.passesPause) = (token.registrant, isSignOut)
         item.envelope = CardAddress(token.destination).map {
             CardEnvelope(envelopes.content(of: $0, instance: token.row.instance, in: keyState))
         }
@@ -104,8 +105,9 @@ package final class SignOutEnds {
         let keyState = end.token.keyState
         guard keyState.isUsed else { return finish(end) }
         checks.append((now.bootMilliseconds + Self.checkMilliseconds, end))
+        if keyState.passesPause { end.item.passesPause = true }
         guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend,
-            context.shards.releases(keyState.shard)
+            context.shards.releases(keyState.shard), end.item.passesPause || !context.isAppPaused(keyState)
         else {
             return
         }

@@ -23,10 +23,10 @@ extension KeyState {
 
     // MARK: Events
 
-    /// Whether the event is an immediate end that replaces a scheduled one.
+    /// Whether the event is an immediate end that replaces a scheduled one, or an admin's that replaces an unsent one.
     package func isOvertaken(by event: PublishInput, now: Moment) -> Bool {
         event.event == .end && !event.waits(now) && !event.mayBeginInstance && event.instance ?? instance == instance
-            && scheduledEnd(now: now) != nil
+            && (scheduledEnd(now: now) != nil || hasUnsentEnd && event.isAdminEnd)
     }
 
     /// Whether the event is an update that replaces a scheduled one.

@@ -119,9 +119,13 @@ extension KeyState {
     ///
     /// It is refused if it would displace a newest record that must be kept, while `protected` holds another that must
     /// be too.
-    package func protectedSlotConflict(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
+    package func protectedSlotConflict(for event: PublishInput, beginsInstance: Bool, isAppPaused: Bool, now: Moment)
+        -> String?
+    {
         guard let protected, !protected.yieldsProtectedSlot, let newest else { return nil }
         if beginsInstance {
+            // A run that began and ended during a pause has no card to end, unless the app has started one.
+            if isAppPaused, subscribers.count(of: instance) == 0 { return nil }
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
         }
         if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !protected.stands,

@@ -61,6 +61,9 @@ final class PublishCheck {
             guard !event.lifecycle.isEmpty else { return .success(instance) }
             return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
         }
+        if event.lifecycle.isStaleFromEvent, event.waits(now), context.featureLevel.supports(.staleDateOrigins) {
+            event.audience?.isStaleFromEvent = true
+        }
         let policy = LifecyclePolicy(
             defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds,
             nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
@@ -154,7 +157,9 @@ final class PublishCheck {
         if isNext, cards.isStillEnding(keyState) {
             return Fault(.overloaded, "the previous instance is still ending; retry in a second")
         }
-        return keyState.protectedSlotConflict(for: event, beginsInstance: isNext, now: now).map {
+        return keyState.protectedSlotConflict(
+            for: event, beginsInstance: isNext, isAppPaused: context.isAppPaused(keyState), now: now
+        ).map {
             Fault(.overloaded, $0)
         }
     }

@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 package import CarillonCards
 import CarillonCoreTypes
+import CarillonDelivery
 package import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
@@ -119,7 +120,10 @@ package final class Publisher {
             // one.
             guard isNext || instance == keyState.instance && !(isState && isFinal) else { return true }
             if isNext, cards.isStillEnding(keyState) { return false }
-            if isNext || isState, keyState.protectedSlotConflict(for: event, beginsInstance: isNext, now: now) != nil {
+            if isNext || isState,
+                keyState.protectedSlotConflict(
+                    for: event, beginsInstance: isNext, isAppPaused: context.isAppPaused(keyState), now: now) != nil
+            {
                 return !isNext && isReplaced
             }
         }
@@ -187,9 +191,16 @@ package final class Publisher {
         let due: [KeyState] = events.timers.takeDue(now: now, atMost: Self.timersPerTurn)
         isInTimerBurst = due.count > Self.timersPerTurn / 2
         for keyState in due {
+            guard !context.isAppPaused(keyState) else {
+                events.scheduler.paused.add(keyState)
+                continue
+            }
+            let grace: Int64 = context.pauses.idleGrace(of: keyState.account.app, now: now.wallMilliseconds)
             let pause: Int64 =
                 if keyState.hasPendingEntry {
                     publishEntry(of: keyState)
+                } else if grace > 0 {
+                    grace
                 } else {
                     keyState.hasEnded ? endWaitingCards(of: keyState) : endIdle(keyState)
                 }
@@ -284,10 +295,18 @@ package final class Publisher {
         if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
         if stored.isPushToStart { cards.add(stored, event, to: keyState) }
         if stored.isEnd { cards.noteEnd(of: keyState) }
+        if stored.isAdminEnd { dropProtectedUpdate(of: keyState) }
         if let lifecycle = event.storedLifecycle {
             scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds, isScheduled: event.waits(now))
         }
         return stored
+    }
+
+    /// An alert or important update would otherwise be sent before the end.
+    private func dropProtectedUpdate(of keyState: KeyState) {
+        guard keyState.protected?.record.event == .update else { return }
+        events.settler.dropProtected(keyState)
+        events.settler.review(keyState)
     }
 
     private func mayBeLateStart(_ event: PublishInput, _ keyState: KeyState) -> Bool {

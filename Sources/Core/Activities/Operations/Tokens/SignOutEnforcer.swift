@@ -63,7 +63,8 @@ package final class SignOutEnforcer {
         context.buffer.recall(from: token, of: token.keyState)
         events.tokens.remove(token.destination)
         if sendsEnd {
-            events.signOutEnds.begin(for: token)
+            events.signOutEnds.begin(
+                for: token, isSignOut: !token.row.isReplaced && events.tokens.departure(of: token, token.row) != nil)
             if !token.row.isReplaced { cards.reports.noteSignOutEnd(of: token.owner) }
         }
         events.settler.review(token.keyState)

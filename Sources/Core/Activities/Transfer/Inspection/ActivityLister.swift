@@ -2,6 +2,7 @@ import CarillonActivityTypes
 package import CarillonCards
 import CarillonDelivery
 package import CarillonKeys
+import CarillonPrimitives
 package import CarillonRows
 import Codes
 package import Wire
@@ -30,11 +31,13 @@ package final class ActivityLister {
         guard visitsInTurn < Self.visitsPerTurn else {
             return context.outbox.refuse(origin, .overloaded, "the node is busy with other lists of activities")
         }
-        let prefix: [UInt8] = Array(listing.prefix.utf8)
+        let (prefix, topic): ([UInt8], [UInt8]) = (Array(listing.prefix.utf8), Array(listing.topic.utf8))
         let part: ActivityListPart = part(of: listing) { keyState in
             guard !keyState.stem.isOfPartition, keyState.account.app == app else { return false }
             let name: ArraySlice<UInt8> = keyState.stem.ownNameBytes
             guard name.starts(with: prefix), scope.contains(where: { name.starts(with: $0) }) else { return false }
+            guard topic.isEmpty || cards.topics(of: keyState).contains(topic) else { return false }
+            guard listing.status != .held else { return hasHeldEvent(keyState) || heldStartCount(of: keyState) > 0 }
             guard listing.status != .lost else { return !cards.lostPlans(of: keyState).isEmpty }
             guard !keyState.isChannel else { return false }
             guard let wanted = listing.status else { return true }
@@ -100,7 +103,20 @@ package final class ActivityLister {
         )
         entry.scheduled = cards.schedules.views(of: keyState)
         entry.endsAtMilliseconds = keyState.scheduledEnd(now: context.now)
+        (entry.cardCount, entry.isCancelled) = (cards.census(of: keyState).cards, cards.isCancelled(keyState))
+        (entry.isHeld, entry.heldStartCount) = (hasHeldEvent(keyState), heldStartCount(of: keyState))
         return entry
+    }
+
+    private func hasHeldEvent(_ keyState: KeyState) -> Bool {
+        guard context.holdsEvents(of: keyState) else { return false }
+        let turnAt: Int64 = keyState.nextTurn(now: context.now).map { $0.notBefore ?? .min } ?? .max
+        return min(turnAt, keyState.nextEntryMilliseconds ?? .max) <= context.now.wallMilliseconds
+            || keyState.share?.others.unsentSeconds != nil
+    }
+
+    private func heldStartCount(of keyState: KeyState) -> Int {
+        context.isAppPaused(keyState) ? cards.unstartedCount(of: keyState) : 0
     }
 }
 

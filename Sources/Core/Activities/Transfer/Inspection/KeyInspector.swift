@@ -89,7 +89,7 @@ package final class KeyInspector {
         let end = min(events.keys.states.slots.count, slot + Self.lookMax)
         while slot < end, rows.count < count {
             if let keyState = events.keys.states.slots[slot], !keyState.stem.isOfPartition,
-                keyState.stem.ownNameBytes.holds(text),
+                list == .ofTopic ? cards.topics(of: keyState).contains(text) : keyState.stem.ownNameBytes.holds(text),
                 belongs(keyState, in: list, now)
             {
                 rows.append(keyRow(keyState, now))
@@ -105,7 +105,7 @@ package final class KeyInspector {
             keyState.newest != nil && cards.scheduledTime(of: keyState) == nil && !cards.isCancelled(keyState)
         }
         switch list {
-        case nil, .topics, .starts: return true
+        case nil, .ofTopic, .topics, .starts: return true
         case .live: return !hasEnded && hasBegun
         case .scheduled: return cards.schedules.count(of: keyState) > 0
         case .ended: return hasEnded
@@ -231,6 +231,7 @@ package final class KeyInspector {
         (row.lateTokenInstance, row.lateTokenAt) = (keyState.lateTokens?.instance, keyState.lateTokens?.latestAt)
         row.waitingCardsEndAt = keyState.waitingCards?.endMilliseconds
         row.notifiesUsers = keyState.hasRunMemory && keyState.runMemory.notifiesUsers
+        row.isAppPaused = context.holdsEvents(of: keyState)
         row.lostPlans = cards.lostPlans(of: keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {

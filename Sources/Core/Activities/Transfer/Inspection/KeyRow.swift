@@ -44,6 +44,7 @@ package struct KeyRow: Hashable, Sendable {
     package var waitingCardsEndAt: Int64?
     /// Whether its users who have no card get its alerts as notifications.
     package var notifiesUsers: Bool = false
+    package var isAppPaused: Bool = false
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
     /// The scheduled events and timeline entries that a recovery or restore has dropped, the earliest first.

@@ -1,0 +1,43 @@
+internal import CarillonClient
+internal import Codes
+internal import Wire
+
+/// Selects activities of one app, and reads them from the whole cluster.
+struct ActivitySelection: Sendable {
+    let app: String
+    var prefix: String = ""
+    var topic: String = ""
+    var status: ActivityListing.Status?
+
+    /// Reads up to `limit` entries from `cursor` on.
+    func read(with client: CarillonProducer, cursor: String? = nil, limit: Int = .max) async throws(Refusal)
+        -> ActivityList
+    {
+        var (entries, cursor): ([ActivityList.Entry], String?) = ([], cursor)
+        repeat {
+            let page: ActivityList = try await client.listActivities(
+                app: app, prefix: prefix, topic: topic, status: status, cursor: cursor,
+                limit: min(limit - entries.count, DeviceRequest.pageMax))
+            entries += page.activities
+            cursor = page.next
+        } while entries.count < limit && cursor != nil
+        return ActivityList(entries, next: cursor)
+    }
+}
+
+/// A number of activities and of their cards.
+struct ActivityTally: Sendable {
+    var activities: Int = 0
+    var cards: Int = 0
+
+    /// Such as "2 activities with up to 3 cards".
+    var text: String {
+        "\(activities) \(activities == 1 ? "activity" : "activities") with up to \(cards) card\(cards == 1 ? "" : "s")"
+    }
+}
+
+extension ActivityTally {
+    init(_ entries: [ActivityList.Entry]) {
+        self.init(activities: entries.count, cards: entries.reduce(0) { $0 + $1.cardCount })
+    }
+}

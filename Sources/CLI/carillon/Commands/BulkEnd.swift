@@ -1,0 +1,62 @@
+internal import CarillonClient
+internal import CarillonTerminal
+internal import Codes
+internal import Loops
+internal import Wire
+
+/// Sends an admin's ends for many activities, and shows its progress.
+struct BulkEnd: Sendable {
+    struct Summary: Sendable {
+        var ended: ActivityTally = ActivityTally()
+        /// The first refusal, after which no further end was sent.
+        var failure: Refusal?
+    }
+
+    /// Enough requests in flight to share flushes, and few enough not to delay other callers.
+    private static let window: Int = 128
+
+    let targets: [Target]
+    let removesCards: Bool
+    let isTerminal: Bool
+
+    func send(with client: CarillonProducer) async -> Summary {
+        await withTaskGroup(of: Result<Int, Refusal>.self) { group in
+            var bar: ProgressLine = ProgressLine(
+                "Ending activities", isTerminal: isTerminal, at: Clock.bootMilliseconds())
+            defer { Descriptor.writeAll(2, bar.finish() ?? "") }
+            var (summary, rest, done): (Summary, ArraySlice<Target>, Int) = (
+                Summary(), targets.dropFirst(Self.window), 0
+            )
+            for target in targets.prefix(Self.window) { group.addTask { await end(target, with: client) } }
+            while let result = await group.next() {
+                add(result, to: &summary)
+                done += 1
+                if let line = bar.update(done: done, total: targets.count, at: Clock.bootMilliseconds()) {
+                    Descriptor.writeAll(2, line)
+                }
+                guard summary.failure == nil, let target = rest.popFirst() else { continue }
+                group.addTask { await end(target, with: client) }
+            }
+            return summary
+        }
+    }
+
+    private func end(_ target: Target, with client: CarillonProducer) async -> Result<Int, Refusal> {
+        do {
+            return .success(try await client.endAsAdmin(target, removesCards: removesCards))
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    private func add(_ result: Result<Int, Refusal>, to summary: inout Summary) {
+        switch result {
+        case .success(let cards):
+            summary.ended.activities += 1
+            summary.ended.cards += cards
+        // It has ended or been forgotten since it was listed.
+        case .failure(let refusal) where [.ended, .unknownKey].contains(refusal.fault.code): break
+        case .failure(let refusal): summary.failure = summary.failure ?? refusal
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package import Wire
+
+/// What the apps' pauses mean for their keys (Docs/Decisions/0028). Apps are given by their index, and times are in
+/// milliseconds since 1970.
+package struct PauseRules: Sendable {
+    /// An alert that a pause has delayed for longer is no news any more.
+    private static let alertAgeMax: Int64 = 120_000
+    /// For how long after a resume the backlog may still be leaving.
+    private static let backlogMilliseconds: Int64 = 900_000
+    /// A backend that was stopped during the pause gets this long to show that its activities still run.
+    private static let idleGraceMilliseconds: Int64 = 60_000
+    /// How often a held key is looked at when lateness is measured.
+    private static let latenessCheckMilliseconds: Int64 = 60_000
+
+    package let all: [AppPause]
+    package private(set) var pausedApps: Set<UInt16> = []
+    private var resumeTimes: [UInt16: Int64] = [:]
+
+    package init(_ pauses: [AppPause] = [], appIndex: [String: UInt16] = [:]) {
+        all = pauses
+        for pause in pauses {
+            guard let app = appIndex[pause.app] else { continue }
+            if pause.isPaused { pausedApps.insert(app) } else { resumeTimes[app] = pause.resumedAt }
+        }
+    }
+
+    package func isPaused(_ app: UInt16) -> Bool { !pausedApps.isEmpty && pausedApps.contains(app) }
+
+    /// Whether an alert has waited so long for a resume that it is left out.
+    package func silencesAlert(of app: UInt16, dueAt: Int64, now: Int64) -> Bool {
+        guard now - dueAt > Self.alertAgeMax else { return false }
+        return isPaused(app) || resumeTimes[app].map { dueAt <= $0 && now < $0 + Self.backlogMilliseconds } == true
+    }
+
+    /// For how much longer a resumed app's activities are spared the automatic end; 0 if they are not.
+    package func idleGrace(of app: UInt16, now: Int64) -> Int64 {
+        resumeTimes[app].map { max(0, $0 + Self.idleGraceMilliseconds - now) } ?? 0
+    }
+
+    /// The time before which the app's unsent states do not count as late; nil if it has had no pause.
+    package func excusesLatenessUntil(_ app: UInt16, now: Int64) -> Int64? {
+        isPaused(app) ? now + Self.latenessCheckMilliseconds : resumeTimes[app]
+    }
+}

@@ -1,0 +1,17 @@
+internal import Codes
+internal import LiveActivity
+
+/// The warning about a paused app.
+extension Finding {
+    /// Nil unless the key's app is paused. An admin has asked for that, so it does not count as a fault.
+    static func pause(of key: KeyRow) -> Finding? {
+        guard key.isAppPaused else { return nil }
+        return Finding(
+            isCause: false, fact: "Nothing of \(key.link) is sent, because the app \(key.app) is paused.",
+            advice: "Its cards get their latest state after `carillon app resume \(ShellWord.argument(key.app))`.")
+    }
+}
+
+extension KeyRow {
+    var isAppPaused: Bool { details["is_app_paused"]?.bool == true }
+}
