@@ -294,7 +294,8 @@ import Wire
         var driver = owner()
         driver.publish(CoreDriver.event("a", one))
         let batch = driver.uncommitted.last!.batch
-        #expect(driver.send(.storeFailed(batch: batch)).refusals == ["not-stored"])
+        let failure = driver.send(.storeFailed(batch: batch))
+        #expect(failure.refusals == ["not-stored"] && "\(failure)".contains("may still be sent"))
         #expect(driver.publish(CoreDriver.event("b", one)).refusals == ["not-stored"])
         #expect(driver.publish(CoreDriver.event("a", one)).refusals == ["not-stored"])
         // Copies elsewhere may commit it all the same, or the rows are written again.

@@ -41,9 +41,8 @@ import Wire
         site.add([Stadium.fan("ann")])
         var start = Stadium.start("a", user: "ann").carrying(.at(2_000, "late"))
         (start.lifecycle.staleAfterSeconds, start.lifecycle.isStaleFromEvent) = (60, isFromEvent)
-        // The gateway gives entries the settings of their event.
-        let lifecycle = start.lifecycle
-        start.timeline?[0].lifecycle = lifecycle
+        // The entry's own setting is about its own stale date.
+        start.timeline?[0].lifecycle.isStaleFromEvent = !isFromEvent
         book(start)
         _ = move(to: 500, withTimeline: withTimeline)
         site.visit(500)

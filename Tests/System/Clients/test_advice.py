@@ -194,6 +194,20 @@ class Advice(Case):
             self.assertIn("waits for the next run", nodes.run(f"why {subject}"))
 
     @each()
+    def test_a_paused_app(self, variant):
+        client, name = variant.connect(), f"paused/{variant.name}"
+        phone, token = nodes.add_phone(tokens="activity")
+        client.register_token(name, token)
+        nodes.run("app pause cricket")
+        try:
+            wait_for("the pause", lambda: client.put(name, {"step": 1}).warnings)
+            self.warned("pushes-paused", "carillon app resume", client.update(name, {"step": 2}))
+        finally:
+            nodes.run("app resume cricket")
+        wait_for("the state", lambda: nodes.card(phone).get("state") == {"step": 2})
+        wait_for("the resume", lambda: not client.put(name, {"step": 2}).warnings)
+
+    @each()
     def test_a_fallback_for_nobody(self, variant):
         client, name, state = variant.connect(), f"nobody/{variant.name}", {"step": 1}
         ack = client.update(name, state, fallback=True, alert=ALERT)

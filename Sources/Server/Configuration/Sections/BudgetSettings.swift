@@ -32,7 +32,7 @@ extension BudgetSettings: SettingsSection {
             "cluster_per_second", \.clusterPerSecond, 0...100_000_000,
             """
             Ceiling on the pushes per second of each app from all nodes together, retries included. Nodes share it by \
-            demand. 0 turns it off. `[app.NAME]` can override it, and a reload applies it.
+            demand. 0 turns it off. `[app.NAME]` can override it, and a reload applies it. It omits Android.
             """),
         .integer(
             "priority_10_per_hour", \.priority10PerHour, 0...1_000_000,

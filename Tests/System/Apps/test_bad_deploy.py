@@ -1,0 +1,66 @@
+"""Pauses an app on three nodes, ends its wrong activities and resumes it (Docs/Troubleshooting.md)."""
+
+import json
+import time
+import unittest
+
+from harness import APP, BINARY, RELEASES, Cluster, wait_for
+
+NAMES = [f"{kind}-{number}" for kind in ("order", "promo") for number in range(6)]
+
+
+class BadDeployTests(unittest.TestCase):
+    def cli(self, command):
+        return json.loads(self.cluster.run(f"{command} -o json"))
+
+    def cards(self):
+        cards = [self.cluster.control("device", device=number)["activities"][0] for number in range(len(NAMES))]
+        return [card["state"] if card["status"] == "active" else None for card in cards]
+
+    def put_all(self, number):
+        for name in NAMES:
+            self.cluster.call(f"PUT {APP}/activities/{name}", {"state": {"n": number}})
+
+    def test_a_pause_outlasts_restarts_and_lets_only_the_ends_pass(self):
+        cluster = self.cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.4", 3))
+        cluster.start()
+        phones = cluster.control("add-devices", count=len(NAMES), app="com.example.cricket", tokens="activity")
+        for name, token in zip(NAMES, phones["tokens"], strict=True):
+            cluster.call(f"POST {APP}/activities/{name}/tokens", {"token": token})
+        self.put_all(1)
+        wait_for("the first states", lambda: self.cards() == [{"n": 1}] * 12)
+
+        self.assertTrue(cluster.call(f"POST {APP}/pause")["is_paused"])
+        cluster.stop(cluster.names, kill=True)
+        cluster.start_nodes()
+        self.put_all(2)
+        self.assertIn("the app cricket is paused", cluster.run("status"))
+        self.assertIn("the app cricket is paused", cluster.run("why order-1"))
+        self.assertEqual(self.cli("activity list --sort recent --limit 1")["activities"][0]["activity"], NAMES[-1])
+
+        cluster.run("activity end --prefix promo", statuses=(64,))
+        self.assertEqual(self.cli("activity end promo-0 promo-1 --remove --yes"), {"ended": 2, "cards": 2})
+        self.assertEqual([self.cli("activity end --prefix promo --yes")["ended"] for _ in range(2)], [4, 0])
+        wait_for("the ends", lambda: self.cards() == [{"n": 1}] * 6 + [None] * 6)
+        self.assertEqual(self.cli("app resume cricket --dry-run")["cards"], 6)
+        self.assertFalse(self.cli("app resume cricket")["is_paused"])
+        wait_for("the latest states", lambda: self.cards() == [{"n": 2}] * 6 + [None] * 6)
+
+    def test_responses_mean_what_they_say(self):
+        cluster = self.cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.4", 1))
+        cluster.start()
+        for path in ("devices", "activities/a/tokens"):
+            self.assertEqual(cluster.call(f"POST {APP}/{path}", "[]")["accepted"], 0)
+            with cluster.open(f"POST /v1/apps/typo/{path}", "[]") as response:
+                self.assertEqual(response.status, 404)
+        with cluster.open("POST /v1/apps/typo/pause") as response:
+            self.assertEqual(response.status, 404)
+
+        start = {"event": "start", "content-state": {}, "attributes-type": "T", "attributes": {}}
+        start["alert"] = {"title": "Go"}
+        later = int(time.time() + 3600) * 1000
+        cluster.call(f"POST {APP}/activities/later/events?user=u&not_before_ms={later}", {"aps": start}, "start")
+        cluster.call(f"POST {APP}/activities/later/schedule/cancel", {})
+        shown = cluster.call(f"GET {APP}/activities/later")
+        self.assertEqual((shown["state"], shown["is_cancelled"]), ("live", True))
+        self.assertTrue(self.cli("activity list")["activities"][0]["is_cancelled"])
