@@ -306,6 +306,22 @@ def look_at_trouble(browser, cluster, pictures):
     return problems + look(browser, cluster, pictures, views, LOOKS)
 
 
+def lose_the_node(browser, cluster, pictures):
+    """A page that cannot reach its node says so in its headline, and recovers."""
+    page = open_page(browser, cluster, [], size="narrow")
+    page.goto(ADDRESS + "/")
+    is_one_row = page.evaluate("new Set([...document.querySelectorAll('nav a')].map(a => a.offsetTop)).size === 1")
+    page.context.set_offline(True)
+    page.evaluate("renew()")
+    page.wait_for_selector("h1 mark:text-matches('^n. is not responding')")
+    page.screenshot(path=pictures / "silent-narrow-light.png")
+    page.context.set_offline(False)
+    page.evaluate("renew()")
+    page.wait_for_selector("h1:not(:has(mark))")
+    page.context.close()
+    return [] if is_one_row else ["the menu has several rows"]
+
+
 def stand_still(browser, cluster, _):
     """Nothing moves when a page renews itself."""
     problems = []
@@ -457,7 +473,7 @@ def main():
         with sync_playwright() as playwright:
             browser = playwright.chromium.launch(executable_path=os.environ["CHROMIUM"], args=["--no-sandbox"])
             problems = []
-            for part in [look_at_all, stand_still, use, keep_out, look_at_trouble]:
+            for part in [look_at_all, stand_still, lose_the_node, use, keep_out, look_at_trouble]:
                 begin = time.monotonic()
                 problems += part(browser, cluster, pictures)
                 print(f"{part.__name__}: {time.monotonic() - begin:.0f} s", flush=True)

@@ -7,12 +7,16 @@ import Wire
 extension Gateway {
     mutating func look(_ query: DocumentQuery, _ call: Call, _ core: NodeCore, now: Moment) {
         var query = query
-        query.wantsPayloads = query.wantsPayloads && maySeePayloads(query, call)
+        var role: Role?
+        if case .session(let serial) = call.caller { role = sessions[serial]?.role }
+        let apps: Set<String> = payloadApps(query, call, role: role)
         switch way(of: query, core, now: now) {
         case .here:
             let origin = remember(query.sequence, .document, call)
-            effects.append(.look(query, origin: origin, showsPayloads: query.wantsPayloads))
+            effects.append(.look(query, origin: origin, payloadApps: apps))
         case .node(let member):
+            // The role is not forwarded, so an admin must not gain the rights of a reader that has the same name.
+            query.wantsPayloads = !apps.isEmpty && apps == payloadApps(query, call, role: nil)
             let shard = query.name.map { core.shard(of: $0) } ?? nil
             let request = OutgoingRequest(.nodeStatus(query), .document, shard: shard)
             handOn(request, call, to: member, core, now: now)
@@ -20,14 +24,14 @@ extension Gateway {
         }
     }
 
-    /// Whether the caller may see the key's payloads. This is checked on the caller's own node, which knows the role,
-    /// and again on the key's owner.
-    private func maySeePayloads(_ query: DocumentQuery, _ call: Call) -> Bool {
-        guard let name = query.name else { return false }
-        var role: Role?
-        if case .session(let serial) = call.caller { role = sessions[serial]?.role }
-        return settings.access.showsPayloads(
-            user: String(decoding: call.user, as: UTF8.self), role: role, app: name.app, name: name.ownNameBytes)
+    /// The apps whose payloads the response may include. This is checked on the caller's own node, which knows the
+    /// role, and again on the node that responds.
+    private func payloadApps(_ query: DocumentQuery, _ call: Call, role: Role?) -> Set<String> {
+        guard query.wantsPayloads, query.name != nil || query.wantsCardContents else { return [] }
+        let user: String = String(decoding: call.user, as: UTF8.self)
+        return Set(query.name.map { [$0.app] } ?? settings.apps).filter {
+            settings.access.showsPayloads(user: user, role: role, app: $0, name: query.name?.ownNameBytes ?? [])
+        }
     }
 
     private func way(of query: DocumentQuery, _ core: NodeCore, now: Moment) -> Routing {
@@ -42,5 +46,13 @@ extension Gateway {
             return .nowhere(Fault(.noAnswer, "\(node) is not responding"))
         }
         return .node(member)
+    }
+}
+
+extension DocumentQuery {
+    /// Whether this is a search for a phone that asks what its cards should show.
+    var wantsCardContents: Bool {
+        guard case .phone = subject else { return false }
+        return wantsPayloads
     }
 }

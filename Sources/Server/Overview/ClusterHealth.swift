@@ -16,6 +16,8 @@ public struct ClusterHealth: Sendable {
     /// Which nodes may be stopped now.
     public let stops: SafeStops
     package let rebalance: RebalanceState
+    /// The code and subject of each of `conditions`, as of the last addition.
+    private var subjects: Set<[String]> = []
 
     /// What makes the cluster unhealthy, a sentence each; empty when it is healthy.
     public var reasons: [String] { conditions.filter(\.code.isUnhealthy).map(\.text) }
@@ -61,10 +63,30 @@ public struct ClusterHealth: Sendable {
         checkAgreement(responses)
         checkConfigurations(responses)
         leaveOutConsequences(silent)
+        subjects = Set(conditions.map(Self.subject))
         checkShards(responses, silent)
         leaveOutWaits()
         checkQuorum(responses)
+        subjects = Set(conditions.map(Self.subject))
         checkNextLoss(responses)
+        adviseOnSilence(responses)
+    }
+
+    /// What to do about a silent node depends on how many others there are, and whether they run.
+    private mutating func adviseOnSilence(_ responses: [NodeResponse]) {
+        let listed: [JSONValue] = responses.flatMap { $0.document?["members"]?.array ?? [] }
+        let enrolled: [JSONValue] = responses.flatMap { $0.document?["cluster"]?["enrolled"]?.array ?? [] }
+        let members: Set<String> = Set(
+            (enrolled.isEmpty ? listed.compactMap { $0["name"] } : enrolled).compactMap(\.string))
+        let silent: Set<String> = Set(conditions.filter { $0.code == .nodeSilent }.map(\.about))
+        for (index, condition) in conditions.enumerated() {
+            if condition.code == .nodeSilent {
+                conditions[index].remedy = HealthCondition.remedy(
+                    forSilent: condition.about, members: members, silent: silent)
+            } else if condition.code == .nodeForgotten {
+                conditions[index].remedy = condition.code.action.replacing("NAME", with: condition.about)
+            }
+        }
     }
 
     /// The health condition for a node that did not respond: `nodeAbsent` if it is not a member, `nodeUnasked` if it
@@ -84,10 +106,10 @@ public struct ClusterHealth: Sendable {
         return HealthCondition(.nodeUnasked, about: name, isHeard ? "\(text), but its peers can reach it" : text)
     }
 
+    private static func subject(of condition: HealthCondition) -> [String] { [condition.code.id, condition.about] }
+
     private mutating func add(_ condition: HealthCondition) {
-        if !conditions.contains(where: { $0.code == condition.code && $0.about == condition.about }) {
-            conditions.append(condition)
-        }
+        if subjects.insert(Self.subject(of: condition)).inserted { conditions.append(condition) }
     }
 
     private mutating func check(_ document: JSONValue, _ name: String, among responses: [NodeResponse]) {
@@ -101,7 +123,7 @@ public struct ClusterHealth: Sendable {
             return
         }
         for found in Self.conditions(toldBy: document) {
-            let (code, about, text) = (found.code, found.about, found.text)
+            let (code, about) = (found.code, found.about)
             if code == .nodeSilent, !responses.contains(where: { $0.name == about }) {
                 add(
                     HealthCondition(
@@ -123,7 +145,7 @@ public struct ClusterHealth: Sendable {
                 let own = responses.first { $0.name == about }?.document.map(Self.conditions(toldBy:))
                 add(own?.first { $0.code == code && $0.about == about } ?? found)
             } else {
-                add(HealthCondition(code, about: about, text))
+                add(found)
             }
         }
     }
@@ -138,11 +160,10 @@ public struct ClusterHealth: Sendable {
     /// network path and key file. A condition that counts keys or tokens says which node the count is from.
     private mutating func attributeCounts(_ responses: [NodeResponse]) {
         let told = responses.compactMap { response in
-            response.document.map { (response.name, Self.conditions(toldBy: $0)) }
+            response.document.map { (response.name, Set(Self.conditions(toldBy: $0).map(Self.subject))) }
         }
         for (index, condition) in conditions.enumerated() {
-            let names = told.filter { $0.1.contains { $0.code == condition.code && $0.about == condition.about } }.map(
-                \.0)
+            let names = told.filter { $0.1.contains(Self.subject(of: condition)) }.map(\.0)
             let place: String
             if condition.code == .apnsServesNothing, names.count < told.count {
                 place = "on \(names.joined(separator: ", "))"
@@ -152,6 +173,7 @@ public struct ClusterHealth: Sendable {
                 continue
             }
             conditions[index] = HealthCondition(condition.code, about: condition.about, "\(condition.text) (\(place))")
+            conditions[index].remedy = condition.remedy
         }
     }
 
@@ -162,7 +184,11 @@ public struct ClusterHealth: Sendable {
         (document["cluster"]?["troubles"]?.array ?? []).map { found in
             let id = found["code"]?.string ?? ""
             let (about, text) = (found["about"]?.string ?? "", found["text"]?.string ?? "")
-            if let code = Code.named(id) { return HealthCondition(code, about: about, text) }
+            if let code = Code.named(id) {
+                var condition: HealthCondition = HealthCondition(code, about: about, text)
+                condition.remedy = found["action"]?.string
+                return condition
+            }
             // A newer node may report codes that this release does not know. They share two generic codes, so the
             // original code goes into `about` to keep them apart.
             let code: Code = found["unhealthy"]?.bool == false ? .warningUnknown : .troubleUnknown

@@ -88,8 +88,11 @@ struct Frame {
 
     private var footer: HTML {
         let name = known?.documents.first?["cluster"]?.text("name") ?? ""
+        let node: HTML = "<span id=\"node\">\(known?.own ?? "")</span>"
         let seen: HTML =
-            known.map { "<p>\(name), from \($0.own) at \(Format.time($0.now))<span id=\"live\"></span></p>" } ?? ""
+            known.map {
+                "<p>\(name), from \(node) at \(Format.time($0.now))<span id=\"live\"></span></p>"
+            } ?? ""
         let terminal: HTML = command.isEmpty ? "" : "<p>Command line: <code>\(command)</code></p>"
         return "<footer>\(terminal)\(seen)</footer>"
     }

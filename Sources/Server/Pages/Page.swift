@@ -101,7 +101,9 @@ public struct Page: Sendable {
         case .scheduled(let text): nodes.map { Question(.starts, holding: text, of: $0) }
         case .devices(""): apps.map { Question(.devices(app: $0)) }
         case .phones:
-            Set((phones?.shown ?? []).map(\.holder)).flatMap { text in nodes.map { Question(.phone(text), of: $0) } }
+            Set((phones?.shown ?? []).map(\.holder)).flatMap { text in
+                nodes.map { Question(simulatedPhone: text, of: $0) }
+            }
         case .why(let text), .devices(let text):
             text.isEmpty ? [] : nodes.map { Question(.phone(text), of: $0) }
         case .event(let id, _): nodes.map { Question(.trace(id), of: $0) }

@@ -96,6 +96,9 @@ struct ClusterText {
         return slugs.isEmpty ? nil : "\(name) is not safe to stop until these health conditions clear: \(slugs)."
     }
 
+    /// Conditions of one kind that have more different remedies than this get their general advice.
+    private static let remediesMax: Int = 3
+
     /// What is wrong and what to do, warnings last. Health conditions of one kind stand together and share their
     /// advice.
     static func lines(_ conditions: [HealthCondition]) -> [String] {
@@ -108,7 +111,8 @@ struct ClusterText {
             let mark: String = code.isUnhealthy ? "  - " : "  - warning: "
             let alike: [HealthCondition] = conditions.filter { $0.code == code }
             for sentence in sentences(alike) { lines.append(mark + sentence) }
-            lines.append("    \(code.action)")
+            let remedies: [String] = Set(alike.map(\.advice)).sorted()
+            lines += (remedies.count > remediesMax ? [code.action] : remedies).map { "    " + $0 }
         }
         return lines
     }
@@ -212,7 +216,7 @@ struct ClusterText {
                     [
                         "code": .string(condition.code.id), "slug": .string(condition.code.slug),
                         "about": .string(condition.about), "text": .string(condition.text),
-                        "action": .string(condition.code.action), "unhealthy": .bool(condition.code.isUnhealthy),
+                        "action": .string(condition.advice), "unhealthy": .bool(condition.code.isUnhealthy),
                     ]
                 }),
             "safe_to_stop": health.stops.json, "nodes": .array(nodes),

@@ -1,3 +1,4 @@
+internal import CarillonClient
 internal import CarillonOverview
 internal import CarillonPages
 internal import CarillonTerminal
@@ -30,7 +31,9 @@ enum WhyCommand {
         }
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
-        let responses = circle.ask(.phone(text))
+        let responses = circle.ask { client throws(Refusal) in
+            try await client.requestDocument { Question(.phone(text)).message(sequence: $0) }
+        }
         _ = try responses.documents()
         for response in responses {
             if case .failure(let fault) = response.result { program.console.say("\(response.name): \(fault)") }

@@ -37,6 +37,10 @@ final class DevicePacer {
     /// The allowances of the devices that got a message recently, by the hash of their FCM token.
     private var refills: [Int: Refill] = [:]
     private var sweepAt: Int64 = .min
+    /// Until when each key (`PushItem.ticket`) has a message held back, for diagnoses.
+    private(set) var heldUntil: [UInt64: Int64] = [:]
+
+    func recordHold(of ticket: UInt64, until time: Int64) { heldUntil[ticket] = max(heldUntil[ticket] ?? time, time) }
 
     /// How long the device's next message has to wait; 0 if it may leave.
     func wait(for device: Int, _ message: Message, now: Int64) -> Int64 {
@@ -59,6 +63,7 @@ final class DevicePacer {
 
     func sweep(now: Int64) {
         guard now >= sweepAt else { return }
+        heldUntil = heldUntil.filter { $0.value > now }
         (refills, sweepAt) = (
             refills.filter { max($0.value.all, $0.value.fleeting) > now }, now + Self.sweepMilliseconds
         )

@@ -215,6 +215,8 @@ final class Lane {
         if destination.provider.subscribesAtStart, destination.kind == .startToken { return .start }
         return waiting?.isUrgent == true || current?.shared.isUrgent == true ? .urgent : .plain
     }
+    /// The key (`PushItem.ticket`) of the lane's newest item.
+    var ticket: UInt64? { (waiting ?? current?.shared)?.item.ticket }
     /// How `DevicePacer` classifies the lane's next request.
     var nextMessage: DevicePacer.Message {
         if waiting?.mayUseReserve == true || current?.shared.mayUseReserve == true { return .urgent }

@@ -175,6 +175,7 @@ public final class LaneTable {
             if isPaused { lane.giveBackForPause(&reports) }
             let device: Int? = pacer == nil || !lane.hasWork ? nil : DevicePacer.device(of: lane.destination)
             if let device, let wait = pacer?.wait(for: device, lane.nextMessage, now: now.bootMilliseconds), wait > 0 {
+                if let ticket = lane.ticket { pacer?.recordHold(of: ticket, until: now.bootMilliseconds + wait) }
                 sleep(lane, milliseconds: wait, .paced, now)
                 continue
             }

@@ -128,6 +128,9 @@ public final class Sender {
     /// How many requests are under way.
     public var inFlight: Int { flights.count }
 
+    /// Until when each key (`PushItem.ticket`) waits for an Android device's rate limit, in milliseconds since boot.
+    package var pacedUntil: [UInt64: Int64] { lanes.pacer?.heldUntil ?? [:] }
+
     /// The key, version and destination of a request; nil if the request is not in flight.
     public func subject(of id: FlightID) -> PushSubject? { flights.subject(of: id) }
 

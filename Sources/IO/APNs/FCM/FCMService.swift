@@ -41,6 +41,8 @@ package final class FCMService: Sendable {
 
     /// How long requests must have failed before `FCMStatistics.failure` says so.
     private static let failureMilliseconds: Int64 = 15_000
+    /// A message that was held back still counts as paced for this long, which allows for its response.
+    private static let pacedFlightMilliseconds: Int64 = 500
     private static let foreignTokensMin: UInt64 = 3
 
     package let budget: LockedSendBudget
@@ -66,6 +68,12 @@ package final class FCMService: Sendable {
     }
 
     var runningLoops: [SendLoop] { state.withLock { $0.loops } }
+
+    /// The keys (`PushItem.ticket`) that wait for an Android device's rate limit. It may be a tenth of a second old.
+    package var pacedTickets: Set<UInt64> {
+        let since: Int64 = Clock.bootMilliseconds() - Self.pacedFlightMilliseconds
+        return Set(runningLoops.flatMap { $0.metrics.withLock { $0.pacedUntil }.filter { $0.value > since }.keys })
+    }
 
     /// The Firebase project ID of each app that sends to Android, by app index.
     package var projectNames: [UInt16: String] { state.withLock { $0.keys.access.mapValues(\.account.project) } }

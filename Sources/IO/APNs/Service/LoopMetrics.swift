@@ -65,4 +65,6 @@ struct LoopMetrics: Sendable {
     var lanes = 0
     var counters = LaneCounters()
     var inFlight = 0
+    /// See `Sender.pacedUntil`.
+    var pacedUntil: [UInt64: Int64] = [:]
 }

@@ -306,6 +306,7 @@ final class SendWorker {
         metrics.lanes = sender.lanes.count
         metrics.counters = sender.lanes.counters
         metrics.inFlight = sender.inFlight
+        metrics.pacedUntil = sender.pacedUntil
         metrics.apps = origins.map { origin in
             LoopMetrics.App(
                 index: origin.host.app, metrics: origin.metrics, pool: origin.pool.counters,

@@ -181,7 +181,7 @@ final class ConsoleSite {
             }
             visit.waiting[lastNumber] = question
             numbers[lastNumber] = exchange
-            let deputy: AccessTokens.Owner? = question.caller.map { .init(name: $0, role: "producer", mark: "") }
+            let deputy: AccessTokens.Owner? = question.caller.map { .init(name: $0.name, role: $0.role, mark: "") }
             requests.append(.message(message, HTTPCaller(owner: deputy ?? visit.owner, address: exchange.address)))
         }
         guard !requests.isEmpty, !node.asked.post(requests) else { return }

@@ -124,18 +124,27 @@ struct ActivityDocuments {
         }
     }
 
-    /// The JSON with all that this node knows about the token, user, device or key that `text` names.
-    func phoneDocument(of text: String, _ refusals: PhoneRefusals, now: Moment) -> [UInt8] {
+    /// The JSON with all that this node knows about the token, user, device or key that `text` names. Keys of
+    /// `payloadApps` come with their current content.
+    func phoneDocument(of text: String, _ refusals: PhoneRefusals, payloadApps: Set<String>, now: Moment) -> [UInt8] {
         let found = core.owner.lookup.phones(text, now: now)
+        func describe(_ row: KeyRow, _ json: inout JSONWriter) {
+            writeJudged(row, starts: core.owner.inspector.startCounts(of: row.key), now: now, &json)
+            guard payloadApps.contains(row.key.app),
+                let state = core.owner.inspector.contentState(of: row.key, now: now)
+            else { return }
+            // As text, because readers limit the depth of a document and clamp its numbers.
+            json.member("content_state", String(decoding: state, as: UTF8.self))
+        }
         // Caches each key's JSON, because `startCounts` scans all its starts and many rows may share a key.
-        var written: [Key: [UInt8]] = [:]
+        var written: [KeyRow: [UInt8]] = [:]
         func judged(_ row: KeyRow) -> [UInt8] {
-            if let known = written[row.key] { return known }
+            if let known = written[row] { return known }
             var json = JSONWriter()
             json.beginObject()
-            writeJudged(row, starts: core.owner.inspector.startCounts(of: row.key), now: now, &json)
+            describe(row, &json)
             json.endObject()
-            written[row.key] = json.bytes
+            written[row] = json.bytes
             return json.bytes
         }
         return document { json in
@@ -143,9 +152,7 @@ struct ActivityDocuments {
             json.member("is_whole", found.isWhole)
             // A node searches only the shards that it serves, so the reader must see whether any were left out.
             Metrics.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
-            json.array("names", core.owner.inspector.keyRows(called: text, now: now)) {
-                writeJudged($0, starts: core.owner.inspector.startCounts(of: $0.key), now: now, &$1)
-            }
+            json.array("names", core.owner.inspector.keyRows(called: text, now: now), describe)
             devices.write(found.devices, &json)
             devices.write(refusals, about: text, found.devices, now: now.wallMilliseconds, &json)
             json.array("found", found.rows) { row, json in
@@ -191,6 +198,7 @@ struct ActivityDocuments {
         if let at = row.acceptedAtMilliseconds { json.member("accepted_at_ms", at) }
         if let age = row.unsentMilliseconds { json.member("unsent_ms", age) }
         if let delay = row.delay { json.member("waits_for", delay.name) }
+        if let service = row.awaited { json.member("awaits", service.rawValue) }
         if !row.deferral.isEmpty { json.member("deferral", row.deferral) }
         if let id = row.newChannelID { json.member("new_channel_id", String(decoding: id, as: UTF8.self)) }
         json.member("is_tokenless", row.isTokenless)
@@ -198,6 +206,7 @@ struct ActivityDocuments {
         json.count("tokens", row.tokenCount)
         json.count("on_channel", row.onChannelCount)
         json.count("refused", row.refusedCount)
+        if row.turnedOffCount > 0 { json.count("turned_off", row.turnedOffCount) }
         if let time = row.nextEntryAt { json.member("next_entry_at_ms", time) }
         if let instance = row.lateTokenInstance { json.count("late_token_instance", instance) }
         if let time = row.lateTokenAt { json.member("late_token_at_ms", time) }

@@ -1,11 +1,14 @@
 internal import CarillonAPI
+internal import CarillonAPNs
 internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonCoordination
 internal import CarillonCoreTypes
 internal import CarillonGateway
+import CarillonOwner
 import CarillonPrimitives
 internal import CarillonReplication
+import CarillonTransfer
 internal import LiveActivity
 internal import Loops
 internal import Wire
@@ -18,15 +21,16 @@ final class Documents {
     private let history: EventHistory
     private let status: StatusDocument
     private let keys: KeysDocument
+    private let fcm: FCMService
     private let web: WebEnd?
     private var shelf: DocumentShelf = DocumentShelf()
 
     init(
         core: NodeCore, reloader: Reloader, history: EventHistory, status: StatusDocument, keys: KeysDocument,
-        web: WebEnd?
+        fcm: FCMService, web: WebEnd?
     ) {
         (self.core, self.reloader, self.history) = (core, reloader, history)
-        (self.status, self.keys, self.web) = (status, keys, web)
+        (self.status, self.keys, self.fcm, self.web) = (status, keys, fcm, web)
     }
 
     private var nodeName: String { reloader.nodeName }
@@ -36,13 +40,14 @@ final class Documents {
     /// Returns the JSON document that `query` asks for, possibly from the cache. `asker` is the caller's connection
     /// number. Returns nil if queries have used up their share of the core's time.
     func document(
-        _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool = false, now: Moment
+        _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, payloadApps: Set<String> = [], now: Moment
     ) -> [UInt8]? {
         let start = Clock.monotonicNanoseconds()
-        if query.list == nil, let recent = shelf.recent(query.subject, now: start) { return recent }
+        let isShared: Bool = query.list == nil && payloadApps.isEmpty
+        if isShared, let recent = shelf.recent(query.subject, now: start) { return recent }
         guard shelf.claimTurn(query.subject, now: start) else { return nil }
-        let document = write(query, gateway, asker: asker, showsPayloads: showsPayloads, now: now)
-        if query.list == nil {
+        let document = write(query, gateway, asker: asker, payloadApps: payloadApps, now: now)
+        if isShared {
             shelf.wrote(query.subject, document, from: start, to: Clock.monotonicNanoseconds())
         } else {
             shelf.charge(Clock.monotonicNanoseconds() - start)
@@ -51,8 +56,9 @@ final class Documents {
     }
 
     private func write(
-        _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool, now: Moment
+        _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, payloadApps: Set<String>, now: Moment
     ) -> [UInt8] {
+        core.owner.inspector.use(pacedTickets: fcm.pacedTickets)
         let activities = ActivityDocuments(
             core: core, gateway: gateway, history: history, settings: reloader.settings, nodeName: nodeName)
         return switch query.subject {
@@ -64,8 +70,11 @@ final class Documents {
         case .names(let text, let after): activities.listDocument(query.list, holding: text, after: after, now: now)
         case .name(let target, let time, let text, let after):
             activities.keyDocument(
-                of: target.name, at: time, holding: text, after: after, showsPayloads: showsPayloads, now: now)
-        case .phone(let text): activities.phoneDocument(of: text, web?.phoneRefusals ?? PhoneRefusals(), now: now)
+                of: target.name, at: time, holding: text, after: after,
+                showsPayloads: payloadApps.contains(target.name.app), now: now)
+        case .phone(let text):
+            activities.phoneDocument(
+                of: text, web?.phoneRefusals ?? PhoneRefusals(), payloadApps: payloadApps, now: now)
         }
     }
 

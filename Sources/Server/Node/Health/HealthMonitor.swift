@@ -103,7 +103,7 @@ final class HealthMonitor {
         mesh.addFacts(to: &facts, now: now)
         facts.refoundedMilliseconds = refoundedAt.map { now.bootMilliseconds - $0 }
         noteRefusal(in: &facts, now: now)
-        return NodeHealth.conditions(facts)
+        return NodeHealth.conditions(facts).map(Remedies(facts).added)
     }
 
     func fillings(_ gateway: Gateway) -> [Filling] {
@@ -150,7 +150,7 @@ final class HealthMonitor {
                 problem.code.isUnhealthy ? .error : .warning, "health condition raised",
                 [
                     "code": .string(problem.code.id), "about": .string(problem.about),
-                    "text": .string("\(problem.text). \(problem.code.action)"),
+                    "text": .string("\(problem.text). \(problem.advice)"),
                 ])
         }
         for problem in ended {

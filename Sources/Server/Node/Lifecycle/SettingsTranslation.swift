@@ -160,6 +160,7 @@ extension GatewaySettings {
         limits = Dictionary(uniqueKeysWithValues: settings.producers.map { ($0.name, CallerLimits($0.limits)) })
         limits[ProducerProtocol.phoneCaller] = CallerLimits(phonesOf: settings)
         otherLimits = CallerLimits(ProducerLimits.operators)
+        exemptConsoleFromRateLimit()
         credit = settings.limits.credit
         appEnvironments = OwnerSettings(settings).appEnvironments
         androidApps = OwnerSettings(settings).androidApps

@@ -70,7 +70,8 @@ final class NodeIO: PipelineIO {
             senders: senders, pipeline: pipeline, history: history, health: health, webhooks: webhooks, log: log,
             startedAtMilliseconds: startedAt)
         let keys = KeysDocument(port: parts.port, book: parts.book, ownKey: parts.identity?.own, allowLists: allowLists)
-        documents = Documents(core: core, reloader: reloader, history: history, status: status, keys: keys, web: web)
+        documents = Documents(
+            core: core, reloader: reloader, history: history, status: status, keys: keys, fcm: apns.fcm, web: web)
     }
 
     func readClocks() -> Moment { Moment.now() }
@@ -241,9 +242,9 @@ final class NodeIO: PipelineIO {
         case .document(let query, let connection):
             let document = documents.document(query, pipeline.gateway, asker: connection.number, now: now)
             producers.send(DocumentShelf.response(query, with: document).frames(), to: connection.route)
-        case .look(let query, let origin, let showsPayloads):
+        case .look(let query, let origin, let payloadApps):
             let document: [UInt8]? = documents.document(
-                query, pipeline.gateway, asker: 0, showsPayloads: showsPayloads, now: now)
+                query, pipeline.gateway, asker: 0, payloadApps: payloadApps, now: now)
             guard let document else { return pipeline.gateway.refuse(origin, DocumentShelf.noTime) }
             pipeline.gateway.finish(origin, document: document)
         case .reload(let origin, let isTrial): reloads.append((origin, isTrial))

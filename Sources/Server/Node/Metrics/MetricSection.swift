@@ -113,6 +113,7 @@ struct MetricRow<Source>: Sendable {
                 json.member("code", condition.code.id)
                 json.member("about", condition.about)
                 json.member("text", condition.text)
+                if let remedy = condition.remedy { json.member("action", remedy) }
                 json.member("unhealthy", condition.code.isUnhealthy)
                 json.endObject()
             }

@@ -45,6 +45,13 @@ extension Settings {
     fileprivate var simulatedApps: [AppSettings] { apps.filter { $0.environment == .simulator && !$0.fcmToGoogle } }
 }
 
+extension GatewaySettings {
+    /// Lets the Phones page diagnose all its phones on every node each second. `DocumentShelf` bounds what that costs.
+    mutating func exemptConsoleFromRateLimit() {
+        limits[Question.callers.diagnoses, default: otherLimits].requestsPerSecond = .max
+    }
+}
+
 extension AccessControl.Grant {
     /// The rights of the console's own callers, by name. Samples must not reach a real phone.
     static func ofConsole(_ settings: Settings) -> [(String, Self)] {

@@ -27,6 +27,15 @@ function localise(root) {
   }
 }
 
+/** Lets a long name wrap after its separators, and not inside a word or a number. */
+function allowBreaks(root) {
+  for (const name of root.querySelectorAll(':is(th, h1) bdi')) {
+    if (name.textContent.length <= 16) continue;
+    const parts = name.textContent.match(/[^/.:_]*[/.:_]*/g).filter(Boolean);
+    name.replaceChildren(...parts.flatMap(part => [part, document.createElement('wbr')]));
+  }
+}
+
 // Up to date
 
 /** Makes `from` what `to` is and leaves alone what is the same, so that focus, selection and scrolling stay. */
@@ -64,6 +73,15 @@ function say(text, isStale) {
   if (place && place.textContent !== text) place.textContent = text;
 }
 
+/** Replaces the headline, which may say that all is well. The next refresh that succeeds restores it. */
+function announceSilence() {
+  const words = `${document.getElementById('node')?.textContent ?? 'This node'} is not responding`;
+  const time = document.querySelector('footer time')?.textContent;
+  const advice = `${time ? `This page is from ${time}. ` : ''}Check the node and your network, or open another node.`;
+  document.title = `${words} – Carillon`;
+  document.querySelector('h1')?.replaceChildren(element('mark', words), element('small', advice));
+}
+
 // Addresses are kept in the history and sent on, so a question about a token stays out of the address.
 let privateAddress;
 
@@ -78,18 +96,23 @@ document.addEventListener('submit', event => {
 
 async function renew() {
   if (document.hidden) return;
+  let isFromNode = false;
   try {
     const address = privateAddress ?? location.href;
     const answer = await fetch(address, { cache: 'no-store', signal: AbortSignal.timeout(8000) });
-    if (!answer.ok) throw new Error(answer.statusText);
     const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+    // A proxy responds in place of a dead node.
+    isFromNode = page.querySelector('.top .brand') !== null;
+    if (!answer.ok) throw new Error(answer.statusText);
     localise(page);
+    allowBreaks(page);
     document.title = page.title;
     become(document.querySelector('main'), page.querySelector('main'));
     become(document.querySelector('footer'), page.querySelector('footer'));
     say(', live', false);
   } catch {
     say('. The last refresh failed, so this page is out of date.', true);
+    if (!isFromNode) announceSilence();
   }
 }
 
@@ -303,6 +326,10 @@ async function makeSchema(event) {
 }
 
 localise(document);
+allowBreaks(document);
+// On a narrow screen the menu scrolls.
+const menu = document.querySelector('.top nav');
+menu.scrollLeft = (menu.querySelector('[aria-current]')?.offsetLeft ?? 0) - menu.clientWidth / 2;
 if (document.documentElement.hasAttribute('data-live')) follow();
 const form = document.getElementById('publish');
 if (form) publishing(form);

@@ -8,7 +8,9 @@ struct BudgetSection {
     var body: HTML {
         let rows: [HTML] = (BudgetReport.document(known.nodes)["apps"]?.array ?? []).flatMap(Self.rows)
         guard !rows.isEmpty else { return "" }
-        let columns: [Column] = [.text("App"), .number("Pushes a second"), .number("Limit"), .wideNumber("Waiting")]
+        let columns: [Column] = [
+            .text("App"), .number("Pushes a second"), .number("Limit a second"), .wideNumber("Waiting"),
+        ]
         return .section("Budgets", .table(columns, rows))
     }
 
@@ -21,7 +23,7 @@ struct BudgetSection {
             setBy: isCapped ? "cluster_per_second" : "per_second")
         let android: [JSONValue] = nodes.compactMap { $0["android"] }
         guard let quota = android.map({ $0.metric("per_minute") }).min() else { return [apple] }
-        return [apple, row(app, "FCM", android, limit: quota / 60, setBy: "fcm_per_minute")]
+        return [apple, row(app, "FCM", android, limit: quota / 60, setBy: "fcm_per_minute = \(Format.count(quota))")]
     }
 
     private static func sum(_ field: String, _ nodes: [JSONValue]) -> Int64 {

@@ -32,6 +32,18 @@ struct CardStatus {
     private var typeMismatch: Finding? { Finding.typeMismatch(card["type_mismatch"], of: key) }
     private var hasWorkingToken: Bool { token?.text("quarantine") == "" }
 
+    /// Nil unless the device has or is getting a card that follows the activity's current run.
+    var content: CardContent? {
+        let withCard: [String] = [
+            "shown", "renewing", "replacing", "no-update-token", "token-lost", "starting", "awaiting-phone",
+        ]
+        let isOwn: Bool = token != nil && ["", "not-in-audience", "too-late", "no-start-token"].contains(reason)
+        let isOfOtherRun: Bool = token?["awaits_next_run"]?.bool == true || token?["is_late"]?.bool == true
+        let followsOtherKey: Bool = isOnChannel && key.details["has_automatic_channel"] == nil
+        guard withCard.contains(reason) || isOwn, !isOfOtherRun, !followsOtherKey else { return nil }
+        return CardContent(of: key, now: now)
+    }
+
     /// Whether the card is waiting for an update token, or has lost it, so that `refusal` of one explains its state.
     private func isExplained(by refusal: Refusal) -> Bool {
         let reasons: [String] = ["no-update-token", "awaiting-phone"] + (refusal.isTemporary ? [] : ["token-lost"])

@@ -86,13 +86,28 @@ struct DeviceReport {
 
     var title: HTML { isFormer ? "Probably an earlier installation: \(device.title)" : device.title }
 
+    private var rowsByKey: [String: [JSONValue]] {
+        Dictionary(grouping: rows.filter { $0["name"] != nil }) { $0["name"]?.text("name") ?? "" }
+    }
+
+    /// The activity of these rows. The row of a working token says what this device waits for, and not what others do.
+    private static func key(in rows: [JSONValue]) -> KeyRow {
+        let own: JSONValue? = rows.first { $0["token"]?.text("quarantine") == "" } ?? rows.first
+        return KeyRow(own?["name"] ?? [:], node: "")
+    }
+
+    func contents(now: Int64) -> [CardContent] {
+        guard !isFormer else { return [] }
+        return rowsByKey.sorted { $0.key < $1.key }.compactMap {
+            CardStatus(Self.key(in: $0.value), on: device, rows: $0.value, now: now).content
+        }
+    }
+
     /// The findings for each of the device's activities and refused tokens. Problems come first, and within each group
     /// the latest activity.
     func findings(isWhole: Bool, topicsInUse: [JSONValue], now: Int64) -> [Finding] {
-        let byKey: [String: [JSONValue]] = Dictionary(grouping: rows.filter { $0["name"] != nil }) {
-            $0["name"]?.text("name") ?? ""
-        }
-        let keys: [KeyRow] = byKey.values.compactMap { $0[0]["name"] }.map { KeyRow($0, node: "") }
+        let byKey: [String: [JSONValue]] = rowsByKey
+        let keys: [KeyRow] = byKey.values.map(Self.key)
         func rank(_ key: KeyRow) -> (Int, Int64, String) {
             (key.event == "end" || key.isCancelled ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
         }

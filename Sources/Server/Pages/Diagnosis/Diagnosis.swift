@@ -14,6 +14,7 @@ struct Diagnosis {
         /// The findings about healthy tokens, which `carillon why` prints only with `-o wide`.
         var details: [Finding] = []
         var report: DeviceReport?
+        var contents: [CardContent] = []
 
         var hasActivity: Bool { report?.rows.contains { $0["name"] != nil } ?? true }
     }
@@ -66,7 +67,7 @@ struct Diagnosis {
         let devices: [Group] = DeviceReport.all(in: documents, refusals: own).map {
             Group(
                 title: $0.title, findings: $0.findings(isWhole: missesNothing, topicsInUse: topics, now: now),
-                details: $0.tokens(now: now), report: $0)
+                details: $0.tokens(now: now), report: $0, contents: $0.contents(now: now))
         }
         let unknown: Refusal? = refusals.first { $0.isAnonymous && now - $0.time < 3_600_000 }
         let hint: String? = unknown.map { " " + $0.finding(of: "an unknown phone", now: now).fact.plain }
@@ -112,7 +113,8 @@ struct Diagnosis {
             findings.insert(found, at: found.isCause ? 0 : findings.count)
         }
         for index in findings.indices { findings[index].about = title }
-        return Group(title: title, findings: findings)
+        let content: CardContent? = Finding.channelHint(key).isEmpty ? CardContent(of: key, now: now) : nil
+        return Group(title: title, findings: findings, contents: content.map { [$0] } ?? [])
     }
 
     var findings: [Finding] { groups.flatMap(\.findings) + groups.flatMap(\.details) }

@@ -10,8 +10,11 @@ public struct Question: Hashable, Sendable {
         case sample(Publish)
     }
 
-    /// The console's callers: one lists devices, and one publishes sample cards to apps that send to the simulator.
-    package static let callers: (devices: String, samples: String) = ("@console", "@samples")
+    /// The console's callers: one lists devices, one publishes sample cards to apps that send to the simulator, and one
+    /// diagnoses the simulated phones.
+    package static let callers: (devices: String, samples: String, diagnoses: String) = (
+        "@console", "@samples", "@diagnoses"
+    )
 
     /// The document that is asked for; nil for an errand.
     public let subject: DocumentQuery.Subject?
@@ -19,6 +22,7 @@ public struct Question: Hashable, Sendable {
     public let node: String?
     private var list: DocumentQuery.List?
     private(set) var errand: Errand?
+    private var isOfSimulatedPhone: Bool = false
 
     /// Asks for a document.
     public init(_ subject: DocumentQuery.Subject, of node: String? = nil) {
@@ -32,12 +36,18 @@ public struct Question: Hashable, Sendable {
 
     init(_ errand: Errand) { (subject, node, self.errand) = (nil, nil, errand) }
 
-    /// The producer that makes the request in the visitor's place, because readers may not.
-    package var caller: String? {
+    init(simulatedPhone holder: String, of node: String) {
+        self.init(.phone(holder), of: node)
+        isOfSimulatedPhone = true
+    }
+
+    /// Who makes the request in the visitor's place: readers may not list devices or publish, and a page of simulated
+    /// phones would use up their rate limit.
+    package var caller: (name: String, role: String)? {
         switch errand {
-        case .sample: Self.callers.samples
-        case .devices: Self.callers.devices
-        case .placement, nil: nil
+        case .sample: (Self.callers.samples, "producer")
+        case .devices: (Self.callers.devices, "producer")
+        case .placement, nil: isOfSimulatedPhone ? (Self.callers.diagnoses, "reader") : nil
         }
     }
 
@@ -59,7 +69,7 @@ public struct Question: Hashable, Sendable {
             return .publish(publish)
         }
         var query = DocumentQuery(sequence: sequence, subject ?? .status, of: node)
-        (query.wantsPayloads, query.list) = (true, list)
+        (query.wantsPayloads, query.list) = (!isOfSimulatedPhone, list)
         return .nodeStatus(query)
     }
 }

@@ -39,7 +39,7 @@ extension HTML {
             return """
                 <li class="\(condition.code.isUnhealthy ? "bad" : "warning")">
                 <strong>\(.prose(isName ? condition.text : condition.text.capitalisedFirst))</strong>
-                <span>\(.prose(condition.code.action))</span></li>
+                <span>\(.prose(condition.advice))</span></li>
                 """
         }
         let rest = conditions.count - rows.count

@@ -11,7 +11,7 @@ struct DevicesPage {
             \(WhyPage.form(.devices, label: "User, device or push token", value: found.shown))</section>
             """
         guard !found.text.isEmpty else { return "\(head)\(list)" }
-        let devices: [HTML] = found.groups.compactMap { group in group.report.map { section($0, group.findings) } }
+        let devices: [HTML] = found.groups.compactMap { group in group.report.map { section($0, group) } }
         return "\(head)\(WhyPage.verdict(of: found))\(devices)"
     }
 
@@ -37,8 +37,8 @@ struct DevicesPage {
         return .section(title, .table([.text("Device"), .text("Platform"), .wide("Registered")], rows))
     }
 
-    private func section(_ report: DeviceReport, _ findings: [Finding]) -> HTML {
-        let cards: [HTML] = findings.map { "<li>\($0.html)</li>" }
+    private func section(_ report: DeviceReport, _ group: Diagnosis.Group) -> HTML {
+        let cards: [HTML] = group.findings.map { "<li>\($0.html)</li>" } + group.contents.map(\.html)
         let former: HTML = report.isFormer ? "<small>Probably an earlier installation</small>" : ""
         return """
             <section class="device"><h2><bdi>\(report.device.label.capitalisedFirst)</bdi>\(former)</h2>

@@ -28,18 +28,20 @@ struct Headline {
         let refused = known.sum("stages", "route", "tokens_quarantined")
         let silent = known.silent { $0.subject == .waiting }
         let unserved = health.conditions.first { [.shardsUnserved, .shardsStuck, .clusterUnmade].contains($0.code) }
+        let missed: Undelivered = Undelivered(known, .missed)
+        let failures: HTML? = missed.sentence.map { "\(missed.share)\($0)" }
+        let isAppRefused: Bool = health.conditions.contains { [.eventsRefused, .tokensRefused].contains($0.code) }
         if let worst, (worst.unsent ?? 0) > Self.lateMilliseconds {
             (mood, word, sentence) = (.bad, "Updates are stuck", worst.delaySentence)
         } else if let unserved {
             (mood, word, sentence) = (.bad, "Some shards are unavailable", "\(.prose(unserved.text)).")
-        } else if let missed = Undelivered(known, .missed).sentence {
-            (mood, word, sentence) = (.bad, "Some updates failed", missed)
+        } else if let failures, missed.isSerious || isAppRefused {
+            (mood, word, sentence) = (.bad, "Some updates failed", failures)
         } else if let worst {
             (mood, word, sentence) = (.late, "Updates are delayed", worst.delaySentence)
         } else if !silent.isEmpty {
-            let others: String = known.responses { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
-            (mood, word) = (.late, others.isEmpty ? "Unknown" : "Partly unknown")
-            sentence = "\(known.absence(of: silent))\(others.isEmpty ? "" : "No updates are delayed on \(others).")"
+            mood = .late
+            (word, sentence) = Self.absence(of: silent, known)
         } else if let warning = health.conditions.first(where: { Self.lacking.contains($0.code) }) {
             (mood, word, sentence) = (.late, "Some devices may be behind", "Reason: \(.prose(warning.text)).")
         } else if let reason = health.reasons.first {
@@ -54,6 +56,8 @@ struct Headline {
                 \(Format.count(refused + used, "token")). Check the app's <code>environment</code> and \
                 <code>bundle_id</code>\(project).
                 """
+        } else if let failures {
+            (mood, word, sentence) = (.plain, "A few updates failed", failures)
         } else if let tokenless = Undelivered(known, .tokenless).sentence {
             (mood, word, sentence) = (.plain, "Some events reached no phone", tokenless)
         } else if known.sum("stages", "route", "keys") == 0 {
@@ -64,6 +68,17 @@ struct Headline {
             mood = .good
             (word, sentence) = Self.upToDate(known)
         }
+    }
+
+    /// The headline if the nodes in `silent` have not said what they wait for.
+    private static func absence(of silent: [String], _ known: Knowledge) -> (String, HTML) {
+        let others: String = known.responses { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
+        guard !others.isEmpty else { return ("Unknown", "\(known.absence(of: silent))") }
+        let down: [String] = known.nodes.filter { $0.document == nil && !known.isBusy($0.name) }.map(\.name)
+        let rest: HTML = "No updates are delayed on \(others)."
+        if down.count == 1, down == silent { return ("\(down[0]) is not responding", rest) }
+        let word: String = down.count > 1 ? "\(down.count) nodes are not responding" : "Partly unknown"
+        return (word, "\(known.absence(of: silent))\(rest)")
     }
 
     private static func upToDate(_ known: Knowledge) -> (String, HTML) {

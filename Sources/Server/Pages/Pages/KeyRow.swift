@@ -1,3 +1,4 @@
+internal import Codes
 internal import LiveActivity
 internal import Wire
 
@@ -38,9 +39,22 @@ struct KeyRow {
     /// An update that has been pending for up to this long is not shown as late, since pacing and budgets cause such
     /// waits.
     private static let momentMilliseconds: Int64 = 3_000
+    /// The same for the pacing of Android devices, whose intervals reach 5 s.
+    private static let pacedMilliseconds: Int64 = 15_000
 
     /// Whether the newest state has waited unusually long, other than for its `not_before_ms`.
-    var isLate: Bool { unsent ?? 0 > Self.momentMilliseconds && delay != "not-before" }
+    var isLate: Bool {
+        unsent ?? 0 > (isPaced ? Self.pacedMilliseconds : Self.momentMilliseconds) && delay != "not-before"
+    }
+
+    /// Whether the wait is for Carillon's own limit on the messages to one Android device.
+    private var isPaced: Bool { details.text("awaits") == "android-pacing" }
+
+    /// The platform whose devices have lacked a state longest.
+    private var awaited: Platform { ["apns": .ios, "fcm": .android][details.text("awaits")] ?? platform }
+
+    /// Whether the start was sent to nobody, and devices have Live Activities or notifications turned off.
+    private var isTurnedOff: Bool { reason == "refused" && details.metric("turned_off") > 0 }
 
     init(_ document: JSONValue, node: String) {
         app = document.text("app")
@@ -76,7 +90,7 @@ struct KeyRow {
     func listed(in known: Knowledge) -> KeyRow { kind == "activity" ? seen(on: known.platform(ofApp: app)) : self }
 
     /// The platform whose push service has deferred the newest event.
-    var deferrer: Platform { Platform(ofReason: deferral) ?? platform }
+    var deferrer: Platform { Platform(ofReason: deferral) ?? awaited }
     /// Whether the newest event is being retried only for devices that are not of `platform`. `failedForOthers` says
     /// the same of a failure.
     var waitsForOthers: Bool { unsent != nil && platform.isSpared(by: deferral) }
@@ -122,7 +136,8 @@ struct KeyRow {
 
     /// Why the key's newest event is still pending, as a phrase to follow a colon.
     var wait: String {
-        guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay, on: platform) }
+        if isPaced { return "Carillon paces the messages to each Android device, to stay within FCM's limits" }
+        guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay, on: awaited) }
         return "the request to \(deferrer.service) failed (\(deferral)) and is being retried"
     }
 
@@ -133,6 +148,7 @@ struct KeyRow {
     /// A sentence that says why the newest event is pending, followed by advice if the cause is APNs or FCM.
     var waitAdvice: String {
         let fact: String = wait.capitalisedFirst
+        if isPaced { return "\(fact). A device's activities share the limit, so update them less often." }
         guard delay == "apns-trouble" else { return "\(fact)." }
         if let advice = Words.settingsAdvice(deferral) { return "\(fact). \(advice)" }
         guard deferrer == .ios else {
@@ -152,6 +168,7 @@ struct KeyRow {
     /// Why the key's latest state was not delivered, as a phrase to follow a colon. Nil unless it failed, expired or
     /// had no token to go to.
     var miss: String? {
+        if isTurnedOff { return "Live Activities \(platform == .ios ? "" : "or notifications ")are turned off" }
         if outcome == "failed" { return Words.failure(reason) }
         if isTokenless { return Words.delay("no-token", on: platform) }
         return outcome == "expired" ? "it expired before \(platform.service) accepted it" : nil
@@ -164,6 +181,8 @@ struct KeyRow {
 
     /// Advice for a key whose latest state was not delivered for the reason in `miss`.
     var remedy: String {
+        if isTurnedOff { return Words.start("activities-off", on: platform).advice }
+        if reason == "refused" { return "Run `carillon why \(ShellWord.argument(name))` for the reason." }
         if outcome == "failed" {
             if isSimulated, Words.tokenFault(reason) == "wrong-environment" { return Words.simulatorToken }
             // Carillon's own reasons for a failed start are in lower case; those of APNs are capitalised.

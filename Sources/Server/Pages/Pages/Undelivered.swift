@@ -7,8 +7,15 @@ struct Undelivered {
         case missed, tokenless
     }
 
+    /// Failures are widespread from one key in this many.
+    private static let widespreadRatio: Int64 = 20
+    /// A key with this many devices matters however many other keys there are.
+    private static let largeAudience: Int64 = 100
+
     private let count: Int64
-    /// Some of the `count` undelivered keys, sorted by name. Each node lists only a few.
+    /// How many channels and activities the cluster has.
+    private let keyCount: Int64
+    /// Some of the `count` undelivered keys, large ones first. Each node lists only a few.
     private let rows: [KeyRow]
 
     init(_ known: Knowledge, _ kind: Kind) {
@@ -19,17 +26,38 @@ struct Undelivered {
             for row in document[kind.rawValue]?.array ?? [] { found.append(KeyRow(row, node: node).listed(in: known)) }
         }
         count = total
-        rows = found.sorted { $0.name < $1.name }
+        keyCount = max(total, known.sum("stages", "route", "keys"))
+        rows = found.sorted { (Self.isLarge($0) ? 0 : 1, $0.name) < (Self.isLarge($1) ? 0 : 1, $1.name) }
     }
 
-    /// A sentence for the headline that names an undelivered key and counts the others. Nil if there are none, not
-    /// counting scheduled or cancelled activities and those that missed only a few bad tokens.
-    var sentence: HTML? {
+    private static func isLarge(_ row: KeyRow) -> Bool {
+        row.kind == "channel" || (row.phoneCount ?? 0) + row.details.metric("refused") >= largeAudience
+    }
+
+    /// Whether the failures are more than the few bad tokens that every app has.
+    var isSerious: Bool {
+        let (rows, count): ([KeyRow], Int64) = affected
+        return count * Self.widespreadRatio >= keyCount || rows.contains { Self.isLarge($0) && !$0.isMissMinor }
+    }
+
+    /// The keys without scheduled or cancelled activities, and without those that missed only a few bad tokens.
+    private var affected: (rows: [KeyRow], count: Int64) {
         let serious: [KeyRow] = self.rows.filter { !$0.isMissMinor && $0.startsAt == nil && !$0.isCancelled }
         // If no listed key is serious but there are unlisted ones, report the listed ones anyway: the others may be
         // worse.
         let rows: [KeyRow] = serious.isEmpty && self.count > self.rows.count ? self.rows : serious
-        let count: Int64 = self.count - Int64(self.rows.count - rows.count)
+        return (rows, count - Int64(self.rows.count - rows.count))
+    }
+
+    /// A sentence that compares the undelivered keys with all.
+    var share: String {
+        keyCount > 1
+            ? "This affects \(Format.count(affected.count)) of \(Format.count(keyCount)) channels and activities. " : ""
+    }
+
+    /// A sentence for the headline that names an undelivered key and counts the others; nil if there are none.
+    var sentence: HTML? {
+        let (rows, count): ([KeyRow], Int64) = affected
         guard let first = rows.first, let miss = first.miss else { return nil }
         var list: HTML = ""
         for (index, row) in rows.dropFirst().prefix(4).enumerated() {

@@ -34,7 +34,7 @@ struct WhyPage {
             let items: [HTML] = group.findings.filter { found.groups.count > 1 || $0.fact != headline }.map {
                 "<li>\($0.html)</li>"
             }
-            return .section(group.title, "<ul class=\"findings\">\(items)</ul>")
+            return .section(group.title, "<ul class=\"findings\">\(items)\(group.contents.map(\.html))</ul>")
         }
         let caveats: [HTML] = found.caveats.map { "<li>\(.prose($0))</li>" }
         return """

@@ -29,6 +29,7 @@ public enum PlainAnswer {
         let json: JSONValue = [
             "is_well": .bool(isWell), "verdict": .string(fact.plain), "advice": .string(advice),
             "is_whole": .bool(found.isWhole), "findings": .array(findings),
+            "cards": .array(found.groups.flatMap { group in group.contents.map { $0.json(on: group.report?.device) } }),
         ]
         return (isWell, lines(of: found, isWide: isWide).joined(separator: "\n") + "\n", json)
     }
@@ -43,6 +44,7 @@ public enum PlainAnswer {
                 lines.append("- " + finding.fact.plain)
                 if said.insert(finding.advice).inserted { lines.append("  " + printable(finding.advice)) }
             }
+            lines += group.contents.map { "- " + $0.line }
             if isWide { lines += group.details.map { "- \($0.about.plain): \($0.fact.plain)" } }
         }
         if !found.isWhole { lines += ["", Diagnosis.partly] }

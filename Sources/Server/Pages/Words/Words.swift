@@ -48,6 +48,7 @@ enum Words {
         case "": "it was rejected"
         case "no-start-token": "no matching push-to-start token was registered (\(reason))"
         case "limited": "the device has reached its hourly limit of starts (\(reason))"
+        case "refused": "no device could be started"
         case "no-follower": "no device was subscribed (\(reason))"
         case "dismissed": "the user dismissed the activity"
         default: "it was rejected (\(reason))"

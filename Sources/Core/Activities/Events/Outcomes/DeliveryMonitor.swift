@@ -1,5 +1,5 @@
 package import CarillonActivityTypes
-import CarillonDelivery
+package import CarillonDelivery
 package import CarillonKeys
 package import CarillonPrimitives
 import CarillonRows
@@ -67,7 +67,14 @@ package final class DeliveryMonitor {
 
     package func unmarkTokenless(_ keyState: KeyState) { misses.unmarkTokenless(keyState) }
 
-    func hasStragglers(_ keyState: KeyState) -> Bool { stragglers.contains(keyState) }
+    package func hasStragglers(_ keyState: KeyState) -> Bool { stragglers.contains(keyState) }
+
+    /// Whether the key is late only because of some destinations whose pushes are being retried.
+    package func hasOvertakenStragglers(_ keyState: KeyState) -> Bool { stragglers[keyState]?.areOvertaken == true }
+
+    package func isRetried(_ destination: Destination, of keyState: KeyState) -> Bool {
+        stragglers[keyState]?.since[destination] != nil
+    }
 
     func remove(_ keyState: KeyState) {
         misses.remove(keyState)

@@ -21,17 +21,26 @@ package final class KeyInspector {
     /// A key is listed as failing once its newest state has been unsent for longer than this. Shorter waits are normal,
     /// because of pacing and budgets.
     private static let lateMilliseconds: Int64 = 3_000
+    /// The same for a key that waits only for the pacing of Android devices, whose intervals reach 5 s.
+    private static let pacedLateMilliseconds: Int64 = 15_000
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer
     private let cards: CardLayer
+    private(set) var waits: KeyWaits
 
     package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer) {
         self.context = context
         self.registry = registry
         self.events = events
         self.cards = cards
+        waits = KeyWaits(monitor: events.monitor, pacedTickets: [])
+    }
+
+    /// Sets the keys (`PushItem.ticket`) that wait for an Android device's rate limit, which only the lanes know.
+    package func use(pacedTickets: Set<UInt64>) {
+        waits = KeyWaits(monitor: events.monitor, pacedTickets: pacedTickets)
     }
 
     /// Summarizes, for each app that has any, the keys whose newest state has been unsent for longer than
@@ -111,13 +120,19 @@ package final class KeyInspector {
         case .ended: return hasEnded
         case .failing:
             guard cards.lostPlans(of: keyState).isEmpty else { return true }
-            let isLate: Bool = keyState.unsentSinceMilliseconds ?? .max < now.bootMilliseconds - Self.lateMilliseconds
             let misses: Bool =
                 events.monitor.misses[keyState] != nil || events.monitor.misses.tokenless.contains(keyState)
             let others: AudienceTotals? = keyState.share?.others
             let isLateElsewhere: Bool = others?.unsentSeconds ?? 0 >= Self.lateMilliseconds / 1_000
-            return (isLate || misses || isLateElsewhere || others?.miss != nil) && hasBegun
+            return (isLate(keyState, now) || misses || isLateElsewhere || others?.miss != nil) && hasBegun
         }
+    }
+
+    private func isLate(_ keyState: KeyState, _ now: Moment) -> Bool {
+        let age: Int64 = keyState.unsentSinceMilliseconds.map { now.bootMilliseconds - $0 } ?? 0
+        guard age > Self.lateMilliseconds else { return false }
+        return age > Self.pacedLateMilliseconds
+            || waits.awaited(by: keyState, delay: cards.delay(of: keyState)) != .androidPacing
     }
 
     package func schedule(holding text: [UInt8], atMost count: Int) -> ScheduleListing {
@@ -129,10 +144,10 @@ package final class KeyInspector {
         var rows: [KeyRow] = []
         for app in context.settings.apps {
             for kind in Key.Kind.allCases {
-                guard let key = Key(app: app, kind: kind, name: text), let keyState = events.keys.states[key] else {
-                    continue
-                }
-                rows.append(keyRow(keyState, now))
+                guard let key = Key(app: app, kind: kind, name: text),
+                    let row = events.keys.states[key].map({ keyRow($0, now) }) ?? view(ofUnusedChannel: key)?.row
+                else { continue }
+                rows.append(row)
             }
         }
         return rows
@@ -202,7 +217,7 @@ package final class KeyInspector {
 
     /// The details of a key for operators; nil if this node does not have it.
     package func view(of key: Key, now: Moment) -> KeyView? {
-        guard let keyState = events.keys.states[key] else { return nil }
+        guard let keyState = events.keys.states[key] else { return view(ofUnusedChannel: key) }
         return KeyView(
             row: keyRow(keyState, now), record: keyState.newest?.record, ticket: keyState.tickets.current,
             events: zip(keyState.recent.items, keyState.recent.entries).map {
@@ -212,6 +227,25 @@ package final class KeyInspector {
             channelID: events.keys.channels[key.base]?.channelID,
             allowance: events.scheduler.admission.allowance(
                 of: keyState.tickets.first, keyState.budgetAccount, now: now))
+    }
+
+    /// A channel has no state before its first event. Every node knows it, but only its shard's owner reports it.
+    private func view(ofUnusedChannel key: Key) -> KeyView? {
+        guard let entry = events.keys.channels[key], entry.state == .live,
+            context.shards.serves(context.shards.shard(of: key))
+        else { return nil }
+        return KeyView(
+            row: KeyRow(key: key, isTokenless: false, isPartial: false, deferral: ""), ticket: .max, events: [],
+            activity: ActivityResponse(key: key, event: nil, tokenCount: 0, tokens: [], starts: [], funnel: nil),
+            channelID: entry.channelID)
+    }
+
+    /// The JSON of the `content-state` that the key's cards should show now; nil if none is due yet.
+    package func contentState(of key: Key, now: Moment) -> [UInt8]? {
+        guard let keyState = events.keys.states[key], let current = keyState.current, current.isDue(now: now),
+            cards.scheduledTime(of: keyState) == nil, !cards.isCancelled(keyState)
+        else { return nil }
+        return RawObject(RawObject(Array(current.record.payload))?["aps"] ?? [])?["content-state"]
     }
 
     func keyRow(_ keyState: KeyState, _ now: Moment) -> KeyRow {
@@ -227,6 +261,7 @@ package final class KeyInspector {
             newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
         (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
         (row.isCancelled, row.nextEntryAt) = (cards.isCancelled(keyState), keyState.nextEntryMilliseconds)
+        row.awaited = waits.awaited(by: keyState, delay: row.delay)
         row.endsAt = keyState.scheduledEnd(now: now)
         (row.lateTokenInstance, row.lateTokenAt) = (keyState.lateTokens?.instance, keyState.lateTokens?.latestAt)
         row.waitingCardsEndAt = keyState.waitingCards?.endMilliseconds
@@ -235,6 +270,7 @@ package final class KeyInspector {
         row.lostPlans = cards.lostPlans(of: keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
+            if reason == StartState.activitiesOff { row.turnedOffCount += count }
             if state == .channel { row.onChannelCount += count }
             if state == .refused, reason != StartState.activitiesOff, reason != StartState.phoneFull {
                 row.refusedCount += count

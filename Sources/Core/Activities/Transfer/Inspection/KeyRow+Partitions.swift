@@ -7,6 +7,7 @@ extension KeyRow {
         refusedCount += others.quarantinedCount
         if let seconds = others.unsentSeconds, seconds * 1_000 > unsentMilliseconds ?? -1 {
             (unsentMilliseconds, delay, deferral) = (seconds * 1_000, others.delay, others.deferral)
+            awaited = nil
         }
         guard let miss = others.miss, outcome?.deniesArrival != true else { return }
         (isPartial, outcome) = (outcome == .apnsAccepted, miss)

@@ -15,6 +15,7 @@ package struct KeyRow: Hashable, Sendable {
     package var unsentMilliseconds: Int64?
     /// Why the newest event has not reached the devices.
     package var delay: Delay?
+    package var awaited: AwaitedService?
     /// What became of the key's newest state. A refusal or an expiry stays here until APNs accepts a state.
     package var outcome: EventOutcome?
     /// Whether its last state found no token to go to.
@@ -31,6 +32,8 @@ package struct KeyRow: Hashable, Sendable {
     package var onChannelCount: Int = 0
     /// How many of its tokens and starts APNs has refused.
     package var refusedCount: Int = 0
+    /// How many of its devices got no start because they have Live Activities or notifications turned off.
+    package var turnedOffCount: Int = 0
     /// When its first start is due, if that is still to come; in milliseconds since 1970.
     package var startsAt: Int64?
     /// When its next timeline entry is due, in milliseconds since 1970.

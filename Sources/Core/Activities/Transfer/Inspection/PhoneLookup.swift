@@ -6,6 +6,7 @@ package import CarillonEvents
 import CarillonKeys
 package import CarillonPrimitives
 package import CarillonRows
+import LiveActivity
 import Wire
 
 /// Looks up a token, user or device, for an operator who asks why a phone shows the wrong state.
@@ -185,6 +186,8 @@ package final class PhoneLookup {
         row.isLeftToApp = isLeftToApp && row.start == nil
         guard let explanation = cards.queries.explain(device, in: keyState) else { return row }
         row.card = card(pair, explanation, cancelledAt: row.start == nil ? cancelledAt : nil)
+        let channel: Subscriber? = keyState.channel(of: keyState.instance, isMuted: explanation.isMuted)
+        row.name = row.name.map { narrow($0, to: pair, explanation.isOnChannel ? channel : nil, now) }
         if let limit = explanation.limit, row.start?.reason != limit.rawValue {
             row.start = ActivityStart(
                 name: device, instance: keyState.instance, state: .refused, sinceMilliseconds: now.wallMilliseconds,
@@ -247,8 +250,19 @@ package final class PhoneLookup {
     }
 
     private func row(_ entry: TokenEntry, _ now: Moment) -> PhoneRow {
-        PhoneRow(
-            app: entry.destination.app, name: inspector.keyRow(entry.keyState, now), token: ActivityToken(entry),
-            start: nil)
+        let pair: Pair = Pair(keyState: entry.keyState, device: Self.owner(of: entry))
+        let name: KeyRow = narrow(inspector.keyRow(entry.keyState, now), to: pair, entry, now)
+        return PhoneRow(app: entry.destination.app, name: name, token: ActivityToken(entry), start: nil)
+    }
+
+    /// Leaves out of a key's row what only other devices wait for.
+    private func narrow(_ row: KeyRow, to pair: Pair, _ subscriber: Subscriber?, _ now: Moment) -> KeyRow {
+        guard row.unsentMilliseconds != nil else { return row }
+        if row.event == .start, let start = cards.queries.starts(of: pair.keyState).start(on: pair.device) {
+            let isAccepted: Bool =
+                start.instance == row.key.instance && [.pending, .joined, .channel].contains(start.state)
+            return isAccepted && row.delay != .budget(.notBefore) ? row.settled(isAccepted: true) : row
+        }
+        return subscriber.map { inspector.waits.narrow(row, of: pair.keyState, to: $0, now: now) } ?? row
     }
 }

@@ -1,0 +1,29 @@
+internal import LiveActivity
+
+/// What a card should show now. Nodes report it only to callers who may see the app's payloads.
+struct CardContent {
+    private let key: KeyRow
+    private let state: JSONValue
+    private let now: Int64
+
+    init?(of key: KeyRow, now: Int64) {
+        let bytes: [UInt8] = Array(key.details.text("content_state").utf8)
+        guard let state = try? JSONValue(parsing: bytes.span) else { return nil }
+        (self.key, self.state, self.now) = (key, state, now)
+    }
+
+    var html: HTML {
+        let card: LockScreen = LockScreen(["aps": ["content-state": state]], now: now)
+        return "<li class=\"expected\">\(key.link) should show:\(card.summary(changedFrom: nil))</li>"
+    }
+
+    var line: String { ("\(key.link) should show: \(state.line)" as HTML).plain }
+
+    /// `device` is nil if the search was for the key itself.
+    func json(on device: Device?) -> JSONValue {
+        [
+            "app": .string(key.app), "name": .string(key.name), "user": .string(device?.user ?? ""),
+            "device": .string(device?.name ?? ""), "content_state": state,
+        ]
+    }
+}
