@@ -180,7 +180,7 @@ public final class ProviderService: Sendable {
 
     /// A snapshot of the counters, connections and problems of every app and sending loop.
     public func statistics() -> ProviderStatistics {
-        let snapshots = loops.map { loop in loop.metrics.withLock { $0 } }
+        let parts: [UInt16: [LoopMetrics.App]] = loops.metricsByApp
         var statistics = ProviderStatistics()
         statistics.clockSkewSeconds = reporter.skewSeconds
         statistics.loops = allLoops.map { loop in
@@ -191,7 +191,7 @@ public final class ProviderService: Sendable {
         statistics.android = fcm.statistics()
         let boot = Clock.bootMilliseconds()
         statistics.apps = contexts.map { context in
-            Self.sum(snapshots.flatMap(\.apps).filter { $0.index == context.index }, context, boot)
+            Self.sum(parts[context.index] ?? [], context, among: parts.count, boot)
         }
         for app in statistics.apps.indices {
             statistics.apps[app].budget = budget.withBudget { $0.usage(of: UInt16(app), now: boot) }
@@ -199,9 +199,10 @@ public final class ProviderService: Sendable {
         return statistics
     }
 
-    private static func sum(_ parts: [LoopMetrics.App], _ context: AppContext, _ boot: Int64) -> ProviderStatistics.App
+    private static func sum(_ parts: [LoopMetrics.App], _ context: AppContext, among appCount: Int, _ boot: Int64)
+        -> ProviderStatistics.App
     {
-        var app: ProviderStatistics.App = ProviderStatistics.App(sumOf: parts, boot)
+        var app: ProviderStatistics.App = ProviderStatistics.App(sumOf: parts, among: appCount, boot)
         app.management = context.management.problem(bootMilliseconds: boot)
         app.managementReplaced = context.management.replacements
         (app.tokenAgeMilliseconds, app.tokensSigned) = context.tokens.metrics(bootMilliseconds: boot)

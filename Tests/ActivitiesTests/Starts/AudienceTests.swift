@@ -48,7 +48,7 @@ import Wire
         stadium.wait(100)
         #expect(stadium.inLanes.count == 64)
         for _ in 0..<10 {
-            let waiting = stadium.driver.core.status.waitingStarts(app: 0, now: stadium.driver.now)
+            let waiting = stadium.driver.core.status.waitingStarts(now: stadium.driver.now)[0] ?? 0
             #expect(waiting == 1_500 - stadium.inLanes.count - stadium.starts.count)
             stadium.respond()
             stadium.wait(100)

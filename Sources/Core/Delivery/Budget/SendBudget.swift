@@ -23,8 +23,9 @@ package struct SendBudget: Sendable {
         let shares: [CeilingShare] = lease.shares.filter { $0.provider == provider }
         members = shares.first?.members ?? members
         for share in shares { _ = index(of: share.app, now) }
+        let byApp: [Int: CeilingShare] = Dictionary(shares.map { (Int($0.app), $0) }) { first, _ in first }
         for app in apps.indices {
-            apps[app].use(shares.first { $0.app == app }, until: lease.untilBootMilliseconds, now: now)
+            apps[app].use(byApp[app], until: lease.untilBootMilliseconds, now: now)
         }
     }
 

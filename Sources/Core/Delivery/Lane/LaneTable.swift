@@ -20,7 +20,7 @@ internal import LiveActivity
 /// ### Invariants
 /// - Every offered item gets exactly one final report, unless it is withdrawn. A recall gets none.
 /// - A ready lane is in the `ready` queues of its outlet, and a resting lane is in the `resting` heap. If its rest
-///   `isShared`, it is also in its outlet's `failing` list. `failingCount` is the total length of those lists.
+///   `isShared`, it is also in its outlet's `failing` list. `failingOutlets` has those whose list is not empty.
 /// - An idle lane stays in the table only if it `remembersProblem`. It is then in `idle`, ordered by `idleSince`.
 /// - The table has at most `lanesMax` lanes, and evicts only idle ones.
 /// - A `SendID` holds the lane's slot and a serial that is never reused, so a late result cannot affect another
@@ -48,8 +48,8 @@ public final class LaneTable {
     /// How many apps share the table.
     private var appCount = 1
     private var outlets: [OutletLanes] = []
-    /// The number of lanes in all `OutletLanes.failing` lists, whose backoff another lane's success can end.
-    private var failingCount = 0
+    /// The outlets that have `OutletLanes.failing` lanes, whose backoff another lane's success can end.
+    private var failingOutlets: SortedIndices = SortedIndices()
     private var resting = SlotHeap()
     private var positions: [Int32] = []
     /// Lanes without work that remember a problem, longest idle first.
@@ -65,6 +65,9 @@ public final class LaneTable {
     private var latest = Int64.min
     private let trust: TokenTrust
     private var otherEnvironments: [UInt16: Destination.Environment] = [:]
+
+    /// Is told of each outlet that gets a ready lane.
+    let agenda: RouteAgenda = RouteAgenda()
 
     /// Enforces FCM's rate limits for each device; nil for APNs.
     let pacer: DevicePacer?
@@ -114,7 +117,7 @@ public final class LaneTable {
     public var nextDeadline: Int64? {
         var next = resting.first?.key ?? .max
         if let lane = idle.first { next = min(next, lane.idleSince + settings.lingerMilliseconds) }
-        if failingCount > 0 { for outlet in outlets where !outlet.failing.isEmpty { next = min(next, outlet.tryAt) } }
+        for outlet in failingOutlets.all { next = min(next, outlets[outlet].tryAt) }
         return next == .max ? nil : next
     }
 
@@ -205,7 +208,7 @@ public final class LaneTable {
         case .accepted:
             conclude(lane, .accepted)
             if !lane.key.isInOtherEnvironment { outlets[Outlet(lane.destination).index].refusals.accept(now) }
-            if failingCount > 0 { noteSuccess(outlet, now) }
+            if !failingOutlets.all.isEmpty { noteSuccess(outlet, now) }
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
         case .fix, .channelLimit: refuse(lane, verdict.response, now)
         case .unclear: handleUnclearRefusal(lane, verdict, now)
@@ -290,7 +293,7 @@ public final class LaneTable {
         while let node = resting.first, node.key <= now.bootMilliseconds, let lane = slots[Int(node.slot)] {
             goOnAfterRest(lane, now)
         }
-        if failingCount > 0 { tryFailing(now) }
+        tryFailing(now)
         let idleUntil = now.bootMilliseconds - settings.lingerMilliseconds
         while let lane = idle.first, lane.idleSince <= idleUntil { forget(lane) }
         countReports()
@@ -489,6 +492,7 @@ public final class LaneTable {
         lane.outlet = outlet
         while outlets.count <= outlet { outlets.append(OutletLanes()) }
         lane.readyPosition = ReadyLanes.Position(isBulk: lane.isBulk, rank: lane.rank, isAgain: again)
+        if outlets[outlet].ready.count == 0 { agenda.activate(outlet: outlet) }
         outlets[outlet].ready.append(Int32(lane.slot), at: lane.readyPosition)
     }
 
@@ -503,7 +507,7 @@ public final class LaneTable {
         resting.remove(lane.slot, positions: &positions)
         guard lane.rest?.isShared == true else { return }
         outlets[lane.outlet].failing.remove(lane)
-        failingCount -= 1
+        if outlets[lane.outlet].failing.isEmpty { failingOutlets.remove(lane.outlet) }
     }
 
     private func goOnAfterRest(_ lane: Lane, _ now: Moment) {
@@ -524,13 +528,13 @@ public final class LaneTable {
             outlets[outlet].failingSince = now.bootMilliseconds
         }
         outlets[outlet].failing.append(lane)
-        failingCount += 1
+        failingOutlets.insert(outlet)
     }
 
     /// Ends one lane's backoff in each failing `Outlet` (group of lanes) that is due, to test whether APNs has
     /// recovered.
     private func tryFailing(_ now: Moment) {
-        for outlet in outlets.indices where outlets[outlet].tryAt <= now.bootMilliseconds {
+        for outlet in failingOutlets.all where outlets[outlet].tryAt <= now.bootMilliseconds {
             guard let lane = outlets[outlet].failing.first else { continue }
             let trial =
                 lane.rest?.isRefusal == true ? settings.refusedTrialMilliseconds : settings.trialMilliseconds

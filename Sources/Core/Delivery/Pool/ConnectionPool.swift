@@ -69,6 +69,8 @@ public final class ConnectionPool {
     private var random: SplitMix64
     /// The actions for the caller to perform, which `takeEffects` has not returned yet.
     public private(set) var effects: [PoolEffect] = []
+    /// Where the pool's route is parked. Every input that can change its effects, deadline or reach calls `unpark`.
+    private var parking: (agenda: RouteAgenda, route: Int)?
 
     /// Makes a pool without connections; `seed` decides the jitter of its waits.
     public init(settings: PoolSettings = PoolSettings(), seed: UInt64, now: Moment) {
@@ -81,6 +83,18 @@ public final class ConnectionPool {
     public func takeEffects() -> [PoolEffect] {
         defer { effects = [] }
         return effects
+    }
+
+    /// Whether the pool has nothing to do before its next input or its `nextDeadline`.
+    var isAtRest: Bool { waiting == 0 && effects.isEmpty && !wantsConnection }
+
+    func park(route: Int, in agenda: RouteAgenda) {
+        agenda.park(route, until: nextDeadline)
+        parking = (agenda, route)
+    }
+
+    private func unpark() {
+        if let (agenda, route) = parking.take() { agenda.activate(route) }
     }
 
     // MARK: State
@@ -180,6 +194,7 @@ public final class ConnectionPool {
 
     /// Tells the pool how many requests wait for a connection, and opens connections as needed. Cheap to call often.
     public func need(waiting: Int, now: Moment) {
+        unpark()
         self.waiting = max(0, waiting)
         if waiting > 0 { isStarted = true }
         peakDemand = max(peakDemand, self.waiting + inUse)
@@ -192,6 +207,7 @@ public final class ConnectionPool {
     /// connection gets no request until the peer sends something. It is pinged if no other has room, or if it is the
     /// spare.
     public func wake(now: Moment) {
+        unpark()
         spare.expire(now: now.bootMilliseconds)
         for at in connections.indices { connections[at].noteSilence(now, settings) }
         if room == 0 { pingQuiet(now) }
@@ -206,6 +222,7 @@ public final class ConnectionPool {
 
     /// Opens the minimum of connections before anything waits, so that the first request finds one.
     public func start(now: Moment) {
+        unpark()
         isStarted = true
         grow(now)
     }
@@ -215,6 +232,7 @@ public final class ConnectionPool {
 
     /// Notes that a request was started on a connection that `choose` returned.
     public func requestStarted(_ id: ConnectionID, now: Moment) {
+        unpark()
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].room(settings) == 0 { counters.overcommitted += 1 }
         counters.started += 1
@@ -227,6 +245,7 @@ public final class ConnectionPool {
 
     /// Notes how a request ended, updates the health of its connection, and frees its stream.
     public func requestFinished(_ id: ConnectionID, _ end: RequestEnd, now: Moment) {
+        unpark()
         guard let at = find(id), connections[at].inUse > 0 else { return counters.ignored += 1 }
         connections[at].inUse -= 1
         switch end {
@@ -247,6 +266,7 @@ public final class ConnectionPool {
 
     /// A connection is ready. `limit` is MAX_CONCURRENT_STREAMS, nil when the peer's SETTINGS name none.
     public func opened(_ id: ConnectionID, limit: Int?, now: Moment) {
+        unpark()
         guard let at = find(id), connections[at].isConnecting else { return counters.ignored += 1 }
         connections[at].heard(now)
         connections[at].phase = .open
@@ -262,6 +282,7 @@ public final class ConnectionPool {
 
     /// Notes that a SETTINGS frame changed the connection's MAX_CONCURRENT_STREAMS to `limit`.
     public func peerLimit(_ id: ConnectionID, _ limit: Int, now: Moment) {
+        unpark()
         guard let at = find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
         connections[at].setLimit(limit, now)
@@ -270,6 +291,7 @@ public final class ConnectionPool {
 
     /// Notes that bytes arrived on the connection, which shows that it is alive.
     public func heard(_ id: ConnectionID, now: Moment) {
+        unpark()
         guard let at = find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
     }
@@ -290,6 +312,7 @@ public final class ConnectionPool {
     ///   - reason: the reason in the frame's debug data; nil if that could not be read.
     ///   - calm: whether the error code was ENHANCE_YOUR_CALM, which asks us to reduce the load.
     public func goAway(_ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment) {
+        unpark()
         guard let at = find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
         connections[at].heard(now)
         guard connections[at].isLive else { return counters.ignored += 1 }
@@ -303,6 +326,7 @@ public final class ConnectionPool {
 
     /// Removes a connection that has closed or could not be opened. All requests on it count as ended.
     public func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment) {
+        unpark()
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].isOpen { refundOpening(at, now) }
         let connection = connections.remove(at: at)
@@ -322,6 +346,7 @@ public final class ConnectionPool {
 
     /// Handles the timeouts, PINGs, shrinking and reconnecting that are due. Call it at `nextDeadline`.
     public func tick(now: Moment) {
+        unpark()
         circuit.tick(now)
         for at in connections.indices { check(at, now) }
         if shrinkAt <= now.bootMilliseconds { shrink(now) }
@@ -331,6 +356,7 @@ public final class ConnectionPool {
     /// Drains all connections, because they are bound to the old credentials. If APNs was refusing those, the pool
     /// tries the new ones at once.
     public func credentialsChanged(now: Moment) {
+        unpark()
         circuit.renew()
         failures = 0
         misses = 0
@@ -341,6 +367,7 @@ public final class ConnectionPool {
 
     /// Stops opening connections, and closes each existing one once its requests have finished.
     public func shutDown(now: Moment) {
+        unpark()
         isShuttingDown = true
         drainAll(now)
     }
@@ -411,6 +438,7 @@ public final class ConnectionPool {
     /// Whether the connection rate limit allows trying a second address in parallel. The connection that loses the race
     /// counts against the limit too.
     public func mayTryBeside(now: Moment) -> Bool {
+        unpark()
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         return churn.holds(1)
     }

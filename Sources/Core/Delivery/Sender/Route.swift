@@ -27,6 +27,13 @@ public final class Route {
     package internal(set) var watch: EnvironmentWatch?
     /// Whether the pool was last told that lanes wait. If not, it opens no connection for them.
     private(set) var knowsOfNeed = false
+    /// The pool's reach when `Sender` last looked.
+    var knownReach: Reach = .idle
+    /// The indices of the routes that were added together with this one, for the same app and environment.
+    var siblings: Range<Int> = 0..<0
+
+    /// Whether a dispatch would change nothing, provided that no lane is ready.
+    var isAtRest: Bool { budgetRetryAt == nil && window.size == nil && watch?.deadline == nil && pool.isAtRest }
 
     /// Whether the route carries likely bad tokens or stuck requests. These may break its connections, so failures are
     /// not blamed on APNs.

@@ -11,6 +11,7 @@ internal import LiveActivity
 ///   call informs both the lane and the pool, and any later one is ignored.
 /// - A timeout only emits `cancel`. The request still occupies its lane and its stream until the shell reports its end.
 /// - Routes are only appended, and each `Outlet` (group of lanes) belongs to one `Route` (its connection pool).
+/// - A turn visits only the active routes of the `RouteAgenda`. The others have no ready lane and no effect.
 ///
 /// ### Use
 /// Offer items to `lanes`. In each turn, pass on the connections' events, call `tick`, and call `dispatch` while the
@@ -45,6 +46,9 @@ public final class Sender {
     private var laneTickedAt = Int64.min
     private var random: SplitMix64
     private var effects: [SenderEffect] = []
+    /// The last result of `reach`; nil if a route's reach has changed since.
+    private var mergedReach: Reach?
+    private var agenda: RouteAgenda { lanes.agenda }
 
     /// Makes a sender without apps. A request is cancelled when it has had no response for `timeoutMilliseconds`;
     /// `seed` decides the jitter of all waits.
@@ -69,6 +73,7 @@ public final class Sender {
         let tokenDelay: ResponseDelay = ResponseDelay()
         func add(_ trust: Outlet.Trust, broadcast kinds: [Bool]) {
             let outlets = kinds.map { Outlet(app: app, broadcast: $0, trust: trust) }
+            agenda.addRoute(for: outlets)
             let isBroadcastHost: Bool = kinds == [true]
             routes.append(
                 Route(
@@ -79,7 +84,10 @@ public final class Sender {
         for kinds in hosts { add(.proven, broadcast: kinds) }
         for trust in [Outlet.Trust.new, .doubtful] where lanes.settings.provesTokens { add(trust, broadcast: [false]) }
         for kinds in hosts { add(.stuck, broadcast: kinds) }
-        for route in routes[first...] { route.pool.start(now: now) }
+        for route in routes[first...] {
+            route.siblings = first..<routes.count
+            route.pool.start(now: now)
+        }
         return first..<routes.count
     }
 
@@ -92,6 +100,7 @@ public final class Sender {
         let outlet = Outlet(app: app, broadcast: false, trust: .otherEnvironment)
         let route = Route(
             [outlet], isBroadcastHost: false, settings: pool, delay: ResponseDelay(), seed: random.next(), now: now)
+        agenda.addRoute(for: [outlet])
         routes.append(route)
         return route
     }
@@ -100,7 +109,7 @@ public final class Sender {
 
     /// Returns the pending actions for the shell in order, and clears them.
     public func takeEffects() -> [SenderEffect] {
-        for index in routes.indices where !routes[index].pool.effects.isEmpty {
+        for index in activeRoutes where !routes[index].pool.effects.isEmpty {
             for effect in routes[index].pool.takeEffects() { pass(effect, of: index) }
         }
         defer { effects = [] }
@@ -125,6 +134,22 @@ public final class Sender {
 
     // MARK: State
 
+    /// The indices of the routes that may have something to do, in ascending order.
+    package var activeRoutes: [Int] { agenda.active.all }
+
+    /// The indices of the routes whose counters, refusals or `problem` may have changed since the last call, ascending.
+    package func takeChangedRoutes() -> [Int] {
+        var changed: SortedIndices = agenda.takeChanged()
+        // A response on one route counts for the app's proven routes, and can clear the problem of another.
+        for index in changed.all {
+            for other in routes[index].siblings
+            where routes[other].trust == .proven || routes[other].pool.problem != nil {
+                changed.insert(other)
+            }
+        }
+        return changed.all
+    }
+
     /// How many requests are under way.
     public var inFlight: Int { flights.count }
 
@@ -138,8 +163,13 @@ public final class Sender {
     public var nextDeadline: Int64? {
         var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .max
         if let departure = flights.oldestDeparture { next = min(next, departure + timeoutMilliseconds) }
-        for route in routes { next = min(next, route.pool.nextDeadline ?? .max, route.budgetRetryAt ?? .max) }
-        for route in routes { next = min(next, route.watch?.deadline ?? .max) }
+        next = min(next, agenda.nextDeadline ?? .max)
+        for index in activeRoutes {
+            let route: Route = routes[index]
+            next = min(
+                min(next, route.pool.nextDeadline ?? .max),
+                min(route.budgetRetryAt ?? .max, route.watch?.deadline ?? .max))
+        }
         return next < .max ? next : nil
     }
 
@@ -163,7 +193,15 @@ public final class Sender {
     /// Whether APNs is reachable, judged by the pools for channels and proven tokens. The others connect only on
     /// demand, so they are ignored.
     public var reach: Reach {
-        routes.reduce(.idle) { $1.trust == .proven ? $0.merged(with: $1.pool.reach) : $0 }
+        for index in activeRoutes { compareReach(of: routes[index]) }
+        let reach: Reach = mergedReach ?? routes.reduce(.idle) { $0.merged(with: $1.knownReach) }
+        mergedReach = reach
+        return reach
+    }
+
+    private func compareReach(of route: Route) {
+        guard route.trust == .proven, route.pool.reach != route.knownReach else { return }
+        (route.knownReach, mergedReach) = (route.pool.reach, nil)
     }
 
     /// The failure of a route's pool, if it should be reported for the whole app; otherwise nil. That depends on
@@ -172,9 +210,8 @@ public final class Sender {
     public func problem(of route: Route) -> PoolProblem? {
         guard route.trust != .otherEnvironment else { return nil }
         guard let problem = route.pool.problem, route.trust != .proven else { return route.pool.problem }
-        let isServed = routes.contains { other in
-            other.app == route.app && other.isBroadcastHost == route.isBroadcastHost && other.trust != .otherEnvironment
-                && other.acceptedAt > problem.lastBootMilliseconds
+        let isServed = routes[route.siblings].contains { other in
+            other.isBroadcastHost == route.isBroadcastHost && other.acceptedAt > problem.lastBootMilliseconds
         }
         return isServed || route.isDoubtful ? nil : problem
     }
@@ -188,9 +225,12 @@ public final class Sender {
             lanes.tick(now: now)
             laneTickedAt = now.bootMilliseconds
         }
-        for route in routes where route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
-        for route in routes where route.budgetRetryAt ?? .max <= now.bootMilliseconds { route.budgetRetryAt = nil }
-        for route in routes where route.watch?.deadline ?? .max <= now.bootMilliseconds {
+        agenda.activateDue(now: now.bootMilliseconds)
+        for index in activeRoutes {
+            let route: Route = routes[index]
+            if route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
+            if route.budgetRetryAt ?? .max <= now.bootMilliseconds { route.budgetRetryAt = nil }
+            guard route.watch?.deadline ?? .max <= now.bootMilliseconds else { continue }
             route.watch?.noteFailure(route.pool.problem?.reason ?? "APNs does not respond", now: now.bootMilliseconds)
             route.watch?.note(isWaiting: false, now: now.bootMilliseconds)
             lanes.abandon(route.outlets[0], now: now)
@@ -216,10 +256,17 @@ public final class Sender {
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
         let batchSize: Int = batches.nextSize(offers: lanes.counters.offered, hugeOffers: lanes.hugeOffers)
         if lanes.pacer != nil, let budget { lanes.pacer?.nodes = budget.withBudget { $0.members } }
-        for (index, route) in routes.enumerated() {
+        var index: Int = -1
+        // A lane may move to a later route, which then gets its turn in this same pass.
+        while let next = agenda.active.first(above: index) {
+            index = next
+            let route: Route = routes[index]
             route.budgetRetryAt = nil
             route.window.expire(now: now.bootMilliseconds)
-            defer { if route.trust == .otherEnvironment { watchBacklog(of: route, now) } }
+            defer {
+                if route.trust == .otherEnvironment { watchBacklog(of: route, now) }
+                if waiting(for: route) == 0, route.isAtRest { park(index) }
+            }
             guard waiting(for: route) > 0, let departure = prepare(index) else {
                 route.need(waiting: 0, now: now)
                 continue
@@ -233,6 +280,11 @@ public final class Sender {
             }
             route.need(waiting: streamsNeeded(by: route, now), now: now)
         }
+    }
+
+    private func park(_ index: Int) {
+        compareReach(of: routes[index])
+        routes[index].pool.park(route: index, in: agenda)
     }
 
     private func watchBacklog(of route: Route, _ now: Moment) {

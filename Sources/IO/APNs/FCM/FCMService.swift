@@ -138,12 +138,12 @@ package final class FCMService: Sendable {
 
     func statistics() -> [UInt16: FCMStatistics] {
         let (contexts, loops): ([UInt16: FCMContext], [SendLoop]) = state.withLock { ($0.contexts, $0.loops) }
-        let parts: [LoopMetrics.App] = loops.flatMap { loop in loop.metrics.withLock { $0.apps } }
+        let parts: [UInt16: [LoopMetrics.App]] = loops.metricsByApp
         let now: Int64 = Clock.bootMilliseconds()
         return contexts.compactMapValues { context in
             guard let source = context.source.withLock({ $0 }) else { return nil }
             var app: ProviderStatistics.App = ProviderStatistics.App(
-                sumOf: parts.filter { $0.index == context.index }, now)
+                sumOf: parts[context.index] ?? [], among: parts.count, now)
             app.budget = budget.withBudget { $0.usage(of: context.index, now: now) }
             app.tokenAgeMilliseconds = source.ageMilliseconds
             return FCMStatistics(

@@ -61,6 +61,7 @@ struct LoopMetrics: Sendable {
         var yielding: Yielding = Yielding()
     }
 
+    /// One entry for each route, at the same index as in `Sender.routes`.
     var apps: [App] = []
     var lanes = 0
     var counters = LaneCounters()

@@ -4,7 +4,7 @@ internal import Codes
 
 /// Adds up what the sending loops have published about one app.
 extension ProviderStatistics.App {
-    init(sumOf parts: [LoopMetrics.App], _ boot: Int64) {
+    init(sumOf parts: [LoopMetrics.App], among appCount: Int, _ boot: Int64) {
         var app = ProviderStatistics.App()
         var metrics = AppMetrics()
         for part in parts {
@@ -43,9 +43,13 @@ extension ProviderStatistics.App {
         app.heldBack = metrics.heldBack
         app.latencyNanosecondsP50 = metrics.latency.percentile(0.5)
         app.latencyNanosecondsP99 = metrics.latency.percentile(0.99)
-        app.latencyNanosecondCounts = metrics.latency.counts
+        app.latencyNanosecondCounts =
+            appCount > Self.detailedAppsMax ? metrics.latency.coarseCounts : metrics.latency.counts
         self = app
     }
+
+    /// With more apps, latencies are reported in wider buckets. A busy app's would otherwise take 4 KB of the status.
+    private static let detailedAppsMax: Int = 256
 
     /// For how long a failure in an app's second APNs environment is reported if nothing more is sent there.
     private static let otherFailureMilliseconds: Int64 = 300_000

@@ -14,6 +14,11 @@ extension [SendLoop] {
         return rest
     }
 
+    /// What the loops have published about their routes, by app index.
+    var metricsByApp: [UInt16: [LoopMetrics.App]] {
+        Dictionary(grouping: map { $0.metrics.withLock { $0.apps } }.joined(), by: \.index)
+    }
+
     /// Chooses a loop by FNV-1a of the address. The hash is stable across restarts, so that logs stay comparable.
     private func loop(of destination: Destination) -> Int {
         let hash: UInt64 = destination.withAddress { FNV1a.hash($0, from: FNV1a.offsetBasis ^ UInt64(destination.app)) }

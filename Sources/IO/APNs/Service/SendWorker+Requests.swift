@@ -44,6 +44,7 @@ extension SendWorker {
             return
         }
         turnCount += 1
+        if answeredOrigins.last !== origin { answeredOrigins.append(origin) }
         origin.note(
             verdict, tokenSerial: departure.tokenSerial, nanoseconds: nanoseconds - departure.nanoseconds, now)
         if nanoseconds - lastDateNanoseconds >= 1_000_000_000, let date = response.headers["date"] {

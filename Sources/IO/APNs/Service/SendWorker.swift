@@ -25,9 +25,11 @@ final class SendWorker {
     let sender: Sender
     /// The sockets and provider client of each route, at the same index as in `Sender.routes`.
     var origins: [Origin] = []
-    private var apps: [any SendingApp]
-    /// Whether each app has credentials for this provider, by app index.
-    private var isServed: [Bool] = []
+    private var apps: [UInt16: any SendingApp] = [:]
+    /// The app of the previous offer in this turn, and whether it has credentials for this provider.
+    private var lastApp: (index: UInt16, isServed: Bool)?
+    /// The origins that have had a response in this turn.
+    var answeredOrigins: [Origin] = []
     var links: [UInt64: Link] = [:]
     /// Connections that are not ready yet, by their tags.
     var openings: [UInt64: PendingLink] = [:]
@@ -67,8 +69,7 @@ final class SendWorker {
             lanes: laneSettings, timeoutMilliseconds: settings.requestTimeoutMilliseconds,
             seed: identifiers.nextHalves().0)
         sender.charge(to: loop.budget, loop: loop.number)
-        apps = contexts
-        for context in contexts { addOrigins(context) }
+        add(contexts)
         poller.add(loop.thread.wakeup.descriptor, tag: Self.wakeupTag)
     }
 
@@ -119,14 +120,13 @@ final class SendWorker {
             isUnpublished = true
         }
         guard isUnpublished, now.bootMilliseconds - publishedAt >= Self.publishMilliseconds else { return }
-        publish()
-        trim()
+        trim(publish())
     }
 
     /// Frees the buffers that a burst has left on idle connections.
-    private func trim() {
+    private func trim(_ routes: [Int]) {
         sender.trim()
-        for link in links.values where link.connection.openStreams == 0 {
+        for link in routes.flatMap({ origins[$0].links }) where link.connection.openStreams == 0 {
             link.connection.trim()
             if link.events.isEmpty { link.events = [] }
         }
@@ -153,7 +153,8 @@ final class SendWorker {
         let isOpen = loop.fence.isOpen
         func consider(_ time: Int64?) { if let time { next = min(next, max(time, 0)) } }
         consider(sender.nextDeadline)
-        for origin in origins where stopDeadline == nil && isOpen {
+        for route in sender.activeRoutes where stopDeadline == nil && isOpen {
+            let origin: Origin = origins[route]
             if origin.heldUntilMilliseconds == 0 {
                 if sender.canDispatch(origin.route) { return 0 }
             } else if sender.waiting(for: origin.route) > 0 {
@@ -173,7 +174,7 @@ final class SendWorker {
     private func placeOffers() {
         // Take new apps after the offers: an app is added before its first offer, so every offer's app is then known.
         takeNewApps()
-        if !offers.isEmpty { noteServedApps() }
+        lastApp = nil
         turnCount += offers.count
         withdrawals.run(upTo: offersTaken + UInt64(offers.count), on: sender.lanes, now: now)
         offers.drain { place($0.shared, $0.destination) }
@@ -181,7 +182,7 @@ final class SendWorker {
 
     private func place(_ shared: SharedItem, _ destination: Destination) {
         defer { offersTaken += 1 }
-        guard Int(destination.app) < isServed.count && isServed[Int(destination.app)] || shared.item.isRecall else {
+        guard isServed(destination.app) || shared.item.isRecall else {
             let reason: String = loop.provider == .fcm ? FCMClassifier.notConfigured : "unknown app"
             return refusals.append(LaneReport(shared.item, to: destination, .failed(status: 0, reason: reason)))
         }
@@ -192,10 +193,15 @@ final class SendWorker {
         }
     }
 
-    private func noteServedApps() {
-        for app in apps {
-            while isServed.count <= app.index { isServed.append(false) }
-            isServed[Int(app.index)] = app.isConfigured
+    private func isServed(_ app: UInt16) -> Bool {
+        if lastApp?.index != app { lastApp = (app, apps[app]?.isConfigured == true) }
+        return lastApp?.isServed == true
+    }
+
+    private func add(_ contexts: [any SendingApp]) {
+        for context in contexts {
+            addOrigins(context)
+            apps[context.index] = context
         }
     }
 
@@ -205,8 +211,7 @@ final class SendWorker {
             return apps
         }
         guard !added.isEmpty else { return }
-        for context in added { addOrigins(context) }
-        apps += added
+        add(added)
         isUnpublished = true
     }
 
@@ -258,7 +263,8 @@ final class SendWorker {
 
     /// Tells token sources and the reporter of successes once per turn instead of once per response.
     private func confirmTokens() {
-        for origin in origins { origin.client.endTurn() }
+        for origin in answeredOrigins { origin.client.endTurn() }
+        answeredOrigins.removeAll(keepingCapacity: true)
     }
 
     private func watchReach() {
@@ -299,16 +305,15 @@ final class SendWorker {
             ? sender.lanes.record(of: outlet) ?? RefusalRecord() : RefusalRecord()
     }
 
-    private func publish() {
+    /// Updates the metrics that other threads read, and returns the routes that may have changed.
+    @discardableResult
+    private func publish() -> [Int] {
         isUnpublished = false
         publishedAt = now.bootMilliseconds
-        var metrics = LoopMetrics()
-        metrics.lanes = sender.lanes.count
-        metrics.counters = sender.lanes.counters
-        metrics.inFlight = sender.inFlight
-        metrics.pacedUntil = sender.pacedUntil
-        metrics.apps = origins.map { origin in
-            LoopMetrics.App(
+        let changed: [Int] = sender.takeChangedRoutes()
+        let parts: [LoopMetrics.App] = changed.map { route in
+            let origin: Origin = origins[route]
+            return LoopMetrics.App(
                 index: origin.host.app, metrics: origin.metrics, pool: origin.pool.counters,
                 connections: origin.links.filter(\.isOpen).map {
                     ProviderStatistics.Connection(
@@ -319,6 +324,13 @@ final class SendWorker {
                 connectFault: origin.route.trust == .proven || origin.route.watch != nil ? origin.connectFault : nil,
                 otherEnvironment: origin.route.watch, yielding: origin.route.yielding)
         }
-        loop.metrics.withLock { $0 = metrics }
+        let totals = (sender.lanes.count, sender.lanes.counters, sender.inFlight, sender.pacedUntil)
+        loop.metrics.withLock { metrics in
+            (metrics.lanes, metrics.counters, metrics.inFlight, metrics.pacedUntil) = totals
+            for (route, part) in zip(changed, parts) {
+                if route < metrics.apps.count { metrics.apps[route] = part } else { metrics.apps.append(part) }
+            }
+        }
+        return changed
     }
 }

@@ -75,7 +75,7 @@ struct StatusDocument {
         Metrics.top.writeMembers(readings, &json)
         reloader.configuration.write(settings, level: core.featureLevel, &json)
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
-        view.write(core, health.conditions(view, gateway, now: now), mesh.peers, &json)
+        view.write(core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers, &json)
         writeMesh(readings, &json)
         json.object("stages") { json in writeStages(readings, &json) }
         writeStore(readings, &json, now: now)
@@ -140,18 +140,20 @@ struct StatusDocument {
     }
 
     private func writeBudgets(_ readings: Readings, _ json: inout JSONWriter, now: Moment) {
+        let starts: [UInt16: Int] = core.owner.status.waitingStarts(now: now)
+        let indices: [String: Int] = Dictionary(uniqueKeysWithValues: zip(settings.apps.map(\.name), 0...))
         let budgets = zip(settings.apps, readings.apns.apps).enumerated().map { index, app in
             BudgetReading(
                 app: app.0.name, perSecond: settings.budgets.app.perSecond,
                 clusterPerSecond: settings.clusterPerSecond(of: app.0), usage: app.1.budget,
                 waitingKeys: core.owner.status.keysWaitingForBudget(app: UInt16(index)),
-                waitingStarts: core.owner.status.waitingStarts(app: UInt16(index), now: now),
+                waitingStarts: starts[UInt16(index)] ?? 0,
                 priority: core.owner.status.priorityUse(app: UInt16(index), now: now))
         }
         Metrics.budgets.write(each: budgets, &json) { budget, json in
             json.member("app", budget.app)
             if budget.priority.busiestCount > 0 { json.member("priority_10_key", budget.priority.busiestName) }
-            guard let index = settings.apps.firstIndex(where: { $0.name == budget.app }),
+            guard let index = indices[budget.app],
                 let fcm = readings.apns.android[UInt16(index)]
             else { return }
             json.object("android") { json in write(fcm, perMinute: settings.apps[index].fcmPerMinute, &json) }

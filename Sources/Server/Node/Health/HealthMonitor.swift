@@ -58,9 +58,11 @@ final class HealthMonitor {
     private var settings: Settings { reloader.settings }
 
     /// All current health conditions that this node can detect.
-    func conditions(_ view: ClusterView, _ gateway: Gateway, now: Moment) -> [HealthCondition] {
+    func conditions(_ view: ClusterView, _ gateway: Gateway, _ sending: ProviderStatistics, now: Moment)
+        -> [HealthCondition]
+    {
         var facts = view.facts(core)
-        facts.apps = appFacts(now: now)
+        facts.apps = appFacts(sending, now: now)
         facts.pausedApps = core.state.appPauses.filter(\.isPaused).map(\.app)
         let descriptors = DescriptorUsage.current()
         facts.descriptors = (descriptors.limit, DescriptorLimit.needed(settings))
@@ -85,7 +87,7 @@ final class HealthMonitor {
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
         (facts.fillings, facts.memory) = (fillings(gateway), core.memory.own)
-        facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
+        facts.clockSkewSeconds = sending.clockSkewSeconds
         facts.timestampsAhead = core.owner.status.timestampsAhead(now: now)
         producers.addFacts(to: &facts, now: now)
         facts.keysFaults = allowLists.compactMap { $0.unreadable?.description }
@@ -107,9 +109,9 @@ final class HealthMonitor {
     }
 
     func fillings(_ gateway: Gateway) -> [Filling] {
-        let reports: [ProducerBook.Report] = producers.reports
+        let reports: [String: [ProducerBook.Report]] = Dictionary(grouping: producers.reports, by: \.name)
         let connections: [Filling] = settings.producers.map { producer in
-            let count: Int = reports.first { $0.name == producer.name }?.connections ?? 0
+            let count: Int = reports[producer.name]?.first?.connections ?? 0
             return Filling(.producerConnections, of: producer.name, count: count, most: producer.limits.connections)
         }
         let sessions: Filling = Filling(.sessions, count: gateway.sessionCount, most: settings.limits.producers)
@@ -144,7 +146,7 @@ final class HealthMonitor {
         watchStore()
         if let waited = RunQueue.waitedMilliseconds { cpu.note(waited: waited, now: boot) }
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
-        let (begun, ended) = conditionWatch.look(conditions(view, gateway, now: now), now: boot)
+        let (begun, ended) = conditionWatch.look(conditions(view, gateway, apns.statistics(), now: now), now: boot)
         for problem in begun {
             log.log(
                 problem.code.isUnhealthy ? .error : .warning, "health condition raised",
@@ -186,12 +188,13 @@ final class HealthMonitor {
 
     private static let givenUpMilliseconds: Int64 = 3_600_000
 
-    private func appFacts(now: Moment) -> [NodeFacts.AppFact] {
-        let late = core.lateStates(longerThan: NodeHealth.lateMilliseconds, now: now)
-        let channels = core.channelProblems(now: now)
+    private func appFacts(_ statistics: ProviderStatistics, now: Moment) -> [NodeFacts.AppFact] {
+        let late = Dictionary(grouping: core.lateStates(longerThan: NodeHealth.lateMilliseconds, now: now)) {
+            Int($0.app)
+        }
+        let channels = Dictionary(grouping: core.channelProblems(now: now)) { Int($0.app) }
         let keys = core.owner.status.keyCount
-        let silent = core.owner.counters.startsByType.silent(now: now)
-        let statistics: ProviderStatistics = apns.statistics()
+        let silent = Dictionary(grouping: core.owner.counters.startsByType.silent(now: now)) { Int($0.kind.app) }
         let sending = statistics.apps
         let exhausted = sending.indices.filter {
             sending[$0].budget.waiting > 0 || statistics.android[UInt16($0)]?.sending.budget.waiting ?? 0 > 0
@@ -214,17 +217,17 @@ final class HealthMonitor {
             }
             if let refused = app.1.refusals { fact.refused = (refused.milliseconds, refused.reason, refused.isWide) }
             if let problem = app.1.management { fact.unmanaged = (problem.milliseconds, problem.reason) }
-            if let found = channels.first(where: { Int($0.app) == index }) {
+            if let found = channels[index]?.first {
                 fact.missing = (found.missing, found.firstMissing?.name ?? "", found.milliseconds)
                 fact.renewed = (found.replaced, found.lastReplaced?.name ?? "")
             }
             fact.massRefused = core.owner.status.tokensMassRefused(app: UInt16(truncatingIfNeeded: index), now: now)
-            fact.silentStarts = silent.filter { Int($0.kind.app) == index }.map { kind, counts in
+            fact.silentStarts = silent[index, default: []].map { kind, counts in
                 (String(decoding: kind.attributesType, as: UTF8.self), counts.overdue, counts.sent)
             }
             fact.startsMassRefused = core.owner.status.startTokensMassRefused(
                 app: UInt16(truncatingIfNeeded: index), now: now)
-            guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
+            guard let late = late[index]?.first else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.keyCount, late.channels, late.waiting)
             if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.keyCount }
             if let quota = statistics.android[UInt16(index)]?.sending.budget, quota.waiting > 0 {

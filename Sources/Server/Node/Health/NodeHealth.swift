@@ -276,8 +276,9 @@ struct NodeHealth {
         late(.statesLate) { "\(count($0)): \(reason($0))" },
         late(.destinationsLate) { "\(count($0)) on a few devices: \(reason($0))" },
         Rule(.tokensRefused) { facts in
-            facts.tokens.filter { $0.refused >= 10 && $0.refused * 2 > $0.all }.map { app, refused, all in
-                let services: String = facts.apps.first { $0.name == app }?.services ?? "APNs"
+            let servicesByApp: [String: String] = Dictionary(facts.apps.map { ($0.name, $0.services) }) { $1 }
+            return facts.tokens.filter { $0.refused >= 10 && $0.refused * 2 > $0.all }.map { app, refused, all in
+                let services: String = servicesByApp[app] ?? "APNs"
                 return (app, "\(services) rejects \(refused) of the \(all) push tokens of \(app) on \(facts.name)")
             }
         },

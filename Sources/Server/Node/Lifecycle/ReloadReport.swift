@@ -58,12 +58,13 @@ struct ConfigurationState {
     /// Writes the `configuration` object of the status document. `settings` are the ones in effect.
     func write(_ settings: Settings, level: FeatureLevel, _ json: inout JSONWriter) {
         let marks: [(String, String)] = settings.marks
+        let fieldsMax: Int = JSONLimits.nodeReport.keysPerObjectMax
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
         Metrics.configuration.write(Settings.fingerprint(of: marks + values), &json) { json in
             json.member("since_ms", sinceMilliseconds)
             json.strings("needs_restart", waiting)
             json.object("sections") { json in
-                for (section, mark) in marks.prefix(JSONWriter.listMax) { json.member(section, mark) }
+                for (section, mark) in marks.prefix(fieldsMax) { json.member(section, mark) }
             }
             // `values` is separate from `sections` because nodes compare them differently. A section that one node
             // lacks is a difference, but a value that it does not report is not.
@@ -71,7 +72,7 @@ struct ConfigurationState {
                 // Release 0.2 has lower default limits, so `limits.*` is reported only once the whole cluster is
                 // upgraded.
                 let hasLimits: Bool = level.supports(.raisedLimits)
-                for (key, value) in values.prefix(JSONWriter.listMax) where hasLimits || !key.hasPrefix("limits.") {
+                for (key, value) in values.prefix(fieldsMax) where hasLimits || !key.hasPrefix("limits.") {
                     json.member(key, value)
                 }
             }

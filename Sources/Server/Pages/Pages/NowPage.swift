@@ -60,10 +60,8 @@ struct NowPage {
             let before = known.earlier[node.name]
             ack.add(document["stages"]?["replicate"]?["ack_counts"])
             ack.subtract(before?["stages"]?["replicate"]?["ack_counts"])
-            for app in document["apps"]?.array ?? [] {
-                apns.add(app["latency_counts"])
-                apns.subtract(before?["apps"]?.array?.first { $0.text("app") == app.text("app") }?["latency_counts"])
-            }
+            for app in document["apps"]?.array ?? [] { apns.add(app["latency_counts"]) }
+            for app in before?["apps"]?.array ?? [] { apns.subtract(app["latency_counts"]) }
         }
         return """
             <dl class="figures">

@@ -88,6 +88,14 @@ public struct LatencyHistogram: Sendable, Hashable {
         buckets.enumerated().compactMap { $1 > 0 ? (Self.upperBorder(of: $0), $1) : nil }
     }
 
+    /// The same as `counts` with eight buckets joined into one, so that a bound is too high by at most 12.5 %.
+    package var coarseCounts: [(upTo: Int64, times: UInt64)] {
+        stride(from: 0, to: buckets.count, by: 8).compactMap { first in
+            let times: UInt64 = (first..<min(first + 8, buckets.count)).reduce(0) { $0 + buckets[$1] }
+            return times > 0 ? (Self.upperBorder(of: first + 7), times) : nil
+        }
+    }
+
     private static func index(of value: UInt64) -> Int {
         guard value >= 128 else { return Int(value) }
         let shift = 63 - value.leadingZeroBitCount - linearBits

@@ -25,8 +25,8 @@ package struct CardQueries {
     package var holds: [KeyHolds.Hold] { Array(conditions.withheldStarts.values) }
 
     /// How many followers wait for the app's topic starts, apart from those in the lanes.
-    package func waitingCount(app: UInt16, now: Moment) -> Int {
-        index.waitingCount(app: app, in: registry.table, now: now)
+    package func waitingCounts(now: Moment) -> [UInt16: Int] {
+        index.waitingCounts(in: registry.table, now: now)
     }
 
     package func starts(of keyState: KeyState) -> StartList {

@@ -45,16 +45,23 @@ final class AudienceIndex {
 
     /// How many followers the app's due topic starts have not reached. A device counts once for each topic.
     func waitingCount(app: UInt16, in table: DeviceTable, now: Moment) -> Int {
-        var count: Int = 0
-        for (topic, requests) in byTopic.all where topic.app == app {
+        waitingCounts(only: app, in: table, now: now)[app] ?? 0
+    }
+
+    /// The same for all apps in one pass, or `only` for one.
+    func waitingCounts(only: UInt16? = nil, in table: DeviceTable, now: Moment) -> [UInt16: Int] {
+        var counts: [UInt16: Int] = [:]
+        for (topic, requests) in byTopic.all where topic.app == only ?? topic.app {
+            let app: UInt16 = topic.app
             for request in requests where !request.outcome.isFinal && request.dueAt <= now.wallMilliseconds {
                 let left: ByProvider<Double> = ByProvider {
                     Double(request.walks[$0].remaining(of: topic.name, among: request.targets, app: app, in: table))
                 }
-                count += Int(left[.apns] + (left[.fcm] - left[.apns]) * table.androidFraction) / request.partCount
+                counts[app, default: 0] +=
+                    Int(left[.apns] + (left[.fcm] - left[.apns]) * table.androidFraction) / request.partCount
             }
         }
-        return count
+        return counts
     }
 
     private func change(_ request: StartRequest, by count: Int, _ body: (inout [StartRequest]) -> Void) {

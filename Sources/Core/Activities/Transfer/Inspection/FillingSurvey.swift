@@ -18,21 +18,19 @@ struct FillingSurvey {
     private var settings: OwnerSettings { context.settings }
     private var keys: KeyTable { events.keys.states }
     private var speaksForCluster: Bool { context.shards.owns(Shard.registry) }
-    private var mostTokensOfApp: Int {
-        settings.apps.indices.map { events.tokens.heldCount(app: UInt16($0)) }.max() ?? 0
-    }
 
     var all: [Filling] {
+        let mostTokensOfApp: Int = settings.apps.indices.map { events.tokens.heldCount(app: UInt16($0)) }.max() ?? 0
         let quotas = settings.quotas.sorted { $0.key.lexicographicallyPrecedes($1.key) }
         let ofProducers: [Filling] = quotas.flatMap { name, quota in
             Capacity.allCases.compactMap { capacity in
-                quota.limits[capacity].flatMap { filling(capacity, of: name, most: $0) }
+                quota.limits[capacity].flatMap { filling(capacity, of: name, most: $0, mostTokensOfApp) }
             }
         }
-        return ofNode + cards.fillings + (speaksForCluster ? ofCluster : []) + ofProducers
+        return ofNode(mostTokensOfApp) + cards.fillings + (speaksForCluster ? ofCluster : []) + ofProducers
     }
 
-    private var ofNode: [Filling] {
+    private func ofNode(_ mostTokensOfApp: Int) -> [Filling] {
         let tokens: UpdateTokens = events.tokens
         let mostKeys: Int = min(keys.countsByApp.largest, keys.countsByCreator.largest ?? .max)
         return [
@@ -56,7 +54,7 @@ struct FillingSurvey {
         ]
     }
 
-    private func filling(_ capacity: Capacity, of producer: [UInt8], most: Int) -> Filling? {
+    private func filling(_ capacity: Capacity, of producer: [UInt8], most: Int, _ mostTokensOfApp: Int) -> Filling? {
         let name: String = String(decoding: producer, as: UTF8.self)
         return switch capacity {
         case .producerKeys:

@@ -107,9 +107,9 @@ package final class OwnerStatus {
     /// How many keys of the app are due and not yet released.
     package func keysWaitingForBudget(app: UInt16) -> Int { events.scheduler.admission.queuedCount(app: app) }
 
-    /// How many followers wait for the app's topic starts, apart from those in the lanes.
-    package func waitingStarts(app: UInt16, now: Moment) -> Int {
-        cards.queries.waitingCount(app: app, now: now)
+    /// How many followers wait for each app's topic starts, apart from those in the lanes.
+    package func waitingStarts(now: Moment) -> [UInt16: Int] {
+        cards.queries.waitingCounts(now: now)
     }
 
     /// How many events of priority 10 the app has sent or had demoted, and which key uses the most.
