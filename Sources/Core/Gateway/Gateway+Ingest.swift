@@ -25,10 +25,12 @@ extension Gateway {
     ) {
         counters.messages += 1
         arrivedAt = since ?? now.bootMilliseconds
+        defer { handled = nil }
         if connection.isLockstep, !admitLockstep(message, from: connection, now: now, who: who) { return }
         guard let session = sessions.session(of: connection.number) else {
             return meet(message, connection, now: now, who: who)
         }
+        beginHandling(message, of: session.user)
         let isWithinRate = session.allowance.take(now: now.bootMilliseconds)
         switch message {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, session.user, connection)
@@ -68,6 +70,7 @@ extension Gateway {
         who: () -> Visitor?
     ) {
         guard let visitor = who() else { return }
+        beginHandling(message, of: visitor.user)
         let isWithinRate = isCounted || allowance(of: visitor.user).take(now: now.bootMilliseconds)
         switch message {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, visitor.user, connection)
@@ -219,7 +222,7 @@ extension Gateway {
             closeIfDone(session)
         case .nodeStatus(let query) where query.wantsApps:
             respond(.nodeStatus(sequence: query.sequence, document: apps(of: session)), to: session.connection)
-        case .nodeStatus(let query) where !query.mayNeedAnother && query.wantsCardContents:
+        case .nodeStatus(let query) where !query.mayNeedAnother && query.log == nil && query.wantsCardContents:
             look(query, Call(caller: .session(session.serial), user: session.userBytes), core, now: now)
         case .nodeStatus(let query) where !query.mayNeedAnother:
             effects.append(.document(query, for: session.connection))
@@ -231,6 +234,7 @@ extension Gateway {
     private mutating func takeItems(of batch: Batch, from session: Session, _ core: NodeCore, now: Moment) {
         counters.batches += 1
         for item in batch.items {
+            beginHandling(item, of: session.user)
             switch item {
             case .success(let request):
                 guard session.allowance.take(now: now.bootMilliseconds) else {
@@ -286,7 +290,8 @@ extension Gateway {
             }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
             let call = Call(
-                caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
+                caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
+                subject: handled?.subject)
             func route(_ event: Publish) {
                 guard !waitsForNewChannel(event, inspection, call, session, app: app, core, now: now) else { return }
                 accept(event, inspection, call, app: app, core, now: now)

@@ -64,6 +64,7 @@ extension Gateway {
             } else {
                 session.credit.noteRequestResponse()
             }
+            logResponse(response, to: request, of: session)
             let response = warn(of: request.warnings, in: response)
             effects.append(.response(response, to: session.connection))
             closeIfDone(session)
@@ -96,6 +97,7 @@ extension Gateway {
     }
 
     mutating func respond(_ message: GatewayMessage, to connection: Connection) {
+        if case .nack(let nack) = message { logRefusal(nack, on: connection) }
         effects.append(.response(.message(message), to: connection))
     }
 

@@ -125,7 +125,9 @@ extension Gateway {
             session.credit.noteRequestResponse()
             return respond(.nack(nack), to: session.connection)
         }
-        let call = Call(caller: .session(session.serial), user: session.userBytes, audited: audited, since: arrivedAt)
+        let call = Call(
+            caller: .session(session.serial), user: session.userBytes, audited: audited, since: arrivedAt,
+            subject: handled?.subject)
         if case .devices(let devices) = request, takeRoutineList(devices, from: session, call, core, now: now) {
             return
         }
@@ -302,7 +304,7 @@ extension Gateway {
     func pending(_ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call) -> PendingRequest {
         PendingRequest(
             sequence: sequence, kind: kind, takenAtNanoseconds: nanoseconds, caller: call.caller, user: call.user,
-            audited: call.audited, warnings: call.warnings)
+            audited: call.audited, warnings: call.warnings, subject: call.subject)
     }
 
     /// Adds a request for this node's own core to `requests`, and returns its ID there (its *origin*). It gets a

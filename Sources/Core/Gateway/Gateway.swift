@@ -57,6 +57,10 @@ package struct Gateway {
     private(set) var staleRequestsUntil = Int64.min
     /// When the message that `take` is handling reached this node, in milliseconds since boot.
     var arrivedAt: Int64 = 0
+    /// Whether to emit `refused`, and to count events for `takeAccepted`.
+    package var feedsEventLog: Bool = false
+    /// What the message that `take` is handling is about, and its caller; nil without `feedsEventLog`.
+    var handled: (subject: RequestSubject, user: String)?
     var effects: [GatewayEffect] = []
     /// The messages, refusals and forwards that were counted since the gateway was created.
     package internal(set) var counters = GatewayCounters()

@@ -24,6 +24,8 @@ package enum GatewayEffect: Sendable {
     indirect case session(Who, client: String, refusal: Code?)
     /// Write this command to the audit log. `refusal` is the error's slug, or nil if the command was carried out.
     case command(AuditedCommand, refusal: String?)
+    /// Record in the event log that a request of the caller named `user` was refused.
+    indirect case refused(RequestSubject, Nack, user: String)
     /// The caller named `user` was refused for exceeding this limit.
     case overLimit(user: String, CallerLimit)
     /// Build the report that the query asks for, such as this node's status, and send it on the connection.

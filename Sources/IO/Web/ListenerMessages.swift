@@ -81,6 +81,8 @@ public struct ListenerNode: Sendable {
     package var simulator: SimulatorAccess?
     /// Reports a refused request of an authenticated phone.
     package var phoneRefused: @Sendable (PhoneRefusal) -> Void = { _ in }
+    /// Reports a refusal that a caller of the API gets.
+    package var requestRefused: @Sendable (Nack, RequestSubject, _ caller: String) -> Void = { _, _, _ in }
 
     /// Creates the value from its mailbox and callbacks.
     public init(

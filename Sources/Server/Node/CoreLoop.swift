@@ -115,6 +115,7 @@ actor CoreLoop {
         }
         io.producers.close()
         io.mesh.close()
+        io.eventLog.stop(now: Moment.now())
         handle.didEnd()
     }
 
@@ -214,6 +215,7 @@ actor CoreLoop {
             io.producers.use(settings)
             io.mesh.use(settings)
             io.notices.use(settings)
+            io.eventLog.use(settings)
             io.senders.use(keys)
             core.use(settings.ceilings + io.senders.fcm.ceilings)
             var apps: OwnerSettings = OwnerSettings(settings)

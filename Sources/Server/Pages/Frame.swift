@@ -5,7 +5,7 @@ internal import LiveActivity
 /// The layout that all pages share: head, navigation and footer.
 struct Frame {
     enum Place: String, CaseIterable {
-        case now, phones, names, devices, topics, scheduled, why, apns, cluster, publish
+        case now, phones, names, devices, topics, scheduled, why, log, apns, cluster, publish
 
         var title: HTML {
             switch self {
@@ -15,6 +15,7 @@ struct Frame {
             case .topics: "Topics"
             case .scheduled: "Scheduled"
             case .why: "Why?"
+            case .log: "Log"
             case .apns: "APNs"
             case .cluster: "Cluster"
             case .publish: "Publish"

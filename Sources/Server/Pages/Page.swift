@@ -15,6 +15,7 @@ public struct Page: Sendable {
         /// subscribers.
         case name(Target, at: Int64?, text: String = "", after: Int64 = 0)
         case why(String)
+        case log(LogFilter)
         case event(EventID, key: String)
         case apns
         case cluster
@@ -62,6 +63,9 @@ public struct Page: Sendable {
             let time: Int64? = Int64(value("at")).flatMap { $0 >= 0 ? $0 : nil }
             view = .name(found, at: time, text: value("text"), after: Int64(value("after")) ?? 0)
         case "why": view = .why(value("phone"))
+        case "log":
+            guard let filter = LogFilter(value) else { return nil }
+            view = .log(filter)
         case "event":
             guard let id = EventID(value("id")) else { return nil }
             view = .event(id, key: value("key"))
@@ -86,10 +90,13 @@ public struct Page: Sendable {
     }
 
     /// The queries for the documents that this page needs besides the nodes' status. `nodes` names the live nodes,
-    /// `apps` the configured apps, and `phones` are the simulator's.
-    package func questions(_ nodes: [String], apps: [String] = [], phones: SimulatedPhones? = nil) -> [Question] {
+    /// `apps` the configured apps, and `phones` are the simulator's. `now` is in milliseconds since 1970.
+    package func questions(_ nodes: [String], apps: [String] = [], phones: SimulatedPhones? = nil, now: Int64 = 0)
+        -> [Question]
+    {
         switch view {
-        case .now: nodes.map { Question(.waiting, of: $0) }
+        case .now: nodes.flatMap { [Question(.waiting, of: $0), Question(log: RefusalSection.query, of: $0)] }
+        case .log(let filter): nodes.map { Question(log: filter.query(now: now), of: $0) }
         case .names(let text, let status, let after):
             // After the first page, a node without a cursor has no more keys.
             nodes.filter { after.isEmpty || after[$0] != nil }.map {
@@ -109,6 +116,14 @@ public struct Page: Sendable {
         case .event(let id, _): nodes.map { Question(.trace(id), of: $0) }
         case .cluster: nodes.count > 1 ? [Question(.placement)] : []
         case .apns, .publish: []
+        }
+    }
+
+    /// The queries that depend on the responses to `questions`.
+    package func followUps(to responses: [Question: Knowledge.Response]) -> [Question] {
+        switch view {
+        case .why(let text), .devices(let text): RefusedEvents.questions(after: responses, text: text)
+        default: []
         }
     }
 
@@ -141,6 +156,8 @@ public struct Page: Sendable {
             let page = WhyPage(found: Diagnosis(known, text: text))
             return Frame(known, .why, title: "Why is a phone not updating?", command: page.found.command).response(
                 page.body)
+        case .log(let filter):
+            return Frame(known, .log, title: "Event log", command: filter.command).response(LogPage(known, filter).body)
         case .event(let id, let key):
             return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.argument("\(id)"))")
                 .response(EventPage(known, id, key: key).body)

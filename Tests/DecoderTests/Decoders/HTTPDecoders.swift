@@ -28,7 +28,7 @@ extension Decoder {
         case .success(.lint(let target)):
             return flaw(
                 of: HTTPResponse(linting: request.body, for: target, PayloadLinter(), nowMilliseconds: requestTime))
-        case .success(.receipts), .success(.changes), .success(.budget): return nil
+        case .success(.receipts), .success(.changes), .success(.budget), .success(.log): return nil
         }
     }
 

@@ -105,6 +105,7 @@ class TemplateTests(unittest.TestCase):
         del expected["app"]["cricket"]["key_file"], expected["app"]["cricket"]["fcm_key_file"]
         del expected["producer"]["server"]["apps"]
         del expected["app"]["cricket"]["reserve_channels"]  # Only helm install knows that an installation is new.
+        del expected["cluster"]["event_log"]
 
         def subset(actual: Any, shape: Any) -> Any:
             if not isinstance(shape, dict):

@@ -46,6 +46,11 @@
 {{- $voters := min 3 .Values.replicaCount | int | until -}}
 config_version: 1
 cluster:
+  {{- /* Pods of an older release could not read it during an upgrade. */}}
+  {{- $former := lookup "v1" "ConfigMap" .Release.Namespace (include "carillon.fullname" .) }}
+  {{- if or (and .Release.IsInstall (include "carillon.isConnected" .)) (contains "event_log = \"auto\"" (toString $former.data)) }}
+  event_log: auto
+  {{- end }}
   voters:
     {{- range $voters }}
     - {{ $name }}-{{ . }}

@@ -41,6 +41,8 @@ enum WhyCommand {
         let why = PlainAnswer.why(text, responses, isWide: program.console.format == .wide) { owner, app, name in
             guard let target = Target(app: app, kind: .activity, name: name) else { return nil }
             return circle.ask(.name(target), except: responses.map(\.name).filter { $0 != owner }).first?.document
+        } log: { query in
+            circle.ask(log: query, except: responses.filter { $0.document == nil }.map(\.name))
         }
         program.console.write(program.console.format == .json ? why.json.pretty + "\n" : why.text)
         return why.isWell ? .success : .failed

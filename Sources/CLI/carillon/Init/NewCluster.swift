@@ -65,6 +65,7 @@ struct NewCluster {
 
             [cluster]
             voters = ["\(node)"]   # list three once you have three nodes; further nodes need not vote
+            event_log = "auto"   # a new cluster keeps `carillon log` on disk
 
             [node.\(node)]
             producers = "\(producers)"   # ZeroMQ producers and the CLI

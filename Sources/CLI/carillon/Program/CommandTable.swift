@@ -18,6 +18,7 @@ enum CommandTable {
     private static let everyday: [Entry] = [
         (StatusCommand.command, StatusCommand.run),
         (WhyCommand.command, WhyCommand.run),
+        (LogCommand.command, LogCommand.run),
         (PutCommands.put, PutCommands.put),
         (PutCommands.end, PutCommands.end),
         (GetCommand.command, GetCommand.run),

@@ -21,6 +21,10 @@ package struct Erasures {
     /// When the user with this pseudonym was erased, in milliseconds since 1970; nil if not recently.
     func time(of pseudonym: DeviceName) -> Int64? { times.all[pseudonym]?.stopsUpTo }
 
+    package func copy(seed: (UInt64, UInt64), apps: [String]) -> ErasedUsers {
+        ErasedUsers(times: times.all, seed: seed, apps: apps)
+    }
+
     mutating func set(_ erasure: SignOut?, of pseudonym: DeviceName) {
         if times.all[pseudonym] != erasure { revision += 1 }
         times.set(erasure, of: pseudonym)

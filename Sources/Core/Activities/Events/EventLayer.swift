@@ -40,7 +40,9 @@ package final class EventLayer {
         monitor = DeliveryMonitor(context: context, keys: keys, tokens: tokens)
         scheduler = SendScheduler(context: context, admission: admission)
         repeats = PriorityRepeats(context: context, registry: registry, scheduler: scheduler)
-        settler = Settler(context: context, keys: keys, tokens: tokens, monitor: monitor, scheduler: scheduler)
+        settler = Settler(
+            context: context, keys: keys, tokens: tokens, monitor: monitor, scheduler: scheduler,
+            logFeed: LogFeed(context: context, registry: registry))
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
         let offers: OfferBuilder = OfferBuilder(
             context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes,

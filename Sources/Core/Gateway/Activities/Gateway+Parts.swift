@@ -100,6 +100,7 @@ extension Gateway {
             var own: Call = Call(caller: .part(sum, index: index), user: call.user, since: call.since)
             if shares.count == 1, share.lineNumbers == nil {
                 own = Call(caller: call.caller, user: call.user, audited: call.audited, since: call.since)
+                own.subject = call.subject
             }
             own.part = share.part ?? Shard.registry
             carry(share.request, own, core, now: now)

@@ -54,6 +54,8 @@ struct Call {
     /// The earliest time at which the request can have reached the cluster, in milliseconds since boot; nil for a
     /// request of the gateway's own.
     var since: Int64?
+    /// What the event log records of the request; nil unless its caller has a session on this node.
+    var subject: RequestSubject?
 
     /// A special value of `hops`: the caller's node cannot reach the destination and asks the receiver to relay the
     /// request.
@@ -114,6 +116,8 @@ struct PendingRequest {
     var audited: AuditedCommand?
     /// Lint warnings to add to the event's ack.
     var warnings: [WireFinding] = []
+    /// What the event log records of the request; nil unless its caller has a session on this node.
+    var subject: RequestSubject?
     /// When this node gives up waiting for its own core, in milliseconds since boot.
     var deadline = Int64.max
 }

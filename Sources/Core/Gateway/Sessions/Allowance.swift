@@ -1,8 +1,12 @@
+import Wire
+
 /// The request rate limit of one caller. It is a class because all sessions of the caller share it.
 final class Allowance {
     static let commandsPerSecond = 100
     static let commandsAtOnce = 2_000
 
+    /// How many of the caller's events were acknowledged since `Gateway.takeAccepted`, and the last of them.
+    var accepted: (count: Int, sample: RequestSubject)?
     private var limits: CallerLimits
     private var requests: RateLimit
     /// Limits the commands that the audit log records, so that the log is bounded without leaving any of them out.

@@ -76,6 +76,8 @@ public struct APIRequest: Sendable {
         case schema
         /// Collect the budgets of all nodes.
         case budget
+        /// Merge the event logs of all nodes.
+        case log(LogQuery)
         /// Send this response. Nothing has to be asked of the core.
         case response(HTTPResponse)
     }
@@ -118,6 +120,13 @@ public struct APIRequest: Sendable {
             return .success(.response(HTTPResponse(linting: request.body, as: kind, nowMilliseconds: nowMilliseconds)))
         case .schema: return .success(.schema)
         case .budget: return .success(.budget)
+        case .log:
+            return message("node-status", ["what": "log"], request, first).map { message in
+                guard case .nodeStatus(let query) = message, let log = query.log else {
+                    return .ask([.success(message)])
+                }
+                return .log(log)
+            }
         case .envelope:
             return Result { () throws(Refused) in .ask([.success(try unwrap(request.body, sequence: first))]) }
         case .receipts: return .success(.receipts(after: request.header["last-event-id"] ?? ""))
@@ -137,7 +146,7 @@ public struct APIRequest: Sendable {
     }
 
     /// The channel or activity that the path names.
-    private var target: Result<Target, Refused> {
+    var target: Result<Target, Refused> {
         func member(_ name: String) -> String? { members.first { $0.name == name }?.value }
         let channel = member("channel")
         let name = channel ?? member("activity") ?? ""

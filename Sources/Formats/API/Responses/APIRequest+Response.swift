@@ -7,7 +7,10 @@ extension APIRequest {
     /// Converts a node's message to an HTTP response.
     public func response(_ message: GatewayMessage) -> HTTPResponse {
         if hasEnvelope {
-            return HTTPResponse(200, FrameEnvelope.encode(message.frames()), contentType: FrameEnvelope.contentType)
+            var response: HTTPResponse = HTTPResponse(
+                200, FrameEnvelope.encode(message.frames()), contentType: FrameEnvelope.contentType)
+            if case .nack(let nack) = message { response.refusal = nack }
+            return response
         }
         switch message {
         case .nack(var nack):

@@ -26,6 +26,14 @@ public struct HTTPResponse: Sendable, Hashable {
     /// Whether this is an error that any request to the app would get: the app is unknown, or the caller may use none
     /// of its channels and activities.
     private(set) var refusesWholeApp: Bool = false
+    /// Holds the refusal, if there is one. An array keeps the other responses small.
+    private var refusals: [Nack] = []
+
+    /// The refusal that the response carries, for the event log.
+    package internal(set) var refusal: Nack? {
+        get { refusals.first }
+        set { refusals = newValue.map { [$0] } ?? [] }
+    }
 
     /// Makes a response.
     public init(_ status: Int, _ body: [UInt8], contentType: String = "application/json", header: [Field] = []) {
@@ -54,6 +62,7 @@ extension HTTPResponse {
         // take a 409 to mean that the event is obsolete.
         let status = nack.needsOperator ? 422 : nack.nearest.httpStatus
         self.init(status, Self.problem(nack, status), contentType: "application/problem+json")
+        refusal = nack
         refusesWholeApp = (status == 403 || status == 404) && (nack.field == "app" || nack.field == "role")
         guard let retry = nack.retryMilliseconds else { return }
         header.append(Field("Retry-After", "\(max(1, retry / 1000 + (retry % 1000 > 0 ? 1 : 0)))"))

@@ -204,6 +204,7 @@ extension Route {
         Route(.post, "/v1/schema", "Generate a schema from the Swift source of an app's types", .schema, body: .source),
         Route(.get, "/v1/status", "Get the status of the node and the cluster", .command("node-status")),
         Route(.get, "/v1/budget", "Get each app's rate limit, use and share by node", .budget),
+        log,
         Route(
             .get, "/v1/events/{id}/trace", "Get this node's trace of an event",
             .command("node-status", ["what": "trace"])),

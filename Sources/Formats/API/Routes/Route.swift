@@ -47,6 +47,8 @@ final class Route: Sendable {
         case changes
         /// The budgets of all nodes.
         case budget
+        /// Merges the event logs of all nodes.
+        case log
         /// Any request of the producer protocol. Both it and its response are encoded as a `FrameEnvelope`.
         case envelope
         /// The OpenAPI document of all routes.
@@ -100,7 +102,7 @@ final class Route: Sendable {
     var isOpen: Bool {
         switch work {
         case .description, .backendDescription, .code: true
-        case .command, .put, .events, .lint, .schema, .receipts, .changes, .budget, .envelope: false
+        case .command, .put, .events, .lint, .schema, .receipts, .changes, .budget, .log, .envelope: false
         }
     }
 

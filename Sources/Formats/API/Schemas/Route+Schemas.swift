@@ -35,7 +35,7 @@ extension Route {
         case .lint: [(Self.json, .lintReport)]
         case .envelope: Self.frames
         case .receipts, .changes: [("text/event-stream", .text)]
-        case .schema, .description, .backendDescription, .code, .budget: [(Self.json, .anyObject)]
+        case .schema, .description, .backendDescription, .code, .budget, .log: [(Self.json, .anyObject)]
         }
     }
 

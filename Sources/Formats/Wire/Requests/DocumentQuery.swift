@@ -40,7 +40,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     }
 
     private enum What: String, CaseIterable {
-        case status, shards, trace, keys, waiting, names, name, phone, apps
+        case status, shards, trace, keys, waiting, names, name, phone, apps, log
     }
 
     /// The request's sequence number, which the response echoes.
@@ -54,6 +54,16 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     package var list: List?
     /// Asks for the apps that the caller may use instead of `subject`. Every role may do so.
     package var wantsApps: Bool = false
+    /// Holds `log`. An array keeps every other message small.
+    private var logs: [LogQuery] = []
+
+    /// Asks for a part of the node's event log instead of `subject`.
+    package var log: LogQuery? { logs.first }
+
+    package init(sequence: Int64, log: LogQuery, of node: String? = nil) {
+        self.init(sequence: sequence, of: node)
+        logs = [log]
+    }
 
     /// Makes the message.
     public init(sequence: Int64, _ subject: Subject = .status, of node: String? = nil) {
@@ -77,6 +87,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     var traits: RequestTraits {
         let scope: RequestTraits.Scope = name.map { .report($0) } ?? (mayNeedAnother ? .cluster : .localNode)
         guard !wantsApps else { return RequestTraits("status", right: .speak, scope: scope, audit: .never) }
+        guard log == nil else { return RequestTraits("log", right: .look, scope: scope, weight: 100, audit: .never) }
         let weight: Int =
             switch subject {
             // Listing thousands of shards or scanning all tokens takes milliseconds.
@@ -99,6 +110,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         switch try header.requireWord("what", What.self) {
         case .status: subject = .status
         case .apps: (subject, wantsApps) = (.status, true)
+        case .log: (subject, logs) = (.status, [try LogQuery(&header)])
         case .shards:
             let isOfKey = try header.name("app", limit: Key.appBytesMax) != nil
             subject = .shards(of: isOfKey ? try Target(&header) : nil)
@@ -126,6 +138,10 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         header.integer("seq", sequence)
         if let node { header.string("node", node) }
         if wantsPayloads { header.flag("payloads", true) }
+        if let log {
+            header.string("what", What.log.rawValue)
+            return log.write(&header)
+        }
         switch subject {
         case .status: if wantsApps { header.string("what", What.apps.rawValue) }
         case .shards(let target):

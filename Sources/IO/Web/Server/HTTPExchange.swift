@@ -163,6 +163,7 @@ public final class HTTPExchange {
 
     private func send(_ response: HTTPResponse) -> Bool {
         phase = .answered
+        server.handler.willSend(response, for: self)
         server.shared.counts.withLock { $0.responses[response.status, default: 0] += 1 }
         connection?.wait(HTTPServer.transferMilliseconds)
         var fields = [("Content-Type", response.contentType)] + response.header.map { ($0.name, $0.value) }

@@ -13,6 +13,13 @@ public protocol HTTPHandler: AnyObject {
     func take(_ exchange: HTTPExchange) -> HTTPResponse?
     /// Called when the response has been sent, or the client is gone.
     func end(_ exchange: HTTPExchange)
+    /// Is shown every response but a stream, including the server's own refusals.
+    func willSend(_ response: HTTPResponse, for exchange: HTTPExchange)
+}
+
+extension HTTPHandler {
+    /// Does nothing.
+    public func willSend(_ response: HTTPResponse, for exchange: HTTPExchange) {}
 }
 
 /// How to proceed with a request whose header has arrived.

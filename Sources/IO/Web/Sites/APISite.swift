@@ -41,7 +41,7 @@ final class APISite: HTTPHandler {
     /// The interval between keep-alives on a stream, in milliseconds.
     private static let pulseMilliseconds: Int64 = 15_000
 
-    private let node: ListenerNode
+    let node: ListenerNode
     let console: ConsoleSite
     private let changes: ChangesSite
     let schemas: SchemaSite
@@ -111,7 +111,7 @@ final class APISite: HTTPHandler {
         }
     }
 
-    private func owner(of exchange: HTTPExchange, _ token: String?) -> Result<AccessTokens.Owner, Fault> {
+    func owner(of exchange: HTTPExchange, _ token: String?) -> Result<AccessTokens.Owner, Fault> {
         guard let tokens else {
             // Refuse requests from web pages: without tokens, any page open in a browser on this machine could publish.
             if exchange.request.header["origin"] != nil {
@@ -249,17 +249,18 @@ final class APISite: HTTPHandler {
                 return HTTPResponse(linting: exchange.request.body, for: target, linter, nowMilliseconds: now)
             }
         case .success(.schema): return schemas.take(exchange)
-        case .success(.budget): return collectBudgets(exchange, work)
+        case .success(.budget): return collect(.budget, exchange, work)
+        case .success(.log(let query)): return collect(.log(query), exchange, work)
         case .success(.ask(let items)): return ask(items, exchange, work)
         }
     }
 
-    /// Serves `GET /v1/budget` through `ConsoleSite`, which queries all nodes and has limits of its own.
-    private func collectBudgets(_ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
+    /// Serves a report through `ConsoleSite`, which queries all nodes and has limits of its own.
+    private func collect(_ report: ClusterReport, _ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         end(exchange)
         budget.chargePage(to: owner.name, now: arrivals.turnBegan)
-        return console.takeBudgetRequest(exchange, of: owner)
+        return console.serve(report, exchange, to: owner)
     }
 
     /// Decodes the body and charges its growth to the caller's account. Returns the refusal if that fails.

@@ -12,8 +12,11 @@ internal import Wire
 final class ConsoleSite {
     /// One request for a page.
     final class Visit {
-        /// The console page to render. Nil for `GET /v1/budget`, which needs only the status of each node.
+        /// The console page to render. Nil for a request of the API, which gets `report`.
         let page: Page?
+        var report: ClusterReport = .budget
+        /// Whether `Page.followUps` have been asked.
+        var hasFollowedUp: Bool = false
         let owner: AccessTokens.Owner
         let deadline: Int64
         /// The serving node's status. It is fetched first, because it lists the other nodes.
@@ -99,9 +102,10 @@ final class ConsoleSite {
         }
     }
 
-    /// Serves `GET /v1/budget` for an authenticated caller.
-    func takeBudgetRequest(_ exchange: HTTPExchange, of owner: AccessTokens.Owner) -> HTTPResponse? {
+    /// Serves a report of the API to an authenticated caller.
+    func serve(_ report: ClusterReport, _ exchange: HTTPExchange, to owner: AccessTokens.Owner) -> HTTPResponse? {
         let visit = Visit(nil, owner, deadline: Clock.bootMilliseconds() + Self.timeoutMilliseconds)
+        visit.report = report
         exchange.note = visit
         return take(exchange, visit)
     }
@@ -208,6 +212,10 @@ final class ConsoleSite {
             }
             if visit.own == nil { meet(document, exchange, visit) }
         }
+        if visit.waiting.isEmpty, !visit.hasFollowedUp {
+            visit.hasFollowedUp = true
+            ask(visit.page?.followUps(to: visit.responses) ?? [], exchange, visit)
+        }
         if visit.waiting.isEmpty { exchange.respond(page(visit)) }
     }
 
@@ -230,7 +238,9 @@ final class ConsoleSite {
         let living = members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string }
         let apps: [String] = ["apps", "android"].flatMap { document[$0]?.array ?? [] }.compactMap { $0["app"]?.string }
         let nodes: [String] = [ownName] + Set(living).subtracting([ownName]).sorted()
-        let questions: [Question] = visit.page?.questions(nodes, apps: Array(Set(apps)), phones: visit.phones) ?? []
+        let questions: [Question] =
+            visit.page?.questions(nodes, apps: Array(Set(apps)), phones: visit.phones, now: Clock.wallMilliseconds())
+            ?? visit.report.questions(nodes)
         let statuses = visit.names.dropFirst().filter(living.contains).map { Question(.status, of: $0) }
         ask(
             (questions + statuses).filter { question in
@@ -252,7 +262,7 @@ final class ConsoleSite {
             }
             return NodeResponse(name: name, result: response)
         }
-        guard let page = visit.page else { return HTTPResponse(200, Array(BudgetReport.document(nodes).line.utf8)) }
+        guard let page = visit.page else { return visit.report.response(nodes, visit.responses) }
         var known = Knowledge(
             own: ownName, nodes: nodes, responses: visit.responses, earlier: earlier, now: Clock.wallMilliseconds())
         known.mergeTraffic(with: &traffic)

@@ -6,6 +6,13 @@ public enum MeshProtocol: String, Sendable, CaseIterable {
     case previous
 }
 
+/// Where a node keeps its event log.
+package enum EventLogStorage: String, Sendable, CaseIterable {
+    case memory, disk
+    /// On disk once the node has bootstrapped its cluster, or has met a node that uses the disk.
+    case auto
+}
+
 /// `[cluster]`: settings that all nodes share.
 public struct ClusterSettings: Sendable, Hashable {
     /// The cluster's name in logs and metrics.
@@ -22,6 +29,7 @@ public struct ClusterSettings: Sendable, Hashable {
     public var insecure = false
     /// Allows `insecure` on endpoints that other machines can reach.
     public var insecureForEveryone = false
+    package var eventLog: EventLogStorage = .memory
 
     /// Creates the default settings.
     public init() {}
@@ -71,6 +79,12 @@ extension ClusterSettings: SettingsSection {
             """
             Version of the node-to-node protocol. `previous` is that of 0.2, and turns off what was added since. \
             Nodes may use different values, and upgrades do not require a change.
+            """),
+        .word(
+            "event_log", \.eventLog,
+            """
+            Where the event log is kept. `disk` uses up to 16 MiB in `data_dir`. `auto` means `disk` once this node \
+            has bootstrapped a new cluster or met a node that uses the disk, and `memory` until then.
             """),
         .boolean(
             "insecure", \.insecure,

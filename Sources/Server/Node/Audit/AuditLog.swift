@@ -4,10 +4,13 @@ internal import CarillonTelemetry
 internal import Codes
 internal import Loops
 internal import Messaging
+internal import Wire
 
 /// Logs connections, sessions and commands with their caller, address and result, as the component `audit`
 /// (Docs/Security.md). Threads: any.
 final class AuditLog: Sendable {
+    /// Also gets the commands and the refusals of phones. It has flood control of its own.
+    let eventLog: EventLogInbox = EventLogInbox()
     private let log: Logger
     private let pace = Lock(AuditPace())
     /// A separate rate limit for the lines about aborted handshakes, as from health checks and port scans, so that they
@@ -59,6 +62,7 @@ final class AuditLog: Sendable {
 
     /// Logs a refused request of a phone, once a minute for each app and code, and without naming its user.
     func refused(_ refusal: PhoneRefusal) {
+        eventLog.add(refusal)
         let (app, fault): (String, Fault) = (refusal.sender?.app ?? "", Fault(refusal.code, refusal.detail))
         let (source, now): (String, Int64) = ("phones of \(app): \(fault.code.slug)", Clock.bootMilliseconds())
         guard let leftOut = pace.withLock({ $0.take(source, perMinute: 1, now: now) }) else { return }
@@ -79,6 +83,7 @@ final class AuditLog: Sendable {
 
     /// Logs the result of a command that changes something, or of any command refused because of the caller's role.
     func command(_ command: AuditedCommand, refusal: String?) {
+        eventLog.add(command, refusal: refusal)
         let now: Int64 = Clock.bootMilliseconds()
         var repeats: Int = 0
         if let refusal, Code.named(refusal)?.retryable == true {
@@ -98,6 +103,7 @@ final class AuditLog: Sendable {
 
     /// Logs a reload that SIGHUP triggered. A signal has no caller to name.
     func reloadBySignal(refusal: String?) {
+        eventLog.addAction(RequestSubject(command: "reload"), by: "SIGHUP", refusal: refusal)
         log.log(
             refusal == nil ? .notice : .warning, "command",
             ["from": .string("SIGHUP"), "what": .string("reload"), "result": .result(refusal)])

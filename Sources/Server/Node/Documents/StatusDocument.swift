@@ -32,14 +32,14 @@ struct StatusDocument {
     private let history: EventHistory
     private let health: HealthMonitor
     private let webhooks: Webhooks
+    private let eventLog: EventLogInbox
     private let log: Logger
     private let startedAtMilliseconds: Int64
 
     init(
         core: NodeCore, reloader: Reloader, poll: LoopPoll, producers: ProducerListener, mesh: MeshTransport,
         store: StoreLink, senders: SenderLink, pipeline: Pipeline, history: EventHistory, health: HealthMonitor,
-        webhooks: Webhooks,
-        log: Logger, startedAtMilliseconds: Int64
+        webhooks: Webhooks, eventLog: EventLogInbox, log: Logger, startedAtMilliseconds: Int64
     ) {
         self.core = core
         self.reloader = reloader
@@ -52,6 +52,7 @@ struct StatusDocument {
         self.history = history
         self.health = health
         self.webhooks = webhooks
+        self.eventLog = eventLog
         self.log = log
         self.startedAtMilliseconds = startedAtMilliseconds
     }
@@ -89,6 +90,7 @@ struct StatusDocument {
             $1.member("name", $0.capacity.rawValue)
             $1.member("holder", $0.holder)
         }
+        Metrics.eventLog.write(eventLog, &json)
         Metrics.process.write(ProcessUsage.current(), &json)
         Metrics.memory.write(core.memory.own, &json)
         json.endObject()

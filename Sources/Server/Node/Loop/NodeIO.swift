@@ -29,6 +29,7 @@ final class NodeIO: PipelineIO {
     let senders: SenderLink
     let documents: Documents
     let notices: NoticeLog
+    let eventLog: EventLogLink
 
     private let pipeline: Pipeline
     private let core: NodeCore
@@ -60,6 +61,7 @@ final class NodeIO: PipelineIO {
         senders = SenderLink(
             apns: apns, reports: parts.mailboxes.reports, tasks: handle.tasks, wakeup: parts.thread.wakeup)
         refusals = RefusalLog(log: log)
+        eventLog = EventLogLink(parts, pipeline: pipeline, mesh: mesh)
         history = EventHistory(core: core, apns: apns)
         notices = NoticeLog(core: core, nodeName: parts.nodeName, log: log, settings: settings)
         health = HealthMonitor(
@@ -67,8 +69,8 @@ final class NodeIO: PipelineIO {
             allowLists: allowLists, log: log, begunAnewAt: parts.hasBegunAnew ? startedAt : nil)
         let status = StatusDocument(
             core: core, reloader: reloader, poll: poll, producers: producers, mesh: mesh, store: store,
-            senders: senders, pipeline: pipeline, history: history, health: health, webhooks: webhooks, log: log,
-            startedAtMilliseconds: startedAt)
+            senders: senders, pipeline: pipeline, history: history, health: health, webhooks: webhooks,
+            eventLog: audit.eventLog, log: log, startedAtMilliseconds: startedAt)
         let keys = KeysDocument(port: parts.port, book: parts.book, ownKey: parts.identity?.own, allowLists: allowLists)
         documents = Documents(
             core: core, reloader: reloader, history: history, status: status, keys: keys, fcm: apns.fcm, web: web)
@@ -101,6 +103,7 @@ final class NodeIO: PipelineIO {
         mesh.maintain(&pipeline.gateway, now: now)
         watchHealth(now: now)
         history.sampleTraffic(now: now)
+        eventLog.maintain(now: now)
     }
 
     /// Removes and returns the reloads that admins have asked for.
@@ -156,6 +159,8 @@ final class NodeIO: PipelineIO {
             for message in messages {
                 if case .forwarded(let response) = message, response.request == Readiness.request {
                     readiness.take(response, from: header.sender, generation: core.generation)
+                } else if case .forwarded(let response) = message, response.request == PeerLogPoll.request {
+                    eventLog.receive(response, from: header.sender)
                 } else {
                     pipeline.receive(message, header, now: now)
                 }
@@ -171,6 +176,7 @@ final class NodeIO: PipelineIO {
         }
         senders.takeChannelResponses { core.handle($0, now: now) }
         senders.watchReach { core.handle($0, now: now) }
+        eventLog.finishQueries()
     }
 
     func willEndTurn(now: Moment) {
@@ -199,7 +205,10 @@ final class NodeIO: PipelineIO {
         case .notice(let notice): notices.note(notice)
         case .clusterNotice(let notice):
             notices.note(notice)
-            if case .bootstrapped = notice { health.noteFounding() }
+            if case .bootstrapped = notice {
+                health.noteFounding()
+                eventLog.chooseDisk()
+            }
         case .stage(let id, let stage): history.note(id, stage, now: now)
         case .sendControl(let message, let target): mesh.send(message, to: target, now: now)
         case .lease(let lease): senders.use(lease)
@@ -236,6 +245,7 @@ final class NodeIO: PipelineIO {
         case .step(let eventID, let key, let step): history.note(eventID, key, step, now: now)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
+        case .refused(let subject, let nack, let user): audit.eventLog.add(nack, of: subject, by: user)
         case .overLimit(let user, let limit):
             producers.noteOverLimit(user, limit)
             refusals.note(limit, of: user, now: now)
@@ -243,6 +253,7 @@ final class NodeIO: PipelineIO {
             let document = documents.document(query, pipeline.gateway, asker: connection.number, now: now)
             producers.send(DocumentShelf.response(query, with: document).frames(), to: connection.route)
         case .look(let query, let origin, let payloadApps):
+            if let log = query.log { return eventLog.ask(log, origin: origin, now: now) }
             let document: [UInt8]? = documents.document(
                 query, pipeline.gateway, asker: 0, payloadApps: payloadApps, now: now)
             guard let document else { return pipeline.gateway.refuse(origin, DocumentShelf.noTime) }

@@ -14,7 +14,7 @@ enum Metrics {
         startsByType.group, apps.group, appRefusals.group, producers.group, cluster.group, lease.group, shards.group,
         replicas.group, mesh.group, controlPlane.group, dataPlane.group, pings.group, meshRefusals.group, store.group,
         process.group, configuration.group, budgets.group, webhooks.group, listeners.group, memory.group, android.group,
-        androidRefusals.group, limits.group,
+        androidRefusals.group, limits.group, eventLog.group,
     ]
 
     static let top = MetricSection<Readings>(

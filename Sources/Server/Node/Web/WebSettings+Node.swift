@@ -50,6 +50,7 @@ extension ProducerTransport {
         var listener = ListenerNode(settings, rules, thread: thread, book: book, audit: audit, log: log)
         listener.simulator = SimulatorAccess(settings, rules, control: simulator)
         listener.phoneRefused = { [audit] in audit.refused($0) }
+        listener.requestRefused = { [audit] in audit.eventLog.add($0, of: $1, by: $2) }
         return try closingOnFault { () throws(Fault) in try WebService(places, listener) }
     }
 }

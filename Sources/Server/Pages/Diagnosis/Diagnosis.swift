@@ -10,10 +10,12 @@ struct Diagnosis {
     /// The findings about one device or key, the most important first.
     struct Group {
         let title: HTML
-        let findings: [Finding]
+        var findings: [Finding]
         /// The findings about healthy tokens, which `carillon why` prints only with `-o wide`.
         var details: [Finding] = []
         var report: DeviceReport?
+        /// Whether it only recalls past refusals, and so cannot be the verdict.
+        var isAside: Bool = false
         var contents: [CardContent] = []
 
         var hasActivity: Bool { report?.rows.contains { $0["name"] != nil } ?? true }
@@ -25,7 +27,7 @@ struct Diagnosis {
     let groups: [Group]
     let isWhole: Bool
     /// The channels and activities that the search led to.
-    private let keys: [KeyRow]
+    let keys: [KeyRow]
     /// Sentences that name the nodes that did not respond; empty if all did.
     private let silence: String
     /// How many shards were not searched, because none of the responding nodes serves them.
@@ -72,9 +74,10 @@ struct Diagnosis {
         let unknown: Refusal? = refusals.first { $0.isAnonymous && now - $0.time < 3_600_000 }
         let hint: String? = unknown.map { " " + $0.finding(of: "an unknown phone", now: now).fact.plain }
         stranger = devices.isEmpty && keyRows.isEmpty ? hint ?? "" : ""
-        groups =
+        let found: [Group] =
             keyRows.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], refusals, now: now) } + devices
             + Self.unregistered(in: documents, besides: devices, now: now)
+        groups = RefusedEvents(known, text: text, keys: keys).added(to: found, now: now)
     }
 
     /// One group of findings for each user or device that a start names, but that is not registered or in `devices`.
@@ -139,7 +142,7 @@ struct Diagnosis {
     var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.argument(shown)) }
 
     var verdict: (mood: String, fact: HTML, advice: String) {
-        let current: [Group] = groups.filter { !$0.findings.isEmpty && $0.report?.isFormer != true }
+        let current: [Group] = groups.filter { !$0.findings.isEmpty && !$0.isAside && $0.report?.isFormer != true }
         let cause: Group? = current.first { $0.findings[0].isCause }
         if cause == nil, !silence.isEmpty || unserved > 0 || !isWhole {
             return ("late", "The search is incomplete.", unsearched)
@@ -147,7 +150,7 @@ struct Diagnosis {
         guard let group = cause ?? current.first(where: \.hasActivity) ?? current.first else {
             return ("bad", "No match was found.", (isFCMToken ? AndroidWords.unknownToken : Self.unknown) + stranger)
         }
-        let name: String = groups.count > 1 ? group.report?.device.name ?? "" : ""
+        let name: String = groups.count(where: { !$0.isAside }) > 1 ? group.report?.device.name ?? "" : ""
         let first: Finding = group.findings[0]
         let fact: HTML = name.isEmpty ? first.fact : "Device <bdi>\(name)</bdi>: \(first.fact)"
         return (first.isCause ? "bad" : group.hasActivity ? "good" : "late", fact, first.advice + stranger)

@@ -22,6 +22,8 @@ public struct Question: Hashable, Sendable {
     public let node: String?
     private var list: DocumentQuery.List?
     private(set) var errand: Errand?
+    /// The query for the event log, if this is one. It has no `subject`.
+    private(set) var log: LogQuery?
     private var isOfSimulatedPhone: Bool = false
 
     /// Asks for a document.
@@ -33,6 +35,8 @@ public struct Question: Hashable, Sendable {
         self.init(.names(holding: text, after: after), of: node)
         self.list = list
     }
+
+    package init(log: LogQuery, of node: String) { (subject, self.node, self.log) = (nil, node, log) }
 
     init(_ errand: Errand) { (subject, node, self.errand) = (nil, nil, errand) }
 
@@ -52,10 +56,13 @@ public struct Question: Hashable, Sendable {
     }
 
     /// Whether the response may be cached and reused for other callers with the same role.
-    public var isShared: Bool { subject == .status || subject == .waiting || errand == .placement }
+    public var isShared: Bool {
+        subject == .status || subject == .waiting || errand == .placement || log?.view == .refusals
+    }
 
     /// The message that asks this question, including payloads if the caller may see them.
     public func message(sequence: Int64) -> ProducerMessage {
+        if let log { return .nodeStatus(DocumentQuery(sequence: sequence, log: log, of: node)) }
         if case .devices(let app) = errand {
             return .devices(DeviceRequest(sequence: sequence, app: app, .list(topic: "", cursor: 0, limit: 200)))
         }

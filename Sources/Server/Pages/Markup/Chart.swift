@@ -27,7 +27,7 @@ struct Chart {
     }
 
     /// The top of the chart's scale: the least of 2, 4, 6 or 10 times a power of ten that is not below `peak`.
-    private static func top(above peak: Double) -> Double {
+    static func top(above peak: Double) -> Double {
         var unit: Double = 1
         while unit * 10 < peak { unit *= 10 }
         return unit * ([2, 4, 6].first { $0 * unit >= peak } ?? 10)

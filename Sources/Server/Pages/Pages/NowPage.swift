@@ -33,6 +33,7 @@ struct NowPage {
             <div class="first">
             \(.answer(verdict.mood.rawValue, about: "Delivery status", "\(verdict.word)", verdict.sentence))
             \(.conditions(title, health.conditions, atMost: 6))
+            \(RefusalSection(known: known).body)
             \(known.nodes.count > 1 ? NodeStrip(known).body : "")
             </div>
             """

@@ -1,18 +1,22 @@
 public import CarillonOverview
 public import LiveActivity
-internal import Wire
+public import Wire
 
 /// The console's answers as plain text, so that the command line uses the same wording.
 public enum PlainAnswer {
     /// Explains why a phone is not updating, from the nodes' responses to a `phone` query. `activity` fetches the
     /// document of an activity from its owner, which has the outcome of an earlier start. `isWide` adds tokens and
-    /// general causes.
+    /// general causes. `log` queries the event logs of the nodes that have responded.
     public static func why(
         _ text: String, _ nodes: [NodeResponse], isWide: Bool = false,
-        activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil }
+        activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil },
+        log: (LogQuery) -> [NodeResponse] = { _ in [] }
     ) -> (isWell: Bool, text: String, json: JSONValue) {
         var responses: [Question: Knowledge.Response] = [:]
         for node in nodes { responses[Question(.phone(text), of: node.name)] = node.result }
+        if let query = RefusedEvents.questions(after: responses, text: text).first?.log {
+            for node in log(query) { responses[Question(log: query, of: node.name)] = node.result }
+        }
         let known = Knowledge(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0)
         let found = Diagnosis(known, text: text) { activity($0.node, $0.app, $0.name)?["events"]?.array ?? [] }
         let (mood, fact, advice) = found.verdict

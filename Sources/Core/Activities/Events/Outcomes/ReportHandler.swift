@@ -73,7 +73,11 @@ package final class ReportHandler {
         if !report.isAccepted, rejections.disputeDeath(report, keyState) { report.outcome = .stale }
         let token: TokenEntry? =
             report.destination.kind == .token ? tokens.active.token(reported: report.destination, for: keyState) : nil
-        if report.isAccepted { rejections.noteServed(report.destination, token) }
+        if report.isAccepted {
+            rejections.noteServed(report.destination, token)
+        } else {
+            settler.logFeed.record(report, to: token, of: keyState)
+        }
         guard report.destination.kind == .token || report.destination.kind == .channel else {
             rejections.noteDeath(report, keyState)
             return false

@@ -9,6 +9,7 @@ import Wire
 /// Gives events their outcomes and receipts after a key or its subscribers have changed, and schedules its next send.
 package final class Settler {
     private(set) var expiries = Expiries()
+    package let logFeed: LogFeed
 
     private let context: OwnerContext
     private let writer: KeyWriter
@@ -19,8 +20,9 @@ package final class Settler {
 
     init(
         context: OwnerContext, keys: KeyStore, tokens: UpdateTokens, monitor: DeliveryMonitor,
-        scheduler: SendScheduler
+        scheduler: SendScheduler, logFeed: LogFeed
     ) {
+        self.logFeed = logFeed
         self.context = context
         (writer, splits) = (keys.writer, keys.splits)
         self.tokens = tokens
@@ -96,7 +98,9 @@ package final class Settler {
     func giveUp(_ event: StoredEvent, of keyState: KeyState, as outcome: EventOutcome) {
         guard !event.isSettled, !event.isPushToStart else { return }
         guard !event.isUnoffered, !event.isDeserted else { return conclude(event, of: keyState, outcome) }
+        let expiredBefore: Int = Int(event.tally.expired)
         event.giveUpWaiting(as: outcome)
+        logFeed.recordUnsent(Int(event.tally.expired) - expiredBefore, as: .expired, of: event, keyState)
         if event.hasResponse { conclude(event, of: keyState, event.outcome) }
     }
 
@@ -140,6 +144,7 @@ package final class Settler {
     /// outcome, which is announced once all parts' outcomes are summed.
     package func announce(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) {
         guard keyState.share == nil else { return splits.record(outcome, of: event, keyState) }
+        logFeed.record(outcome, event.tally, of: event, keyState)
         if event.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
             let told = context.mutant == .receiptUntrue && event !== keyState.newest ? .superseded : outcome
             let receipt = OwnerEffect.receipt(keyState.receipt(for: event, told))

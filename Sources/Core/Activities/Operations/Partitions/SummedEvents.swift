@@ -162,6 +162,7 @@ final class SummedEvents {
         if event.wantsReceipts { writer.afterWrites(of: keyState, .receipt(receipt)) }
         guard outcome.isFinal else { return }
         entry.awaitingReceipt = nil
+        inspector.events.settler.logFeed.record(outcome, entry.sum.tally, of: event, keyState)
         if context.feedback(on: outcome, of: event, keyState) != nil {
             writer.afterWrites(of: keyState, .notice(.feedback(.eventFailed(receipt))))
         }

@@ -139,7 +139,9 @@ package final class UserEraser {
     private func erase(from keyState: KeyState, removal: () -> Void) {
         guard keyState.isUsed, mayChange(keyState.shard) else { return }
         assert(context.shards.releases(keyState.shard), "the shard is loading or moving")
-        if scope.coversWhole(keyState) { retention.forget(keyState, unoffered: .superseded) } else { removal() }
+        guard scope.coversWhole(keyState) else { return removal() }
+        events.settler.logFeed.recordErasure(of: keyState.key)
+        retention.forget(keyState, unoffered: .superseded)
     }
 
     /// Whether the shard may be changed now. If it is loading or moving, this returns false and arranges another scan.

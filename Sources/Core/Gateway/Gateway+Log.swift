@@ -1,0 +1,51 @@
+package import Wire
+
+/// What the gateway contributes to the event log. Only the caller's own node does, so nothing counts twice.
+extension Gateway {
+    /// Removes and returns, for each producer, how many events were acknowledged since the last call, and the last one.
+    package func takeAccepted() -> [(producer: String, count: Int, sample: RequestSubject)] {
+        allowances.compactMap { producer, allowance in
+            allowance.accepted.take().map { (producer, $0.count, $0.sample) }
+        }
+    }
+
+    /// Remembers what the message that is being handled is about, and who sent it.
+    mutating func beginHandling(_ message: Result<ProducerMessage, WireFault>, of user: String) {
+        guard feedsEventLog else { return }
+        switch message {
+        case .success(let request): handled = (RequestSubject.of(request), user)
+        case .failure: handled = (RequestSubject(), user)
+        }
+    }
+
+    /// Reports the refusal of the message that is being handled.
+    mutating func logRefusal(_ nack: Nack, on connection: Connection) {
+        guard let handled, sessions.session(of: connection.number)?.isGreetedByListener != true else { return }
+        effects.append(.refused(handled.subject, nack, user: handled.user))
+    }
+
+    /// Counts or reports the response to a routed request. An HTTP listener reports its refusals itself, because it
+    /// retries some requests before its caller sees one.
+    mutating func logResponse(_ response: Response, to request: PendingRequest, of session: Session) {
+        guard let subject = request.subject else { return }
+        if let nack = response.nack {
+            if !session.isGreetedByListener { effects.append(.refused(subject, nack, user: session.user)) }
+        } else if case .publish = request.kind {
+            session.allowance.accepted = ((session.allowance.accepted?.count ?? 0) + 1, subject)
+        }
+    }
+}
+
+extension Response {
+    private static let nackOpening: [UInt8] = Array(#"{"command":"nack""#.utf8)
+
+    /// The refusal, if this is one. Another node's frames are decoded only then.
+    fileprivate var nack: Nack? {
+        switch self {
+        case .message(.nack(let nack)): return nack
+        case .frames(let frames) where frames.count > 1 && frames[1].starts(with: Self.nackOpening):
+            return if case .nack(let nack) = message { nack } else { nil }
+        case .message, .frames: return nil
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package import Codes
+package import LiveActivity
+package import Wire
+
+/// The response to a `LogQuery`, from one node or merged from all.
+package struct LogReport: LogRecord {
+    /// A node whose log is in the report.
+    package struct Source: LogRecord {
+        package var name: String = ""
+        /// Whether the log would survive a restart.
+        package var isOnDisk: Bool = false
+        package var lastNumber: Int64 = 0
+
+        package init() {}
+
+        package mutating func code(_ fields: inout LogRecordCoder) {
+            fields.field("name", &name)
+            fields.field("is_on_disk", &isOnDisk)
+            fields.field("last_number", &lastNumber)
+        }
+    }
+
+    /// A node whose log is not in the report.
+    package struct Gap: LogRecord {
+        package var name: String = ""
+        /// The slug of the error.
+        package var reason: String = ""
+
+        package init() {}
+
+        package var sentence: String {
+            switch reason {
+            case Code.noAnswer.slug: "\(name) is not responding, so its entries are missing."
+            case Code.upgradeIncomplete.slug: "\(name) runs an older release, which has no event log."
+            default: "\(name) refused the query (\(reason)), so its entries are missing."
+            }
+        }
+
+        package mutating func code(_ fields: inout LogRecordCoder) {
+            fields.field("name", &name)
+            fields.field("reason", &reason)
+        }
+    }
+
+    /// The oldest first.
+    package var entries: [LoggedEvent] = []
+    /// Whether earlier entries match too.
+    package var isTruncated: Bool = false
+    package var hours: [LogCount] = []
+    package var totals: [LogCount] = []
+    package var nodes: [Source] = []
+    package private(set) var missing: [Gap] = []
+    /// The `LogQuery.cursor` that selects what is logged after this report.
+    package private(set) var cursor: String = ""
+
+    package init() {}
+
+    /// Merges the nodes' responses to `query`.
+    package init(_ query: LogQuery, merging responses: [(node: String, result: Result<JSONValue, Fault>)]) {
+        for (node, result) in responses.sorted(by: { $0.node < $1.node }) {
+            switch result {
+            case .success(let document): add(LogReport(json: document))
+            case .failure(let fault):
+                var gap: Gap = Gap()
+                // The query is valid, so only a node that does not know it finds a bad field.
+                (gap.name, gap.reason) = (node, (fault.code == .badField ? .upgradeIncomplete : fault.code).slug)
+                missing.append(gap)
+            }
+        }
+        entries.sort { ($0.time, $0.node, $0.number) < ($1.time, $1.node, $1.number) }
+        if query.view == .entries, entries.count > query.limit {
+            (entries, isTruncated) = (entries.suffix(query.limit), true)
+        }
+        (hours, totals) = (hours.byHour, totals.byCause)
+        let positions: [String: Int64] = query.positions.merging(nodes.map { ($0.name, $0.lastNumber) }) { $1 }
+        cursor = positions.map { "\($0):\($1)" }.sorted().joined(separator: ",")
+    }
+
+    private mutating func add(_ part: LogReport) {
+        entries += part.entries
+        hours += part.hours
+        totals += part.totals
+        nodes += part.nodes
+        isTruncated = isTruncated || part.isTruncated
+    }
+
+    package mutating func code(_ fields: inout LogRecordCoder) {
+        fields.field("entries", &entries)
+        fields.field("is_truncated", &isTruncated)
+        fields.field("hours", &hours)
+        fields.field("totals", &totals)
+        fields.field("nodes", &nodes)
+        fields.field("missing", &missing)
+        fields.field("cursor", &cursor)
+    }
+}

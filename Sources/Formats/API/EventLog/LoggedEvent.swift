@@ -1,0 +1,95 @@
+internal import Codes
+package import Wire
+
+/// What entries of the event log have in common when they count as similar. It names no activity and no user.
+package struct LogCause: LogRecord {
+    /// Refusals that a correct backend or app provokes. A phone learns from the last one that its JWT has expired.
+    private static let routine: Set<String> = [Code.superseded.slug, Code.ended.slug, Code.phoneTokenInvalid.slug]
+
+    package var kind: LogQuery.Kind = .accepted
+    package var producer: String = ""
+    package var app: String = ""
+    /// The command, or the kind of push.
+    package var request: String = ""
+    /// The slug of an error code, or the reason of APNs or FCM.
+    package var reason: String = ""
+    /// The lint rule, the field or the push service.
+    package var detail: String = ""
+
+    package init() {}
+
+    /// Whether `why`, the Overview and the alert rule report it.
+    package var needsAttention: Bool { kind == .refused && !Self.routine.contains(reason) }
+
+    /// The reason with its detail, as in `bad-field (priority)`.
+    package var fullReason: String { detail.isEmpty ? reason : "\(reason) (\(detail))" }
+
+    package mutating func code(_ fields: inout LogRecordCoder) {
+        fields.field("kind", &kind)
+        fields.field("producer", &producer)
+        fields.field("app", &app)
+        fields.field("request", &request)
+        fields.field("reason", &reason)
+        fields.field("detail", &detail)
+    }
+}
+
+/// An entry of the event log: one occurrence, which also stands for similar ones that were only counted.
+package struct LoggedEvent: LogRecord {
+    /// When it happened, in milliseconds since 1970.
+    package var time: Int64 = 0
+    package var node: String = ""
+    /// Rises with each entry of a node.
+    package var number: Int64 = 0
+    package var cause: LogCause = LogCause()
+    /// The occurrences that the entry stands for, including itself. The others may have had other names and users.
+    package var count: Int64 = 1
+    package var activity: String = ""
+    package var channel: String = ""
+    package var user: String = ""
+    /// The target of an admin action, or the name of an app that is not configured.
+    package var about: String = ""
+
+    package init() {}
+
+    package init(_ kind: LogQuery.Kind, of subject: RequestSubject, by producer: String, at time: Int64) {
+        (cause.kind, cause.producer, cause.app, cause.request) = (kind, producer, subject.app, subject.command)
+        (self.time, user) = (time, subject.user)
+        guard let key = subject.key else { return }
+        if key.kind == .channel { channel = key.name } else { activity = key.name }
+    }
+
+    package var name: String { activity.isEmpty ? channel : activity }
+
+    /// Whether it has text that could identify a person. An action on the cluster names only nodes and apps.
+    package var hasNames: Bool {
+        let isAboutCluster: Bool = cause.kind == .admin && cause.app.isEmpty
+        return !name.isEmpty || !user.isEmpty || !about.isEmpty && !isAboutCluster
+    }
+
+    package mutating func removeNames() { (activity, channel, user, about) = ("", "", "", "") }
+
+    package mutating func code(_ fields: inout LogRecordCoder) {
+        fields.field("at_ms", &time)
+        fields.field("node", &node)
+        fields.field("number", &number)
+        cause.code(&fields)
+        fields.field("count", &count)
+        fields.field("activity", &activity)
+        fields.field("channel", &channel)
+        fields.field("user", &user)
+        fields.field("about", &about)
+    }
+}
+
+extension [LoggedEvent] {
+    /// The latest entry of each `group`, with the count of the whole group. The highest count comes first.
+    package func merged<Group: Hashable>(by group: (LoggedEvent) -> Group) -> [LoggedEvent] {
+        let groups: [Group: LoggedEvent] = Dictionary(map { (group($0), $0) }) { first, second in
+            var latest: LoggedEvent = first.time > second.time ? first : second
+            latest.count = first.count + second.count
+            return latest
+        }
+        return groups.values.sorted { ($0.count, $0.time, $0.number) > ($1.count, $1.time, $1.number) }
+    }
+}

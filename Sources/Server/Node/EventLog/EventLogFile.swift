@@ -1,0 +1,77 @@
+internal import CLinux
+internal import CarillonAPI
+internal import Codes
+internal import LiveActivity
+internal import Loops
+
+/// The event log's file, with one `LogChunk` on each line. Additions are not synced, so a power failure may lose the
+/// last ones. A line that cannot be read is skipped.
+struct EventLogFile {
+    static let name: String = "event-log.ndjson"
+
+    private let path: String
+    private let bytesMax: Int
+    /// The bytes that may still be appended.
+    private var room: Int = 0
+
+    init(directory: String, bytesMax: Int = 16 << 20) {
+        (path, self.bytesMax) = (directory + "/" + Self.name, bytesMax)
+    }
+
+    var exists: Bool { access(path, F_OK) == 0 }
+    private var draftPath: String { path + ".new" }
+
+    func read() -> [LogChunk] {
+        let contents: FileContents? = try? FileContents(path, bytesMax: bytesMax, regularOnly: true, code: .malformed)
+        return (contents?.bytes ?? []).split(separator: UInt8(ascii: "\n")).compactMap { line in
+            let bytes: [UInt8] = Array(line)
+            return (try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: bytesMax))).map(LogChunk.init)
+        }
+    }
+
+    /// Returns false if the file must be rewritten instead, because it is full, missing or not writable.
+    mutating func append(_ chunk: LogChunk) -> Bool {
+        let line: [UInt8] = Self.line(chunk)
+        room -= line.count
+        return room >= 0 && Self.write(line, to: path, flags: O_APPEND) == nil
+    }
+
+    /// Replaces the file with as many of `chunks` as fit in three quarters of its limit. Returns the system's error on
+    /// a failure. The old file is then emptied, because it may hold names that must go.
+    mutating func rewrite(_ chunks: [LogChunk]) -> String? {
+        var bytes: [UInt8] = []
+        for line in chunks.lazy.map(Self.line) where bytes.count + line.count <= bytesMax / 4 * 3 { bytes += line }
+        room = bytesMax / 4
+        let failure: String? =
+            Self.write(bytes, to: draftPath, flags: O_CREAT | O_TRUNC | O_DSYNC)
+            ?? (rename(draftPath, path) == 0 ? nil : Self.systemError)
+        if failure != nil {
+            unlink(draftPath)
+            truncate(path, 0)
+        }
+        return failure
+    }
+
+    func remove() { for file in [path, draftPath] { unlink(file) } }
+
+    private static var systemError: String { String(cString: strerror(crl_errno())) }
+
+    private static func line(_ chunk: LogChunk) -> [UInt8] {
+        var json: JSONWriter = JSONWriter()
+        json.value(chunk.json)
+        return json.bytes + [UInt8(ascii: "\n")]
+    }
+
+    private static func write(_ bytes: [UInt8], to path: String, flags: Int32) -> String? {
+        let file: Int32 = crl_open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | flags, 0o600)
+        guard file >= 0 else { return systemError }
+        defer { close(file) }
+        var rest: ArraySlice<UInt8> = bytes[...]
+        while !rest.isEmpty {
+            let count: Int = rest.withUnsafeBytes { CLinux.write(file, $0.baseAddress, $0.count) }
+            guard count > 0 else { return systemError }
+            rest = rest.dropFirst(count)
+        }
+        return nil
+    }
+}

@@ -1,0 +1,128 @@
+internal import CarillonAPI
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonEvents
+internal import CarillonGateway
+import CarillonOwner
+internal import CarillonPipeline
+import CarillonPrimitives
+internal import Loops
+internal import Wire
+
+/// The core thread's end of the event log. It passes on what the gateway and the owner have collected, and queries and
+/// erasures. While the node runs, it never waits for `EventLogWorker`.
+final class EventLogLink {
+    private static let collectMilliseconds: Int64 = 1_000
+    private static let stopMilliseconds: Int64 = 2_000
+    private static let jobsMax: Int = 256
+
+    private let inbox: EventLogInbox
+    private let pipeline: Pipeline
+    private let mesh: MeshTransport
+    private let feed: LogFeed
+    private let jobs: Mailbox<EventLogWorker.Job> = Mailbox(capacity: jobsMax)
+    private let documents: Mailbox<EventLogWorker.Document>
+    private let ended: Latch = Latch()
+    /// Whether `cluster.event_log` is `auto`, and the node has not yet seen that its cluster uses the disk.
+    private var isUndecided: Bool
+    private var openQueryCount: Int = 0
+    private var collectAt: Int64 = .min
+    private var poll: PeerLogPoll = PeerLogPoll()
+    private var erasureRevision: Int = 0
+    /// Until when the latest erasure is applied again, to cover its margin, in milliseconds since boot.
+    private var erasesUntil: Int64?
+    /// The erased activities that have yet to be passed to the worker.
+    private var erased: (own: [Key], others: [ErasedActivity]) = ([], [])
+
+    /// Starts the worker's thread.
+    init(_ parts: borrowing CoreLoop.Parts, pipeline: Pipeline, mesh: MeshTransport) {
+        (inbox, self.pipeline, self.mesh) = (parts.audit.eventLog, pipeline, mesh)
+        documents = Mailbox(capacity: .max, wakeup: parts.thread.wakeup)
+        let settings: Settings = parts.settings
+        let worker: EventLogWorker = EventLogWorker(
+            node: parts.nodeName,
+            book: LogBook(activityKeepMilliseconds: Int64(settings.storage.activityKeepMilliseconds)),
+            file: EventLogFile(directory: settings.node(parts.nodeName)?.dataDirectory ?? "."),
+            storage: settings.cluster.eventLog, log: parts.log)
+        (feed, isUndecided) = (pipeline.core.owner.logFeed, settings.cluster.eventLog == .auto)
+        (feed.isEnabled, pipeline.gateway.feedsEventLog) = (true, true)
+        use(settings)
+        LoopThread(name: "event-log").start { [inbox, jobs, documents, ended] in
+            var running: EventLogWorker = worker
+            running.run(inbox: inbox, jobs: jobs, documents: documents)
+            ended.open()
+        }
+    }
+
+    func use(_ settings: Settings) { inbox.use(apps: settings.apps.map(\.name)) }
+
+    /// Call it after each turn.
+    func maintain(now: Moment) {
+        if feed.hasLosses { for loss in feed.takeLosses() { inbox.add(loss, now: now.wallMilliseconds) } }
+        guard now.bootMilliseconds >= collectAt else { return }
+        collectAt = now.bootMilliseconds + Self.collectMilliseconds
+        collectAccepted(now: now)
+        passErasures(now: now)
+        guard feed.hasRecentErasures || isUndecided else { return }
+        for (request, peer) in poll.takeDue(pipeline.core, now: now.bootMilliseconds) {
+            mesh.send(.forward(request), to: peer, now: now)
+        }
+    }
+
+    func ask(_ query: LogQuery, origin: UInt64, now: Moment) {
+        if query.view == .entries { collectAccepted(now: now) }
+        guard jobs.post(.query(query, origin: origin)) else {
+            return pipeline.gateway.refuse(origin, DocumentShelf.noTime)
+        }
+        openQueryCount += 1
+    }
+
+    /// Passes the worker's responses to the gateway.
+    func finishQueries() {
+        guard openQueryCount > 0 else { return }
+        var finished: [EventLogWorker.Document] = []
+        documents.take(into: &finished)
+        openQueryCount -= finished.count
+        for (origin, bytes) in finished { pipeline.gateway.finish(origin, document: bytes) }
+    }
+
+    /// Handles the response to a query of `PeerLogPoll`.
+    func receive(_ response: Forwarded, from peer: NodeID) {
+        guard let news = poll.read(response, from: peer) else { return }
+        erased.others += news.erased
+        if news.isOnDisk { chooseDisk() }
+    }
+
+    /// Moves the log to the disk if `cluster.event_log` is `auto`.
+    func chooseDisk() { if isUndecided, jobs.post(.useDisk) { isUndecided = false } }
+
+    /// Lets the worker write what is left, and waits briefly for it.
+    func stop(now: Moment) {
+        collectAccepted(now: now)
+        passErasures(now: now)
+        jobs.close()
+        jobs.wakeup.signal()
+        _ = ended.wait(milliseconds: Self.stopMilliseconds)
+    }
+
+    private func collectAccepted(now: Moment) {
+        for (producer, count, sample) in pipeline.gateway.takeAccepted() {
+            var event: LoggedEvent = LoggedEvent(.accepted, of: sample, by: producer, at: now.wallMilliseconds)
+            event.count = Int64(count)
+            inbox.add(event)
+        }
+    }
+
+    private func passErasures(now: Moment) {
+        erased.own += feed.takeErased()
+        if erasureRevision != pipeline.core.owner.erasureRevision {
+            erasureRevision = pipeline.core.owner.erasureRevision
+            erasesUntil = now.bootMilliseconds + EventLogWorker.erasureMarginMilliseconds
+        }
+        let hasNews: Bool = erasesUntil != nil || !erased.own.isEmpty || !erased.others.isEmpty
+        guard hasNews, jobs.post(.erase(feed.erasedUsers, own: erased.own, others: erased.others)) else { return }
+        erased = ([], [])
+        if now.bootMilliseconds > erasesUntil ?? .max { erasesUntil = nil }
+    }
+}

@@ -1,0 +1,38 @@
+internal import CarillonAPI
+internal import Wire
+
+/// The latest refused event of each activity or channel, with the number of refusals that had the same cause. It lets
+/// `why` explain an activity that a flood's samples have missed. It is never written to disk.
+struct LatestRefusals {
+    private struct Name: Hashable {
+        let app: String
+        let name: String
+    }
+
+    /// A full young generation replaces the old one.
+    static let generationSize: Int = 5_000
+
+    private var young: [Name: LoggedEvent] = [:]
+    private var old: [Name: LoggedEvent] = [:]
+
+    var all: [LoggedEvent] { Array(old.values) + young.values }
+
+    static func keeps(_ event: LoggedEvent) -> Bool {
+        event.cause.needsAttention && event.cause.request == RequestSubject.publish && !event.name.isEmpty
+    }
+
+    mutating func add(_ event: LoggedEvent) {
+        guard Self.keeps(event) else { return }
+        let name: Name = Name(app: event.cause.app, name: event.name)
+        var latest: LoggedEvent = event
+        if let former = young[name] ?? old.removeValue(forKey: name), former.cause == event.cause {
+            latest.count += former.count
+        }
+        young[name] = latest
+        if young.count >= Self.generationSize { old = exchange(&young, with: [:]) }
+    }
+
+    mutating func removeAll(where isRemoved: (LoggedEvent) -> Bool) {
+        (young, old) = (young.filter { !isRemoved($0.value) }, old.filter { !isRemoved($0.value) })
+    }
+}

@@ -1,0 +1,87 @@
+internal import CarillonAPI
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// What `why` learns from the event log: the refused events of the activities that its search has led to. Any node may
+/// have refused them, so this takes a second round of queries.
+struct RefusedEvents {
+    /// Keeps the query within the protocol's limit on a header.
+    private static let nameBytesMax: Int = 1_600
+    private static let groupsMax: Int = 4
+
+    private let text: String
+    private let keys: [KeyRow]
+    private let refusals: [LoggedEvent]
+
+    /// `keys` are those that the search for `text` has found.
+    init(_ known: Knowledge, text: String, keys: [KeyRow]) {
+        (self.text, self.keys) = (text, keys)
+        let all: [LoggedEvent] = known.logQuery(.latest).map { known.log($0).entries } ?? []
+        refusals = Dictionary(grouping: all) { [$0.cause.app, $0.activity, $0.channel] }.values
+            .compactMap { $0.merged(by: \.cause).max { $0.time < $1.time } }
+            .sorted { ($0.time, $0.name) > ($1.time, $1.name) }
+    }
+
+    /// The queries for the nodes that have responded to the search for `text`.
+    static func questions(after responses: [Question: Knowledge.Response], text: String) -> [Question] {
+        let known: Knowledge = Knowledge(own: "", nodes: [], responses: responses, earlier: [:], now: 0)
+        let query: LogQuery = RefusedEvents(known, text: text, keys: Diagnosis(known, text: text).keys).query
+        return known.responses { $0.subject == .phone(text) }.map { Question(log: query, of: $0.node) }
+    }
+
+    /// Asks for the search text, which may name something that was never created, and the most recently used keys.
+    private var query: LogQuery {
+        var query: LogQuery = LogQuery(.latest)
+        if text.utf8.count <= Key.nameBytesMax { (query.user, query.names) = (text, [text]) }
+        var room: Int = Self.nameBytesMax
+        for key in keys.sorted(by: { Self.acceptance(of: $0) > Self.acceptance(of: $1) })
+        where !query.names.contains(key.name) {
+            room -= key.name.utf8.count
+            if room >= 0, query.names.count < LogQuery.namesMax { query.names.append(key.name) }
+        }
+        return query
+    }
+
+    /// Puts a refusal before `groups` while no later event was accepted, and otherwise after them, for an hour.
+    func added(to groups: [Diagnosis.Group], now: Int64) -> [Diagnosis.Group] {
+        var (causes, past): ([Diagnosis.Group], [Diagnosis.Group]) = ([], [])
+        var all: [Diagnosis.Group] = groups
+        for refusal in refusals where causes.count + past.count < Self.groupsMax {
+            let key: KeyRow? = keys.first { $0.app == refusal.cause.app && $0.name == refusal.name }
+            let isRecent: Bool = now - refusal.time < LogCount.hourMilliseconds
+            let isNamed: Bool = refusal.name == text || refusal.user == text
+            let isCause: Bool = key.map { Self.acceptance(of: $0) <= refusal.time } ?? (isRecent || groups.isEmpty)
+            guard key != nil || isNamed, isCause || isRecent else { continue }
+            var finding: Finding = Self.finding(refusal, isCause: isCause, now: now)
+            let own: Int? = key.flatMap { key in all.firstIndex { $0.title.text.hasPrefix(key.link.text) } }
+            if let own {
+                finding.about = all[own].title
+                all[own].findings.insert(finding, at: isCause ? 0 : all[own].findings.count)
+            } else if isCause {
+                causes.append(Diagnosis.Group(title: finding.about, findings: [finding]))
+            } else {
+                past.append(Diagnosis.Group(title: finding.about, findings: [finding], isAside: true))
+            }
+        }
+        return causes + all + past
+    }
+
+    private static func acceptance(of key: KeyRow) -> Int64 { key.details.metric("accepted_at_ms") }
+
+    private static func finding(_ refusal: LoggedEvent, isCause: Bool, now: Int64) -> Finding {
+        let cause: LogCause = refusal.cause
+        let sender: String = cause.producer.isEmpty ? "" : " from \(cause.producer)"
+        let age: String = (refusal.count > 1 ? ", the latest " : " ") + Format.duration(now - refusal.time)
+        let opening: String = isCause ? "" : "Earlier, "
+        let fact: HTML = """
+            \(opening)Carillon refused \(Format.count(refusal.count, "event")) for \
+            <bdi>\(refusal.name)</bdi>\(sender)\(age) ago: \(cause.fullReason).
+            """
+        let command: String = "Run `carillon log --failed --reason \(ShellWord.quoted(cause.reason))` for more."
+        let advice: String = (cause.explanation.map { "\($0.meaning) \($0.action) " } ?? "") + command
+        return Finding(
+            isCause: isCause, fact: fact, advice: isCause ? advice : "",
+            about: "<bdi>\(refusal.name)</bdi><small>refused events, app \(cause.app)</small>")
+    }
+}

@@ -1,0 +1,120 @@
+import CarillonAPI
+import Codes
+import Foundation
+import LiveActivity
+import Testing
+import Wire
+
+@testable import CarillonNode
+
+/// The event log's flood control, retention and file.
+@Suite struct LogBookTests {
+    private static let start: Int64 = 1_800_000_000_000
+    private static let hour: Int64 = LogCount.hourMilliseconds
+
+    private func refusal(_ name: String, _ code: Code = .lintFailed, app: String = "shop", after: Int64 = 0)
+        -> LoggedEvent
+    {
+        let subject: RequestSubject = RequestSubject(
+            command: RequestSubject.publish, key: Key(app: app, kind: .activity, name: name), user: "anna")
+        return LoggedEvent(Nack(code, sequence: nil), of: subject, by: "server", at: Self.start + after)
+    }
+
+    private func sampler(_ events: [LoggedEvent]) -> LogSampler {
+        var sampler: LogSampler = LogSampler()
+        sampler.apps = ["shop"]
+        for event in events { sampler.add(event) }
+        return sampler
+    }
+
+    private func book(_ events: [LoggedEvent], keep: Int64 = 12 * hour) -> LogBook {
+        var (book, sampler): (LogBook, LogSampler) = (LogBook(activityKeepMilliseconds: keep), sampler(events))
+        book.add(sampler.takeBatch(now: Self.start))
+        _ = book.takeChange()
+        return book
+    }
+
+    private func report(_ book: LogBook, _ view: LogQuery.View = .entries, _ edit: (inout LogQuery) -> Void = { _ in })
+        -> LogReport
+    {
+        var query: LogQuery = LogQuery(view)
+        edit(&query)
+        return LogReport(json: book.document(for: query, node: "n1", isOnDisk: false, now: Self.start))
+    }
+
+    @Test func aFloodBecomesSamplesWhoseCountsAddUp() {
+        let book: LogBook = book((0..<3_000).map { refusal("order/\($0 % 1_000)") } + [refusal("rare", .notAllowed)])
+        #expect(book.entries.count == LogSampler.samplesPerMinute + 1 && book.entries.last?.name == "rare")
+        #expect(report(book).totals.map(\.count) == [3_000, 1])
+        #expect(report(book, .refusals).entries.map(\.count) == [1, 3_000])
+        #expect(report(book, .latest) { $0.names = ["order/777"] }.entries.map(\.count) == [3])
+    }
+
+    @Test func inventedAppsAreOneCause() {
+        let book: LogBook = book((0..<100).map { refusal("order/1", .unknownApp, app: "app\($0)") })
+        #expect(book.entries.count == LogSampler.samplesPerMinute)
+        #expect(book.entries[0].about == "app0" && book.entries[0].user.isEmpty)
+    }
+
+    @Test func aLongFloodKeepsItsStartItsCountAndRareEntries() {
+        var book: LogBook = book([refusal("rare", .notAllowed)])
+        book.add(.init(entries: (1...8_000).map { refusal("order/\($0)", after: $0 * 1_000) }))
+        #expect(book.entries.count <= LogBook.entriesMax && book.takeChange() == .rewrite)
+        #expect(book.entries.prefix(2).map(\.name) == ["rare", "order/1"] && book.entries.last?.name == "order/8000")
+        #expect(book.entries.map(\.count).reduce(0, +) == 8_001)
+        #expect(report(book).hours.map(\.count) == [3_600, 3_600, 801])
+    }
+
+    @Test func routineRefusalsAreLoggedButNotReported() {
+        let events: [LoggedEvent] = [refusal("a", .superseded), refusal("a", .ended)]
+        #expect(report(book(events)) { $0.wantsFailures = true }.entries.count == 2)
+        #expect(report(book(events), .refusals).entries.isEmpty)
+        #expect(report(book(events), .latest) { $0.names = ["a"] }.entries.isEmpty)
+        #expect(sampler(events + [refusal("a")]).refusedCount == 1)
+    }
+
+    @Test(arguments: [60_000, 12 * hour, 720 * hour]) func namesExpireBeforeCounts(keep: Int64) {
+        var book: LogBook = book([refusal("order/1")], keep: keep)
+        let limit: Int64 = min(keep, 24 * Self.hour)
+        book.expire(now: Self.start + limit * 9 / 10)
+        #expect(book.entries[0].user == "anna" && book.takeChange() == .append(LogChunk()))
+        book.expire(now: Self.start + limit - 1)
+        #expect(!book.entries[0].hasNames && book.refusals.all.isEmpty && book.takeChange() == .rewrite)
+        book.expire(now: Self.start + LogCount.keepMilliseconds)
+        #expect(report(book).totals.map(\.count) == [1])
+        book.expire(now: Self.start + LogCount.keepMilliseconds + Self.hour)
+        #expect(book.chunks.isEmpty)
+    }
+
+    @Test func filtersSelectEntries() {
+        let book: LogBook = book([refusal("a/1"), refusal("b/1", .notAllowed, after: 5), refusal("a/2", after: 9)])
+        func names(_ edit: (inout LogQuery) -> Void) -> [String] { report(book, .entries, edit).entries.map(\.name) }
+        #expect(names { $0.prefix = "a/" } == ["a/1", "a/2"])
+        #expect(names { $0.reason = "not-allowed" } == ["b/1"])
+        #expect(names { ($0.since, $0.until) = (Self.start + 5, Self.start + 5) } == ["b/1"])
+        #expect(names { $0.cursor = "n2:1,n1:\(book.entries[1].number)" } == ["a/2"])
+        #expect(names { $0.limit = 1 } == ["a/2"])
+        #expect(names { $0.kind = .admin }.isEmpty)
+        for field in [\LogQuery.app, \.user, \.producer] { #expect(names { $0[keyPath: field] = "other" }.isEmpty) }
+    }
+
+    @Test func theFileStaysWithinItsSizeAndSurvivesATornLine() throws {
+        let directory: URL = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
+        let path: URL = directory.appendingPathComponent(EventLogFile.name)
+        var file: EventLogFile = EventLogFile(directory: directory.path, bytesMax: 4_000)
+        let book: LogBook = book([refusal("order/\"1\"")])
+        #expect(file.rewrite(book.chunks) == "No such file or directory")
+        try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: directory) }
+        #expect(file.rewrite(book.chunks) == nil)
+        try (Data(contentsOf: path) + Data(#"{"entries":[{"at"#.utf8)).write(to: path)
+        var restored: LogBook = LogBook(activityKeepMilliseconds: Self.hour)
+        restored.restore(file.read())
+        #expect(report(restored) == report(book))
+        #expect(report(restored, .latest) { $0.user = "anna" }.entries.count == 1)
+        let chunk: LogChunk = LogChunk(entries: book.entries)
+        #expect(file.rewrite(Array(repeating: chunk, count: 100)) == nil)
+        for _ in 0..<100 { _ = file.append(chunk) }
+        #expect((3_001...4_000).contains(try Data(contentsOf: path).count))
+    }
+}
