@@ -53,6 +53,7 @@ struct CardStatus {
 
     /// The finding about this card. `isWhole` says that the search has missed no token. `refusals` are the device's.
     func finding(isWhole: Bool, refusals: [Refusal]) -> Finding {
+        if removed == nil, failed == nil, rejection == nil, let pause = Finding.pause(of: key) { return pause }
         if token?["awaits_next_run"]?.bool == true, let waiting = Finding.waitingCard(of: key, now: now) {
             return waiting
         }

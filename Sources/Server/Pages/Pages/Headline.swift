@@ -35,6 +35,9 @@ struct Headline {
             (mood, word, sentence) = (.bad, "Updates are stuck", worst.delaySentence)
         } else if let unserved {
             (mood, word, sentence) = (.bad, "Some shards are unavailable", "\(.prose(unserved.text)).")
+        } else if let pause = health.conditions.first(where: { $0.code == .appPaused }) {
+            (mood, word) = (.late, "An app is paused")
+            sentence = "Events are stored, but not sent until <code>carillon app resume \(pause.about)</code>."
         } else if let failures, missed.isSerious || isAppRefused {
             (mood, word, sentence) = (.bad, "Some updates failed", failures)
         } else if let worst {
