@@ -49,7 +49,10 @@ public struct Page: Sendable {
         case "names":
             let status: DocumentQuery.List? = KeyListPage.statuses.first { $0.rawValue == value("status") }
             guard status != nil || value("status").isEmpty else { return nil }
-            view = .names(text: value("text"), status: status, after: Self.places(value("after")))
+            let isTopic: Bool = !value("topic").isEmpty
+            view = .names(
+                text: value(isTopic ? "topic" : "text"), status: isTopic ? .ofTopic : status,
+                after: Self.places(value("after")))
         case "devices": view = .devices(value("phone"))
         case "topics": view = .topics(text: value("text"), after: Int64(value("after")) ?? 0)
         case "scheduled": view = .scheduled(text: value("text"))
@@ -135,7 +138,8 @@ public struct Page: Sendable {
             let page = NowPage(known)
             return Frame(known, .now, title: page.verdict.word, command: "carillon status").response(page.body)
         case .names(let text, let status, _):
-            let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.argument(text))"
+            let verb: String = status == .ofTopic ? "carillon activity list --topic" : "carillon names"
+            let command = text.isEmpty ? verb : "\(verb) \(ShellWord.argument(text))"
             return Frame(known, .names, title: "Activities and channels", command: command)
                 .response(KeyListPage(known, text: text, status: status).body)
         case .devices(let text):
