@@ -249,6 +249,16 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: '{alertname="CarillonAppPaused"}', value: 1}]
+  - name: a burst of refusals warns for ten minutes, and a stray one does not
+    interval: 1m
+    input_series:
+      - {series: 'carillon_requests_refused_total{job="burst",instance="n1"}', values: "0x10 100x15"}
+      - {series: 'carillon_requests_refused_total{job="stray",instance="n1"}', values: "0x10 1x15"}
+    promql_expr_test:
+      - expr: &refused count by (job) (ALERTS{alertname="CarillonRequestsRefused",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{labels: '{job="burst"}', value: 1}]
+      - {expr: *refused, eval_time: 24m, exp_samples: []}
   - name: a limit warns at 80% of the ceiling of its own node
     interval: 1m
     input_series:

@@ -261,6 +261,7 @@ def look_at_all(browser, cluster, pictures):
         "publish": "/console/publish", "starts": name_page("match/bob", "activity"),
         "match": name_page("match/final", "activity"), "devices": "/console/devices?phone=fan0",
         "topics": "/console/topics", "scheduled": "/console/scheduled", "device-list": "/console/devices",
+        "log": "/console/log",
     }
     problems = []
     page = open_page(browser, cluster, problems)

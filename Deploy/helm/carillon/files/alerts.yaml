@@ -168,6 +168,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "p99 acknowledgment latency is {{ $value | humanizeDuration }}"
+      - alert: CarillonRequestsRefused
+        expr: sum by (job) (increase(carillon_requests_refused_total[10m])) >= 10
+        labels: {severity: warning}
+        annotations:
+          summary: "Carillon is refusing requests; run carillon log --failed --since 1h"
       - alert: CarillonChannelsNearLimit
         expr: max by (job) (carillon_channels) > 8000
         for: 10m
