@@ -7,7 +7,7 @@ import Wire
 
 @testable import CarillonPages
 
-/// The event log's page.
+/// The event log's page, and its refusals in `why`.
 @Suite struct LogPageTests {
     @Test func mergesNodesNamesTheMissingAndKeepsTextAsText() throws {
         let now: Int64 = 1_800_000_000_000
@@ -25,6 +25,25 @@ import Wire
             #expect(html.contains(text))
         }
         #expect(!html.contains("<x>") && html.contains("&lt;x&gt;"))
+    }
+
+    @Test(arguments: [
+        ("lint-failed", 90, true), ("lint-failed", 110, false), ("overloaded", 5, true), ("overloaded", 90, false),
+        ("no-answer", 5, false),
+    ])
+    func aRefusalIsTheVerdictUnlessItMayBeSettled(reason: String, ageSeconds: Int, isVerdict: Bool) {
+        var (report, entry): (LogReport, LoggedEvent) = (LogReport(), LoggedEvent())
+        (entry.cause.kind, entry.cause.app, entry.cause.reason, entry.activity) = (.refused, "shop", reason, "order")
+        entry.time = 200_000 - Int64(ageSeconds) * 1000
+        report.entries = [entry]
+        let key: JSONValue = ["app": "shop", "kind": "activity", "name": "order", "accepted_at_ms": 100_000]
+        let search: JSONValue = ["time_ms": 200_000, "is_whole": true, "names": [key]]
+        let text: String = PlainAnswer.why(
+            "order", [NodeResponse(name: "n1", result: .success(search))],
+            log: { _ in [NodeResponse(name: "n1", result: .success(report.json))] }
+        ).text
+        #expect(text.hasPrefix("Carillon refused 1 event for order") == isVerdict)
+        #expect(text.contains("- Earlier, Carillon refused") != isVerdict)
     }
 
     @Test(arguments: ["hours=-1", "hours=99999999999", "kind=other"]) func refusesABadFilter(query: String) {

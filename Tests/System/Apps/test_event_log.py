@@ -119,6 +119,13 @@ class EventLogTests(unittest.TestCase):
         cluster.run("publish --app cricket --activity wire --as ops -", json.dumps(BAD), statuses=tuple(range(1, 9)))
         self.assertEqual(cluster.entries("prefix=wire&reason=lint-failed", "request"), [("publish",)])
 
+    def test_incident_commands_are_admin_actions(self):
+        self.cluster.call(f"POST {APP}/activities/wrong/events", GOOD, "wrong")
+        for command in ("app pause cricket", "activity end wrong --app cricket --yes", "app resume cricket"):
+            self.cluster.run(command)
+        found = self.cluster.entries("kind=admin&app=cricket&reason=ok", "request", "activity")
+        self.assertLessEqual({("app pause", None), ("activity end", "wrong"), ("app resume", None)}, set(found))
+
     def test_failed_and_expired_pushes(self):
         cluster = self.cluster
         tokens = [self.subscribe("dead", f"fan{number}") for number in range(8)]

@@ -40,7 +40,10 @@ final class EventLogInbox: Sendable {
         let isAdmin: Bool = command.who.role == Role.admin.rawValue
         guard command.who.through.isEmpty, traits.isAudited(ofAdmin: isAdmin) else { return }
         let about: String = traits.auditSubject { Redacted($0).description }
-        addAction(RequestSubject.of(command.request), about: about, by: command.who.user, refusal: refusal)
+        var subject: RequestSubject = RequestSubject.of(command.request)
+        // A pause has the cluster's scope, but a filter by app must find it.
+        if case .placement(let request) = command.request { subject = .init(command: traits.command, app: request.app) }
+        addAction(subject, about: about, by: command.who.user, refusal: refusal)
     }
 
     func addAction(_ subject: RequestSubject, about: String = "", by admin: String, refusal: String?) {

@@ -9,6 +9,7 @@ struct RefusedEvents {
     /// Keeps the query within the protocol's limit on a header.
     private static let nameBytesMax: Int = 1_600
     private static let groupsMax: Int = 4
+    private static let retryMilliseconds: Int64 = 60_000
 
     private let text: String
     private let keys: [KeyRow]
@@ -16,7 +17,9 @@ struct RefusedEvents {
 
     /// `keys` are those that the search for `text` has found.
     init(_ known: Knowledge, text: String, keys: [KeyRow]) {
-        (self.text, self.keys) = (text, keys)
+        let unregistered: [JSONValue] =
+            known.responses { $0.subject == .phone(text) }.flatMap { $0.document["unregistered"]?.array ?? [] }
+        (self.text, self.keys) = (text, keys + unregistered.compactMap { $0["name"] }.map { KeyRow($0, node: "") })
         let all: [LoggedEvent] = known.logQuery(.latest).map { known.log($0).entries } ?? []
         refusals = Dictionary(grouping: all) { [$0.cause.app, $0.activity, $0.channel] }.values
             .compactMap { $0.merged(by: \.cause).max { $0.time < $1.time } }
@@ -51,7 +54,8 @@ struct RefusedEvents {
             let key: KeyRow? = keys.first { $0.app == refusal.cause.app && $0.name == refusal.name }
             let isRecent: Bool = now - refusal.time < LogCount.hourMilliseconds
             let isNamed: Bool = refusal.name == text || refusal.user == text
-            let isCause: Bool = key.map { Self.acceptance(of: $0) <= refusal.time } ?? (isRecent || groups.isEmpty)
+            let isLatest: Bool = key.map { Self.acceptance(of: $0) <= refusal.time } ?? (isRecent || groups.isEmpty)
+            let isCause: Bool = isLatest && !Self.mayBeSettled(refusal, now: now)
             guard key != nil || isNamed, isCause || isRecent else { continue }
             var finding: Finding = Self.finding(refusal, isCause: isCause, now: now)
             let own: Int? = key.flatMap { key in all.firstIndex { $0.title.text.hasPrefix(key.link.text) } }
@@ -65,6 +69,12 @@ struct RefusedEvents {
             }
         }
         return causes + all + past
+    }
+
+    /// Whether the request may have succeeded without a newer event: despite its timeout, or as a repeated `put`.
+    private static func mayBeSettled(_ refusal: LoggedEvent, now: Int64) -> Bool {
+        guard let code = Code.named(refusal.cause.reason), code.retryable else { return false }
+        return code == .noAnswer || now - refusal.time > retryMilliseconds
     }
 
     private static func acceptance(of key: KeyRow) -> Int64 { key.details.metric("accepted_at_ms") }
