@@ -222,9 +222,7 @@ extension Gateway {
             closeIfDone(session)
         case .nodeStatus(let query) where query.wantsApps:
             respond(.nodeStatus(sequence: query.sequence, document: apps(of: session)), to: session.connection)
-        case .nodeStatus(let query) where !query.mayNeedAnother && query.log == nil && query.wantsCardContents:
-            look(query, Call(caller: .session(session.serial), user: session.userBytes), core, now: now)
-        case .nodeStatus(let query) where !query.mayNeedAnother:
+        case .nodeStatus(let query) where !query.mayNeedAnother && !query.wantsCardContents:
             effects.append(.document(query, for: session.connection))
         default: self.request(request, session, core, now: now)
         }
