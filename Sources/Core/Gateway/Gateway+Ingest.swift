@@ -222,7 +222,7 @@ extension Gateway {
             closeIfDone(session)
         case .nodeStatus(let query) where query.wantsApps:
             respond(.nodeStatus(sequence: query.sequence, document: apps(of: session)), to: session.connection)
-        case .nodeStatus(let query) where !query.mayNeedAnother && !query.wantsCardContents:
+        case .nodeStatus(let query) where !query.mayNeedAnother && !query.wantsCardContents && query.log == nil:
             effects.append(.document(query, for: session.connection))
         default: self.request(request, session, core, now: now)
         }

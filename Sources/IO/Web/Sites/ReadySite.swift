@@ -13,6 +13,10 @@ final class ReadySite: HTTPHandler {
     func take(_ exchange: HTTPExchange) -> HTTPResponse? { site(exchange).take(exchange) }
     func end(_ exchange: HTTPExchange) { site(exchange).end(exchange) }
 
+    func willSend(_ response: HTTPResponse, for exchange: HTTPExchange) {
+        site(exchange).willSend(response, for: exchange)
+    }
+
     private func site(_ exchange: HTTPExchange) -> any HTTPHandler {
         let target: String = exchange.request.target
         return target.utf8.starts(with: Probe.ready.rawValue.utf8) && Probe(target: target) == .ready ? probes : others
