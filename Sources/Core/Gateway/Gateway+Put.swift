@@ -27,7 +27,8 @@ extension Gateway {
             if let warning = warning(ofStart: publish, app, core) { warnings.insert(warning, at: 0) }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
             let call: Call = Call(
-                caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt)
+                caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
+                subject: handled?.subject)
             accept(review.routed, inspection, call, app: app, core, now: now)
             return nil
         }

@@ -43,6 +43,9 @@ class BadDeployTests(unittest.TestCase):
         self.assertEqual([self.cli("activity end --prefix promo --yes")["ended"] for _ in range(2)], [4, 0])
         wait_for("the ends", lambda: self.cards() == [{"n": 1}] * 6 + [None] * 6)
         self.assertEqual(self.cli("app resume cricket --dry-run")["cards"], 6)
+        actions = {entry["request"] for entry in self.cli("log --kind admin")["entries"]}
+        self.assertIn("activity end", actions)
+        self.assertTrue(self.cli("log --kind accepted --prefix order")["entries"])
         self.assertFalse(self.cli("app resume cricket")["is_paused"])
         wait_for("the latest states", lambda: self.cards() == [{"n": 2}] * 6 + [None] * 6)
 
