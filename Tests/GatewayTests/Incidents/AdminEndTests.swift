@@ -40,4 +40,31 @@ import Wire
         let request = try SplitCluster().request(#""cards","action":"end-all","activity":"match""#)
         #expect(request.traits.right == .administer)
     }
+
+    @Test func itReachesTheCardsOfARunThatWasReplacedDuringThePause() throws {
+        let poller = try Poller()
+        try poller.startCard()
+        try poller.put(1)
+        try poller.pause()
+        #expect(try poller.end(#""id":"carillon-admin-end""#) == "refused: bad-field")
+        try poller.end(#""state":{"n":2}"#, Poller.alert("Wrong"))
+        try poller.put(3, #""run":"b""#)
+        try poller.endAll()
+        poller.wait(seconds: 2)
+        #expect(poller.pushes() == ["1 end"])
+    }
+
+    @Test func itReachesALateTokenAfterTheNameIsReopened() throws {
+        let poller = try Poller()
+        try poller.startCard()
+        try poller.put(1)
+        try poller.pause()
+        poller.node.acceptsPushes = false
+        try poller.endAll()
+        try poller.put(2, #""run":"b""#)
+        poller.node.acceptsPushes = true
+        try poller.startCard(3, user: 3)
+        try poller.startCard(2, user: 2, #","instance":1"#)
+        #expect(poller.pushes() == ["2 end 1"])
+    }
 }

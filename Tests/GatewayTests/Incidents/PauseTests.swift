@@ -113,4 +113,34 @@ import Wire
         poller.wait(seconds: 90)
         #expect((15_000..<100_000).contains(poller.node.ageOfNewestUnsent))
     }
+
+    @Test(arguments: [2, 30]) func aRunWhoseTimelineHasEndedStartsNoCards(followers: Int) throws {
+        try poller.cluster.addFollowers(1..<followers + 1)
+        let end = poller.entry(5, from: poller.node.wallMilliseconds, #""end":true"#)
+        try poller.put(2, #""topics":["t"],"attributes_type":"T","timeline":[\#(end)]"#)
+        poller.wait(seconds: 10)
+        try poller.resume()
+        poller.wait(seconds: 6)
+        #expect(poller.pushes() == ["1 end 2"])
+    }
+
+    @Test func aDeviceThatRegistersDuringALongPauseGetsItsCard() throws {
+        let poller = try Poller(identifiesCards: false)
+        try poller.put(1, Poller.anna)
+        poller.wait(seconds: 10)
+        try poller.pause()
+        try poller.cluster.addFollowers(1..<2)
+        poller.wait(seconds: 1_000)
+        try poller.resume()
+        #expect(poller.pushes() == ["1 start 1"])
+    }
+
+    @Test func aFollowerWhoComesAfterTheResumeHearsTheAlert() throws {
+        try poller.put(2, #""topics":["t"],"attributes_type":"T""#, go)
+        try poller.resume()
+        poller.wait(seconds: 200)
+        _ = poller.pushes()
+        try poller.cluster.addFollowers(3..<4)
+        #expect(poller.pushes() == ["3 start 2 Go"])
+    }
 }

@@ -67,7 +67,7 @@ enum AppPauseCommands {
         let (channels, starts): (Int, Int) = (held.count(where: \.isChannel), held.reduce(0) { $0 + $1.heldStartCount })
         let text: String = """
             Would update or end \(updates.text), start about \(starts) more, \
-            and broadcast on \(channels) of your channels.
+            and broadcast on \(channels) of your channels. \
             To list them, run: carillon activity list --app \(selection.app) --status held
             """
         program.console.report(

@@ -7,6 +7,7 @@ package struct PauseRules: Sendable {
     private static let alertAgeMax: Int64 = 120_000
     /// For how long after a resume the backlog may still be leaving.
     private static let backlogMilliseconds: Int64 = 900_000
+    private static let latecomersMilliseconds: Int64 = 30_000
     /// A backend that was stopped during the pause gets this long to show that its activities still run.
     private static let idleGraceMilliseconds: Int64 = 60_000
     /// How often a held key is looked at when lateness is measured.
@@ -26,10 +27,21 @@ package struct PauseRules: Sendable {
 
     package func isPaused(_ app: UInt16) -> Bool { !pausedApps.isEmpty && pausedApps.contains(app) }
 
-    /// Whether an alert has waited so long for a resume that it is left out.
-    package func silencesAlert(of app: UInt16, dueAt: Int64, now: Int64) -> Bool {
+    /// Whether an alert has waited so long for a resume that it is left out. A settled event goes only to latecomers,
+    /// of whom those that have waited are served right after the resume.
+    package func silencesAlert(of app: UInt16, dueAt: Int64, isSettled: Bool, now: Int64) -> Bool {
         guard now - dueAt > Self.alertAgeMax else { return false }
-        return isPaused(app) || resumeTimes[app].map { dueAt <= $0 && now < $0 + Self.backlogMilliseconds } == true
+        let backlog: Int64 = isSettled ? Self.latecomersMilliseconds : Self.backlogMilliseconds
+        return isPaused(app) || resumeTimes[app].map { dueAt <= $0 && now < $0 + backlog } == true
+    }
+
+    /// Until when a start stays open for the devices that have registered during a pause; nil if there was none.
+    package func awaitsLatecomersUntil(_ app: UInt16, now: Int64) -> Int64? {
+        excusesLatenessUntil(app, now: now).map { $0 + Self.latecomersMilliseconds }
+    }
+
+    package func wasResumed(_ app: UInt16, within milliseconds: Int64, now: Int64) -> Bool {
+        resumeTimes[app].map { now < $0 + milliseconds } ?? false
     }
 
     /// For how much longer a resumed app's activities are spared the automatic end; 0 if they are not.

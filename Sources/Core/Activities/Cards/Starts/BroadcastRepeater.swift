@@ -148,8 +148,10 @@ final class BroadcastRepeater {
     /// Whether the first broadcast is still to come or in flight. A repeat could replace it, and lose its alert.
     private func mustWait(_ repeats: Repeats) -> Bool {
         let keyState: KeyState = repeats.keyState
+        let isHeld: Bool =
+            context.isAppPaused(keyState) && (repeats.end ?? keyState.current?.record)?.isAdminEnd != true
         let awaitsRelease: Bool = keyState.protected.map { !$0.isReleased && !$0.isStart } ?? false
-        return !context.shards.releases(keyState.shard) || awaitsRelease || context.holdsEvents(of: keyState)
+        return !context.shards.releases(keyState.shard) || awaitsRelease || isHeld
             || keyState.channels(of: repeats.instance).contains(where: \.isBusy)
     }
 
@@ -178,7 +180,7 @@ final class BroadcastRepeater {
             StoredEvent(loaded: end, ticket: keyState.tickets.current), of: keyState, payload: Array(end.payload),
             layout: end.layout, timestamp: max(end.timestampSeconds, context.now.wallSeconds),
             storedSeconds: context.settings.storedSeconds)
-        (item.offer, item.quiet, item.passesPause) = (Offer(subject: .reminder), true, keyState.passesPause)
+        (item.offer, item.quiet, item.passesPause) = (Offer(subject: .reminder), true, end.isAdminEnd)
         if channel.account.scope == .channelUnstored { item.expirationSeconds = 0 }
         context.buffer.afterWrites(keyState.shard, .offer(item, [channel.destination]))
     }

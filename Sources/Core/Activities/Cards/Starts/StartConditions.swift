@@ -27,6 +27,8 @@ final class StartConditions {
     private(set) var withheldStarts: [ObjectIdentifier: KeyHolds.Hold] = [:]
     /// The longest that a start waits for the broadcast of an update with the same alert.
     private static let broadcastMilliseconds: Int64 = 10_000
+    /// The longest that a start waits for `awaitsPausedEntry`. A partition does not know when the entry is due.
+    private static let pausedEntryMilliseconds: (activity: Int64, partition: Int64) = (60_000, 5_000)
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -44,7 +46,11 @@ final class StartConditions {
 
     /// When a settled start without topics stops waiting for devices that register a push-to-start token late, in
     /// milliseconds since 1970.
-    func closingTime(of request: StartRequest) -> Int64 { request.dueAt + context.settings.lateStartMilliseconds }
+    func closingTime(of request: StartRequest) -> Int64 {
+        let extended: Int64? = context.pauses.awaitsLatecomersUntil(
+            request.keyState.account.app, now: now.wallMilliseconds)
+        return max(request.dueAt + context.settings.lateStartMilliseconds, extended ?? .min)
+    }
 
     func verdict(on request: StartRequest, for provider: PushProvider = .apns) -> Verdict {
         if request.plan.hasEnded(now: now) { return .close(.superseded) }
@@ -58,6 +64,7 @@ final class StartConditions {
             return .wait(.budget(.notBefore))
         }
         if context.isAppPaused(request.keyState) { return .wait(.pause) }
+        if awaitsPausedEntry(request.keyState) { return .wait(.turn) }
         if let since = hold(request) {
             let isOver = now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds
             return isOver ? .close(.failed(reason: Code.notAllowed.slug)) : .wait(.rights)
@@ -73,6 +80,17 @@ final class StartConditions {
         if let end = request.keyState.protected, end.isEnd, !end.isReleased { return .wait(.turn) }
         if request.options.isLasting, awaitsUpdateWithSameAlert(request) { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send
+    }
+
+    /// Whether a timeline entry may have come due during a pause, and has yet to be published. It can be the end.
+    private func awaitsPausedEntry(_ keyState: KeyState) -> Bool {
+        let isPartition: Bool = keyState.stem.isOfPartition
+        let wait: Int64 = isPartition ? Self.pausedEntryMilliseconds.partition : Self.pausedEntryMilliseconds.activity
+        guard context.pauses.wasResumed(keyState.account.app, within: wait, now: now.wallMilliseconds) else {
+            return false
+        }
+        return isPartition
+            ? keyState.share?.hasPendingEntry != false : keyState.nextEntryMilliseconds ?? .max <= now.wallMilliseconds
     }
 
     /// A new card would get that alert twice. If the broadcast is stuck, `StartComposer` keeps cards off the channel.

@@ -96,6 +96,11 @@ package final class Dispatcher {
     /// event, if that is to be released now.
     private func serve(_ keyState: KeyState, waiting: StoredEvent?) -> StoredEvent? {
         if let waiting, waiting === keyState.protected { return waiting }
+        if context.isAppPaused(keyState), keyState.newest?.isAdminEnd == false {
+            // The turn is for an admin's end, after which the backend has reopened the name.
+            if let end = keyState.protected { servePendingSubscribers(end, of: keyState) }
+            return nil
+        }
         let releasesNewest = waiting?.isDue(now: now) == true
         if releasesNewest {
             conflation.endStanding(keyState)

@@ -11,7 +11,20 @@ extension KeyState {
 
     /// Whether the key's next turn sends an admin's end, or the end of an earlier instance that is queued before one.
     package var passesPause: Bool {
-        newest?.isAdminEnd == true || protected.map { $0.isAdminEnd && !$0.isReleased } == true
+        guard newest?.isAdminEnd == false, let end = protected, end.isAdminEnd else {
+            return newest?.isAdminEnd == true
+        }
+        return !end.isReleased || pendingSubscribers.contains { $0.lacks(end) }
+    }
+
+    /// Gives the held end of the previous instance the payload of the admin's end that has just been stored, because
+    /// that instance has the cards. Returns false if there is no such end.
+    package func overrideHeldEnd() -> Bool {
+        guard let held = protected, held.isEnd, !held.isAdminEnd, let admin = newest?.record else { return false }
+        var fields: EventRecordFields = held.record.fields
+        (fields.payload, fields.layout) = (admin.payloadCopy, admin.layout)
+        held.record.fields = fields
+        return true
     }
 
     /// Whether the newest event is a producer's end that some card still lacks, so that an admin's can replace it.
@@ -33,12 +46,16 @@ extension KeyState {
     }
 }
 
+extension EventRecord {
+    package var isAdminEnd: Bool { event == .end && eventID == KeyState.adminEndID }
+}
+
 extension StoredEvent {
-    package var isAdminEnd: Bool { isEnd && record.eventID == KeyState.adminEndID }
+    package var isAdminEnd: Bool { isEnd && record.isAdminEnd }
 }
 
 extension PublishInput {
-    var isAdminEnd: Bool { event == .end && eventID == KeyState.adminEndID }
+    package var isAdminEnd: Bool { event == .end && eventID == KeyState.adminEndID }
 }
 
 extension OwnerContext {
@@ -49,6 +66,8 @@ extension OwnerContext {
 
     /// Whether a pause has delayed the event's alert for so long that it is left out.
     package func silencesAlert(of event: StoredEvent, _ keyState: KeyState) -> Bool {
-        pauses.silencesAlert(of: keyState.account.app, dueAt: event.record.dueAtMilliseconds, now: now.wallMilliseconds)
+        pauses.silencesAlert(
+            of: keyState.account.app, dueAt: event.record.dueAtMilliseconds, isSettled: event.isSettled,
+            now: now.wallMilliseconds)
     }
 }

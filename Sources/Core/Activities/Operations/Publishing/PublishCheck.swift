@@ -29,7 +29,10 @@ final class PublishCheck {
 
     /// Checks an event, applies its lifecycle settings to it, and returns its instance.
     func admit(_ event: inout PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
-        checkWithTimeline(event, key, keyState).flatMap { applyLifecycle(to: &event, keyState, instance: $0) }
+        if event.isAdminEnd, context.pauses.isPaused(event.app) {
+            return .failure(Fault(.badField, "this ID marks an admin's end; use another", at: "id"))
+        }
+        return checkWithTimeline(event, key, keyState).flatMap { applyLifecycle(to: &event, keyState, instance: $0) }
     }
 
     /// Checks a start that is to follow an admitted update in the same turn, and applies its lifecycle settings to it.

@@ -295,15 +295,16 @@ package final class Publisher {
         if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
         if stored.isPushToStart { cards.add(stored, event, to: keyState) }
         if stored.isEnd { cards.noteEnd(of: keyState) }
-        if stored.isAdminEnd { dropProtectedUpdate(of: keyState) }
+        if stored.isAdminEnd { clearWayForAdminEnd(keyState) }
         if let lifecycle = event.storedLifecycle {
             scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds, isScheduled: event.waits(now))
         }
         return stored
     }
 
-    /// An alert or important update would otherwise be sent before the end.
-    private func dropProtectedUpdate(of keyState: KeyState) {
+    /// The producer's protected event would otherwise be sent before that end.
+    private func clearWayForAdminEnd(_ keyState: KeyState) {
+        if context.isAppPaused(keyState), keyState.overrideHeldEnd() { events.writer.writeProtected(keyState) }
         guard keyState.protected?.record.event == .update else { return }
         events.settler.dropProtected(keyState)
         events.settler.review(keyState)
