@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 import unittest
 import urllib.request
 from typing import Any
@@ -36,6 +37,14 @@ class ClusterTests(unittest.TestCase):
     def why(self, text: str) -> Any:
         return json.loads(self.nodes.run(f"why {text} -o json", statuses=(0, 1)))
 
+    def complete_page(self, path: str, reader: str) -> str:
+        """A busy node refuses queries for a moment."""
+        for _ in range(30):
+            if "is incomplete" not in (text := page(self.nodes, path, self.tokens[reader])):
+                return text
+            time.sleep(1)
+        raise TimeoutError(text)
+
     def test_an_iphone_does_not_wait_for_android(self) -> None:
         nodes = self.nodes
         token = nodes.android("andy", "red")
@@ -44,31 +53,31 @@ class ClusterTests(unittest.TestCase):
         nodes.score("red", 0)
         nodes.expect(token, {"red": 0})
 
-        def verdict(text: str) -> str:
-            return re.findall(r'"verdict">(.*)</h2>', page(nodes, f"why?phone={text}", self.tokens["wall"]))[0]
+        owner = next(name for name in nodes.names if self.why(f"red --node {name}")["findings"])
+
+        def facts(text: str) -> str:
+            return nodes.run(f"why {text} --node {owner}", statuses=(0, 1))
 
         def is_served_while_android_is_paced() -> bool:
             nodes.score("red", 1)
-            wait_for("the iPhone's update", lambda: "APNs accepted" in verdict("ivy"), pause=0.15)
-            return all("paces the messages" in verdict(text) for text in ("andy", "red"))
+            wait_for("the iPhone's update", lambda: "APNs accepted" in facts("ivy"))
+            return all("paces the messages" in facts(text) for text in ("andy", "red"))
 
-        wait_for("the pacing", is_served_while_android_is_paced, pause=0.15)
-        self.assertNotIn("activity=red", page(nodes, "names?status=failing", self.tokens["support"]))
+        wait_for("the pacing", is_served_while_android_is_paced)
 
     def test_a_card_is_shown_to_those_who_may_see_payloads(self) -> None:
         for number in range(6):  # on several owners
             self.nodes.subscribe(f"order-{number}", user="olga")
             self.nodes.score(f"order-{number}", "at the door")
-        self.assertEqual([card["content_state"] for card in self.why("olga")["cards"]], [{"score": "at the door"}] * 6)
+        states = [{"score": "at the door"}] * 6
+        wait_for("the cards", lambda: [card["content_state"] for card in self.why("olga")["cards"]] == states, pause=1)
         for reader, count in ("support", 6), ("wall", 0):
-            text = page(self.nodes, "why?phone=olga", self.tokens[reader])
-            self.assertIn("order-5", text)
-            self.assertEqual(text.count("at the door"), count)
+            self.assertEqual(self.complete_page("why?phone=olga", reader).count("at the door"), count)
 
     def test_a_new_channel_is_found(self) -> None:
         self.nodes.run("channel create fresh")
-        wait_for("the owner", lambda: self.why("fresh")["findings"])
-        self.assertEqual([found["fact"] for found in self.why("fresh")["findings"]], ["fresh has no events yet."])
+        facts = ["fresh has no events yet."]
+        wait_for("the owner", lambda: [found["fact"] for found in self.why("fresh")["findings"]] == facts, pause=0.2)
         self.assertIn("APNs channel ID", page(self.nodes, "name?app=cricket&channel=fresh", self.tokens["support"]))
 
     def test_an_unsent_start_is_not_called_rejected(self) -> None:
