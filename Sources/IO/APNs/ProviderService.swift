@@ -191,7 +191,7 @@ public final class ProviderService: Sendable {
         statistics.android = fcm.statistics()
         let boot = Clock.bootMilliseconds()
         statistics.apps = contexts.map { context in
-            Self.sum(parts[context.index] ?? [], context, among: parts.count, boot)
+            Self.sum(parts[context.index] ?? [], context, among: contexts.count, boot)
         }
         for app in statistics.apps.indices {
             statistics.apps[app].budget = budget.withBudget { $0.usage(of: UInt16(app), now: boot) }

@@ -109,7 +109,7 @@ public struct Page: Sendable {
             [Question(.name(target, at: time, holding: text, after: after))]
         case .topics(let text, let after): nodes.map { Question(.topics, holding: text, after: after, of: $0) }
         case .scheduled(let text): nodes.map { Question(.starts, holding: text, of: $0) }
-        case .devices(""): apps.map { Question(.devices(app: $0)) }
+        case .devices(""): apps.sorted().prefix(DevicesPage.appsMax).map { Question(.devices(app: $0)) }
         case .phones:
             Set((phones?.shown ?? []).map(\.holder)).flatMap { text in
                 nodes.map { Question(simulatedPhone: text, of: $0) }

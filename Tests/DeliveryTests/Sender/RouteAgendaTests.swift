@@ -1,3 +1,5 @@
+import CarillonPrimitives
+import CarillonRandomness
 import Testing
 
 @testable import CarillonDelivery
@@ -41,6 +43,54 @@ import Testing
         #expect(turn(at: deadline - 1).isEmpty && sender.nextDeadline == deadline)
         #expect(turn(at: deadline) == links.dropFirst().map { .ping($0) })
         #expect(sender.nextDeadline == deadline + 5)
+    }
+
+    @Test(arguments: UInt64(1)...8) func theEffectsAreThoseOfVisitingAllRoutes(seed: UInt64) {
+        let trace: [String] = Self.trace(seed: seed, visitsAll: false)
+        #expect(trace == Self.trace(seed: seed, visitsAll: true) && trace.count > 500)
+    }
+
+    /// Plays random offers, responses, silences and lost connections for three apps.
+    private static func trace(seed: UInt64, visitsAll: Bool) -> [String] {
+        var (random, time, trace): (SplitMix64, Int64, [String]) = (SplitMix64(seed: seed), 0, [])
+        var settings: LaneSettings = LaneSettings()
+        settings.provesTokens = true
+        let sender: Sender = Sender(lanes: settings, timeoutMilliseconds: 1_000, seed: seed)
+        for app in UInt16(0)..<3 { sender.addApp(app, pool: PoolSettings(), broadcastsApart: app == 1, now: moment(0)) }
+        func activateAll() {
+            for route in sender.routes.indices where visitsAll { sender.lanes.agenda.activate(route) }
+        }
+        for step in UInt64(1)...400 {
+            time += Int64(random.next() % (step % 50 == 0 ? 100_000 : 500))
+            let (now, choice) = (moment(time), random.next())
+            let target: Destination = Destination(
+                kind: choice % 2 == 0 ? .channel : .token, app: UInt16(choice % 3), address: [UInt8(65 + choice % 7)])
+            sender.lanes.offer(item(step, at: now), to: target, now: now)
+            activateAll()
+            sender.tick(now: now)
+            sender.dispatch(now: now) { _ in step % 11 == 0 ? nil : Departure() }
+            activateAll()
+            for effect in sender.takeEffects() {
+                let luck: Int = Int(random.next() % 10)
+                if case .request(let sent) = effect {
+                    trace.append("\(sent.id) \(sent.link)")
+                } else {
+                    trace.append("\(effect)")
+                }
+                switch effect {
+                case .connect(let link) where luck > 2:
+                    sender.routes[link.route].pool.opened(link.connection, limit: 5, now: now)
+                case .connect(let link) where luck > 0, .close(let link, _): sender.closed(link, .transient, now: now)
+                case .ping(let link) where luck > 1: sender.routes[link.route].pool.pong(link.connection, now: now)
+                case .request(let sent) where luck > 0:
+                    sender.answered(sent.id, ProviderResponse(status: luck > 2 ? 200 : 503), now: now)
+                case .cancel(let id, _): sender.failed(id, mayHaveArrived: true, isCutOff: false, now: now)
+                default: break
+                }
+            }
+            trace.append("\(sender.nextDeadline ?? -1) \(sender.reach) \(sender.takeReports().map(\.outcome))")
+        }
+        return trace
     }
 
     @Test func parkedRoutesReconnect() {

@@ -3,7 +3,7 @@
 import json
 import unittest
 
-from harness import BINARY
+from harness import BINARY, wait_for
 from harness.apps import ManyApps
 
 
@@ -13,5 +13,8 @@ class ManyAppsTests(unittest.TestCase):
             node.start()
             self.assertEqual(len(json.loads(node.run("budget -o json"))["apps"]), 260)
             self.assertIn('app="tenant-1"', node.run("metrics"))
+            wait_for("all apps", lambda: all(app["connections"] for app in node.call("GET /v1/status")["apps"]))
+            with node.open("GET /console/devices") as response:
+                self.assertRegex(response.read().decode(), "first 100 apps.*No device has registered")
             with node.open("GET /metrics", listener="PROBES") as response:
                 self.assertIn(b"carillon_events_ingested_total", response.read())

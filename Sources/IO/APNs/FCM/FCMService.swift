@@ -143,7 +143,7 @@ package final class FCMService: Sendable {
         return contexts.compactMapValues { context in
             guard let source = context.source.withLock({ $0 }) else { return nil }
             var app: ProviderStatistics.App = ProviderStatistics.App(
-                sumOf: parts[context.index] ?? [], among: parts.count, now)
+                sumOf: parts[context.index] ?? [], among: contexts.count, now)
             app.budget = budget.withBudget { $0.usage(of: context.index, now: now) }
             app.tokenAgeMilliseconds = source.ageMilliseconds
             return FCMStatistics(

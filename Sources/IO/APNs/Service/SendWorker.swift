@@ -15,6 +15,9 @@ final class SendWorker {
     private static let leaseLookMilliseconds: Int64 = 100
     /// After a turn with at least this many offers, requests and responses, `gather` does not wait for more work.
     private static let fullTurn = 48
+    /// An idle app gets its first connection only while fewer than this many are being opened. A thousand handshakes
+    /// at once would all time out on a small machine.
+    private static let openingsMax: Int = 32
 
     let loop: SendLoop
     let settings: APNsSettings
@@ -26,6 +29,8 @@ final class SendWorker {
     /// The sockets and provider client of each route, at the same index as in `Sender.routes`.
     var origins: [Origin] = []
     private var apps: [UInt16: any SendingApp] = [:]
+    /// The apps that have no routes yet.
+    private var unroutedApps: Set<UInt16> = []
     /// The app of the previous offer in this turn, and whether it has credentials for this provider.
     private var lastApp: (index: UInt16, isServed: Bool)?
     /// The origins that have had a response in this turn.
@@ -75,7 +80,7 @@ final class SendWorker {
 
     /// Runs until the loop is stopped.
     func run(_ onReports: @Sendable ([LaneReport]) -> Void) {
-        settle()
+        routeIdleApps()
         while !isDone {
             turn()
             postReports(onReports)
@@ -107,6 +112,7 @@ final class SendWorker {
         placeOffers()
         settle()
         tick()
+        routeIdleApps()
         let isOpen: Bool = loop.fence.isOpen
         // Read second, so that a renewed lease never goes with the pauses of an earlier one.
         sender.lanes.pausedApps = loop.fence.pausedApps
@@ -194,14 +200,28 @@ final class SendWorker {
     }
 
     private func isServed(_ app: UInt16) -> Bool {
-        if lastApp?.index != app { lastApp = (app, apps[app]?.isConfigured == true) }
+        if lastApp?.index != app {
+            route(app)
+            lastApp = (app, apps[app]?.isConfigured == true)
+        }
         return lastApp?.isServed == true
     }
 
     private func add(_ contexts: [any SendingApp]) {
         for context in contexts {
-            addOrigins(context)
             apps[context.index] = context
+            unroutedApps.insert(context.index)
+        }
+    }
+
+    private func route(_ app: UInt16) {
+        if !unroutedApps.isEmpty, unroutedApps.remove(app) != nil, let context = apps[app] { addOrigins(context) }
+    }
+
+    private func routeIdleApps() {
+        while openings.count < Self.openingsMax, stopDeadline == nil, let app = unroutedApps.min() {
+            route(app)
+            settle()
         }
     }
 

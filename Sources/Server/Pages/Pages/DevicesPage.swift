@@ -2,6 +2,9 @@ internal import LiveActivity
 
 /// The page of a user or device: each device's cards with their reasons, its topics, settings and tokens.
 struct DevicesPage {
+    /// The list takes a request for each app, and a session may have only 256 open.
+    static let appsMax: Int = 100
+
     let known: Knowledge
     let found: Diagnosis
 
@@ -10,9 +13,14 @@ struct DevicesPage {
             <section class="head"><h1>Devices</h1>
             \(WhyPage.form(.devices, label: "User, device or push token", value: found.shown))</section>
             """
-        guard !found.text.isEmpty else { return "\(head)\(list)" }
+        guard !found.text.isEmpty else { return "\(head)\(scope)\(list)" }
         let devices: [HTML] = found.groups.compactMap { group in group.report.map { section($0, group) } }
         return "\(head)\(WhyPage.verdict(of: found))\(devices)"
+    }
+
+    private var scope: HTML {
+        guard known.documents.first?["apps"]?.array?.count ?? 0 > Self.appsMax else { return "" }
+        return "<p>This list covers the first \(Int64(Self.appsMax)) apps. A search covers all.</p>"
     }
 
     /// The 20 latest registrations among the first page of each app's devices.
