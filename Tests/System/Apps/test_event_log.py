@@ -112,11 +112,11 @@ class EventLogTests(unittest.TestCase):
     def test_each_zeromq_refusal_and_admin_action_counts_once(self):
         cluster = self.cluster
         for node in cluster.names:
-            cluster.run(f"get --app cricket --activity absent --as ops --node {node}", statuses=tuple(range(1, 9)))
+            cluster.run(f"get --app cricket --activity absent --as ops --node {node}", statuses=(65,))
             cluster.expect(200, node, f"POST {APP}/activities/once/tokens", {"token": uuid.uuid4().hex * 2})
         for query in ("prefix=absent&reason=unknown-key", "prefix=once&kind=admin&reason=ok"):
             self.assertEqual(cluster.entries(query, "node"), [("n1",), ("n2",), ("n3",)])
-        cluster.run("publish --app cricket --activity wire --as ops -", json.dumps(BAD), statuses=tuple(range(1, 9)))
+        cluster.run("publish --app cricket --activity wire --as ops -", json.dumps(BAD), statuses=(65,))
         self.assertEqual(cluster.entries("prefix=wire&reason=lint-failed", "request"), [("publish",)])
 
     def test_incident_commands_are_admin_actions(self):
@@ -130,7 +130,7 @@ class EventLogTests(unittest.TestCase):
         cluster = self.cluster
         tokens = [self.subscribe("dead", f"fan{number}") for number in range(8)]
         cluster.call(f"POST {APP}/activities/dead/events", GOOD, "dead")
-        cluster.call(f"POST {APP}/activities/late/events?expires_at={int(time.time()) + 2}", GOOD, "late")
+        cluster.call(f"POST {APP}/activities/late/events?expires_at_ms={int(time.time()) + 3}000", GOOD, "late")
         query = "kind=failed&prefix=dead&producer=ops&reason=BadDeviceToken"
         wait_for("failures", lambda: sum(count for (count,) in cluster.entries(query, "count")) >= 8, 30, 0.2)
         self.assertTrue(all(user.startswith("fan") for (user,) in cluster.entries(query, "user")))
@@ -142,7 +142,7 @@ class EventLogTests(unittest.TestCase):
         self.cluster.expect(403, "n1", "GET /v1/log", None, token)
         for query in ("limit=0", "kind=other", "view=erased"):
             self.assertEqual(self.cluster.ask("n1", f"GET /v1/log?{query}")[0], 400)
-        self.cluster.run("log --since 5", statuses=(2,))
+        self.cluster.run("log --since 5", statuses=(64,))
 
     def test_the_log_survives_a_stop_but_erased_names_do_not(self):
         cluster = self.cluster
