@@ -5,12 +5,12 @@ import Wire
 /// An admin's commands for a bad deploy.
 extension Poller {
     func pause() throws {
-        try #require(try cluster.ask(#""placement","action":"pause-app""#).contains(#""is_paused":true"#))
+        try #require(try send("pause-app")?.isPaused == true)
         node.pushes = []
     }
 
     func resume() throws {
-        try #require(try cluster.ask(#""placement","action":"resume-app""#).contains(#""is_paused":false"#))
+        try #require(try send("resume-app")?.isPaused == false)
         wait(seconds: 2)
     }
 
@@ -21,5 +21,11 @@ extension Poller {
     func list(_ filter: String) throws -> [ActivityList.Entry] {
         let document = Array(try cluster.ask(#""activities",\#(filter)"#).utf8)
         return ActivityList(try JSONValue(parsing: document.span)).activities
+    }
+
+    private func send(_ action: String) throws -> AppPause? {
+        try cluster.ask(#""placement","action":"\#(action)""#)
+        guard case .nodeStatus(_, let document) = node.lastResponse else { return nil }
+        return AppPause(try JSONValue(parsing: document.span))
     }
 }
