@@ -77,7 +77,7 @@ struct LogPage {
         // The next page repeats the oldest millisecond, whose entries may not all have fit, unless that fills a page.
         let until: Int64 = oldest.time == report.entries.last?.time ? oldest.time - 1 : oldest.time
         let older: HTML = "<p class=\"after\"><a href=\"\(filter.link(until: until).text)\">Older entries</a></p>"
-        let table: HTML = .table(columns, report.entries.reversed().map(row))
+        let table: HTML = .table(columns, report.entries.reversed().map(row), kind: "log")
         return .section("Latest entries", report.isTruncated ? "\(table)\(older)" : table)
     }
 
