@@ -22,9 +22,12 @@ public struct SettingsChange: Sendable, Hashable {
     /// Compares the settings in effect on the node named `node` with the newly read ones.
     public init(from old: Settings, to new: Settings, node: String) {
         var settings = old
+        let (oldApps, newApps): ([String: AppSettings], [String: AppSettings]) = (
+            Self.byName(old.apps), Self.byName(new.apps)
+        )
         (settings.producers, settings.admins, settings.readers) = (new.producers, new.admins, new.readers)
         settings.apps = old.apps.map { app in
-            guard var read = new.apps.first(where: { $0.name == app.name }) else { return app }
+            guard var read = newApps[app.name] else { return app }
             read.fcmToGoogle = app.fcmToGoogle
             guard read.environment != app.environment else { return read }
             // The app keeps its old APNs environment until the restart. It also keeps its old bundle ID and
@@ -36,12 +39,10 @@ public struct SettingsChange: Sendable, Hashable {
             return read
         }
         // Every part of the node identifies an app by its index, so new apps are appended.
-        settings.apps += new.apps.filter { app in !old.apps.contains { $0.name == app.name } }
+        settings.apps += new.apps.filter { oldApps[$0.name] == nil }
         settings.budgets.app.clusterPerSecond = new.budgets.app.clusterPerSecond
         self.settings = settings
-        moving = new.apps.filter { app in
-            old.apps.contains { $0.name == app.name && $0.environment != app.environment }
-        }
+        moving = new.apps.filter { oldApps[$0.name]?.environment ?? $0.environment != $0.environment }
         changed =
             Self.differences("app", old.apps, settings.apps)
             + Self.differences("producer", old.producers, new.producers)
@@ -86,14 +87,18 @@ public struct SettingsChange: Sendable, Hashable {
         fields.filter { $0.get(old) != $0.get(new) }.map { "\(path).\($0.name)" }
     }
 
+    private static func byName<Section: NamedSection>(_ sections: [Section]) -> [String: Section] {
+        Dictionary(sections.map { ($0.name, $0) }) { first, _ in first }
+    }
+
     /// Returns the names of the settings that differ between two lists of named sections. An added or removed section
     /// appears once, as `path.NAME`.
     private static func differences<Section: NamedSection>(
         _ path: String, _ old: [Section], _ new: [Section]
     ) -> [String] {
-        Set(old.map(\.name) + new.map(\.name)).sorted().flatMap { name -> [String] in
-            guard let before = old.first(where: { $0.name == name }), let now = new.first(where: { $0.name == name })
-            else { return ["\(path).\(name)"] }
+        let (old, new): ([String: Section], [String: Section]) = (byName(old), byName(new))
+        return Set(old.keys).union(new.keys).sorted().flatMap { name -> [String] in
+            guard let before = old[name], let now = new[name] else { return ["\(path).\(name)"] }
             return differences("\(path).\(name)", before, now)
         }
     }
