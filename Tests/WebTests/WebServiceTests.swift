@@ -114,7 +114,7 @@ import Wire
         world.say(.nodeStatus(sequence: query.sequence, document: Array(document.utf8)))
         let response = try client.response()
         #expect(response.status == 200 && response.header.contains("default-src 'none'"))
-        #expect(response.body.contains("eleven, from n1"))
+        #expect(response.body.contains(#"eleven, from <span id="node">n1</span>"#))
         #expect(!response.header.contains("Connection: close"), "a browser that is let in is no stranger")
     }
 
