@@ -54,6 +54,7 @@ import Wire
         let book: LogBook = book((0..<100).map { refusal("order/1", .unknownApp, app: "app\($0)") })
         #expect(book.entries.count == LogSampler.samplesPerMinute)
         #expect(book.entries[0].about == "app0" && book.entries[0].user.isEmpty)
+        #expect(report(book) { $0.app = "shop" }.entries.count == book.entries.count)
     }
 
     @Test func aLongFloodKeepsItsStartItsCountAndRareEntries() {

@@ -16,7 +16,7 @@ enum LogCommand {
         .flag("follow", "Keep printing new entries. With -o json, prints one entry per line."),
         .flag("counts", "Show totals by producer and reason, for whole hours, instead of entries."),
         .word("kind", LogQuery.Kind.allCases.map(\.rawValue), "Show only this kind of entry."),
-        .text("app", "APP", "Show only this app."),
+        .text("app", "APP", "Hide the entries of other apps.").variable("CARILLON_APP"),
         .text("producer", "NAME", "Show only this producer or admin."),
         .text("prefix", "TEXT", "Show only activities and channels whose names start with this."),
         .text("user", "USER", "Show only entries that name this user."),
@@ -95,7 +95,8 @@ enum LogCommand {
         (query.producer, query.reason) = (try text("producer"), try text("reason"))
         (query.kind, query.wantsFailures) = (LogQuery.Kind(rawValue: try text("kind")), invocation.flag("failed"))
         query.limit = invocation.integer("limit") ?? query.limit
-        let needsEntries: Bool = invocation.flag("follow") || !(query.app + query.prefix + query.user).isEmpty
+        let namesApp: Bool = !query.app.isEmpty && invocation.origin("app") == .commandLine
+        let needsEntries: Bool = invocation.flag("follow") || namesApp || !(query.prefix + query.user).isEmpty
         if invocation.flag("counts"), needsEntries {
             throw Fault(.badOptionValue, "cannot be used with --follow, --app, --prefix or --user", at: "--counts")
         }

@@ -9,7 +9,7 @@ extension Route {
             .time("until_ms", "The end of the period, in milliseconds since 1970."),
             .flag("failed", "Only refused requests, and failed and expired pushes."),
             .word("kind", LogQuery.Kind.allCases.map(\.rawValue), "Only entries of this kind."),
-            .text("app", Key.nameBytesMax, "Only entries of this app."),
+            .text("app", Key.nameBytesMax, "Leaves out the entries of other apps."),
             .text("producer", Key.nameBytesMax, "Only entries of this producer or admin."),
             .text("prefix", Key.nameBytesMax, "Only activities and channels whose names start with this."),
             .text("user", Key.nameBytesMax, "Only entries that name this user."),

@@ -41,7 +41,7 @@ final class EventLogInbox: Sendable {
         guard command.who.through.isEmpty, traits.isAudited(ofAdmin: isAdmin) else { return }
         let about: String = traits.auditSubject { Redacted($0).description }
         var subject: RequestSubject = RequestSubject.of(command.request)
-        // A pause has the cluster's scope, but a filter by app must find it.
+        // A pause has the cluster's scope, but a filter by app must apply to it.
         if case .placement(let request) = command.request { subject = .init(command: traits.command, app: request.app) }
         addAction(subject, about: about, by: command.who.user, refusal: refusal)
     }

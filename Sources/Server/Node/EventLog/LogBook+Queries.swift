@@ -58,7 +58,9 @@ extension LogBook {
 extension LogQuery {
     fileprivate func matches(_ event: LoggedEvent) -> Bool {
         guard event.time >= since ?? 0, event.time <= until ?? .max, matches(event.cause) else { return false }
-        return (app.isEmpty || app == event.cause.app) && (user.isEmpty || user == event.user)
+        // An entry without an app, such as that of an expired token, may concern any.
+        let isOfOtherApp: Bool = !app.isEmpty && !event.cause.app.isEmpty && app != event.cause.app
+        return !isOfOtherApp && (user.isEmpty || user == event.user)
             && event.name.utf8.starts(with: prefix.utf8)
     }
 
