@@ -20,23 +20,25 @@ class Node(ManyApps):
         wait_for("the connections", lambda: all(app["connections"] for app in self._apps()), pause=1)
 
     def request_ms(self, path: str, listener: str) -> float:
-        samples = []
+        samples: list[float] = []
+        seconds = 0.5
         for _ in range(5):
-            time.sleep(1.1)  # outlasts the caches
-            before = self._cpu_ms("core")
+            time.sleep(1 + 4 * seconds)  # A status is cached for four times as long as it took.
+            began, before = time.monotonic(), self._cpu_ms("core")
             with self.open(f"GET {path}", listener=listener) as response:
                 if response.status != 200 or not response.read():
                     sys.exit(f"{path}: status {response.status}")
             samples.append(self._cpu_ms("core") - before)
+            seconds = time.monotonic() - began
         return statistics.median(samples)
 
     def health_check_ms(self) -> float:
-        """The busiest 0.3 s of an idle core, which checks its health every 5 s."""
+        """The busiest second of an idle core, which checks its health every 5 s."""
         readings = []
-        for _ in range(60):
+        for _ in range(70):
             readings.append(self._cpu_ms("core"))
             time.sleep(0.1)
-        return max(later - earlier for earlier, later in zip(readings, readings[3:], strict=False))
+        return max(later - earlier for earlier, later in zip(readings, readings[10:], strict=False))
 
     def subscribe(self) -> None:
         for first in range(0, ACTIVITIES, 500):
