@@ -34,7 +34,8 @@ class LoggingCluster(Cluster):
         wait_for(f"{status} for {request[1]}", lambda: self.ask(*request)[0] == status, 30, 0.5)
 
     def expect_text(self, path, text):
-        wait_for(f"{text} in {path}", lambda: text in self.ask("n3", f"GET {path}")[1], 30, 0.3)
+        """Asks slowly, because frequent pages use up the time that a busy node spends on queries."""
+        wait_for(f"{text} in {path}", lambda: text in self.ask("n3", f"GET {path}")[1], 60, 2)
 
     def report(self, query=""):
         """A report that includes every node."""
@@ -82,7 +83,7 @@ class EventLogTests(unittest.TestCase):
         self.refuse_everywhere("order")
         verdict = "Carillon refused 3 events for order from ops"
         for text in ("order", "anna"):
-            wait_for("why", lambda text=text: cluster.run(f"why {text}", statuses=(1,)).startswith(verdict), 30)
+            wait_for("why", lambda text=text: cluster.run(f"why {text}", statuses=(1,)).startswith(verdict), 60, 2)
         cluster.expect_text("/console/why?phone=anna", "Carillon refused 3 events")
         cluster.expect_text("/", "from ops: lint-failed")
         cluster.expect_text("/console/log?kind=refused", "<bdi>order</bdi>")
@@ -91,7 +92,7 @@ class EventLogTests(unittest.TestCase):
         self.assertRegex(cluster.run("metrics --node n2"), r"\ncarillon_requests_refused_total\S* [1-9]")
         cluster.wait_until_healthy()
         cluster.call(f"POST {APP}/activities/order/events", GOOD, "fixed")
-        wait_for("the fix", lambda: "Earlier, Carillon refused" in cluster.run("why order", statuses=(0, 1)), 30)
+        wait_for("the fix", lambda: "Earlier, Carillon refused" in cluster.run("why order", statuses=(0, 1)), 60, 2)
         self.assertEqual(cluster.entries("kind=accepted&prefix=order", "producer", "count"), [("ops", 1)])
         self.refuse_everywhere("order")
         wait_for("--follow", lambda: cluster.log("follower").count("lint-failed") == 6, 30)
