@@ -136,6 +136,9 @@ import Wire
     }
 
     @Test func aFollowerWhoComesAfterTheResumeHearsTheAlert() throws {
+        let poller = try Poller(identifiesCards: false)
+        try poller.cluster.addFollowers(1..<2)
+        try poller.pause()
         try poller.put(2, #""topics":["t"],"attributes_type":"T""#, go)
         try poller.resume()
         poller.wait(seconds: 200)

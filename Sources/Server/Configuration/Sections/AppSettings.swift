@@ -208,6 +208,6 @@ extension AppSettings: NamedSection {
             """),
         .number(
             "cluster_per_second", \.clusterPerSecond, 0...100_000_000,
-            "Ceiling on this app's pushes per second from all nodes, without Android's. 0 uses that of `[budget.app]`."),
+            "Ceiling on this app's pushes per second to APNs from all nodes. 0 uses the value in `[budget.app]`."),
     ]
 }
