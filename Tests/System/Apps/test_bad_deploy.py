@@ -31,6 +31,7 @@ class BadDeployTests(unittest.TestCase):
         wait_for("the first states", lambda: self.cards() == [{"n": 1}] * 12)
 
         self.assertTrue(cluster.call(f"POST {APP}/pause")["is_paused"])
+        self.assertTrue(cluster.call(f"POST {APP}/pause", {})["is_paused"])
         cluster.stop(cluster.names, kill=True)
         cluster.start_nodes()
         self.put_all(2)
@@ -42,6 +43,8 @@ class BadDeployTests(unittest.TestCase):
         self.assertEqual(self.cli("activity end promo-0 promo-1 --remove --yes"), {"ended": 2, "cards": 2})
         self.assertEqual([self.cli("activity end --prefix promo --yes")["ended"] for _ in range(2)], [4, 0])
         wait_for("the ends", lambda: self.cards() == [{"n": 1}] * 6 + [None] * 6)
+        self.assertNotIn("should show", cluster.run("why promo-0"))
+        self.assertEqual(cluster.run("activity list --status held").count("live, held"), 6)
         self.assertEqual(self.cli("app resume cricket --dry-run")["cards"], 6)
         actions = {entry["request"] for entry in self.cli("log --kind admin")["entries"]}
         self.assertIn("activity end", actions)
@@ -58,6 +61,9 @@ class BadDeployTests(unittest.TestCase):
                 self.assertEqual(response.status, 404)
         with cluster.open("POST /v1/apps/typo/pause") as response:
             self.assertEqual(response.status, 404)
+            code = json.load(response)["code"]
+        wait_for("the refusals", lambda: self.cli(f"log --reason {code}")["entries"], pause=0.5)
+        cluster.run("log --since 1s --until 1h", statuses=(64,))
 
         start = {"event": "start", "content-state": {}, "attributes-type": "T", "attributes": {}}
         start["alert"] = {"title": "Go"}

@@ -76,6 +76,7 @@ enum LogCommand {
             (query.cursor, query.limit) = (report.cursor, LogQuery.limitMax)
             report = LogReport(query, merging: circle.ask(log: query).map { ($0.name, $0.result) })
             for gap in report.missing where !known.contains(gap) { console.say(gap.sentence) }
+            if !known.isEmpty, report.missing.isEmpty { console.say("All nodes respond again.") }
             if report.isTruncated { console.say("Some entries were skipped. Add a filter.") }
         }
         return .success
@@ -94,6 +95,10 @@ enum LogCommand {
         (query.app, query.prefix, query.user) = (try text("app"), try text("prefix"), try text("user"))
         (query.producer, query.reason) = (try text("producer"), try text("reason"))
         (query.kind, query.wantsFailures) = (LogQuery.Kind(rawValue: try text("kind")), invocation.flag("failed"))
+        if query.reason.hasPrefix("CRL-"), let code = Code.named(query.reason) { query.reason = code.slug }
+        guard query.since ?? .min <= query.until ?? .max else {
+            throw Fault(.badOptionValue, "must not be before --since", at: "--until")
+        }
         query.limit = invocation.integer("limit") ?? query.limit
         let namesApp: Bool = !query.app.isEmpty && invocation.origin("app") == .commandLine
         let needsEntries: Bool = invocation.flag("follow") || namesApp || !(query.prefix + query.user).isEmpty

@@ -43,7 +43,7 @@ enum ActivityEndCommand {
         let advice: String =
             result.failure == nil
             ? "A backend that still runs can reopen a name, with a start or a `put`."
-            : "The others have not ended. Run the command again."
+            : "The others have not ended."
         program.console.report(
             names.isEmpty ? "No running activity matches." : "Ended \(result.ended.text). \(advice)",
             json: ["ended": .integer(Int64(result.ended.activities)), "cards": .integer(Int64(result.ended.cards))])

@@ -8,7 +8,7 @@ struct CardContent {
 
     init?(of key: KeyRow, now: Int64) {
         let bytes: [UInt8] = Array(key.details.text("content_state").utf8)
-        guard let state = try? JSONValue(parsing: bytes.span) else { return nil }
+        guard !key.wasEndedByAdmin, let state = try? JSONValue(parsing: bytes.span) else { return nil }
         (self.key, self.state, self.now) = (key, state, now)
     }
 

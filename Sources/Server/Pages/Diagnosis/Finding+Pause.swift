@@ -14,4 +14,5 @@ extension Finding {
 
 extension KeyRow {
     var isAppPaused: Bool { details["is_app_paused"]?.bool == true }
+    var wasEndedByAdmin: Bool { event == "end" && eventID == "carillon-admin-end" }
 }
