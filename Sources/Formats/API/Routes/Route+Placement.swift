@@ -10,12 +10,10 @@ extension Route {
         change(.post, "/v1/members/{node}/resume", "Let a drained node take shards again", .resume),
         change(.post, "/v1/members/{node}/weight", "Set a node's weight", .weight, query: [weight]),
         change(.delete, "/v1/members/{node}/weight", "Restore a node's configured weight", .resetWeight),
-        Route(
-            .post, "/v1/apps/{app}/pause", "Stop an app's pushes", .command("placement", ["action": "pause-app"]),
-            body: .members([])),
+        Route(.post, "/v1/apps/{app}/pause", "Stop an app's pushes", .command("placement", ["action": "pause-app"])),
         Route(
             .post, "/v1/apps/{app}/resume", "Let a paused app send again",
-            .command("placement", ["action": "resume-app"]), body: .members([])),
+            .command("placement", ["action": "resume-app"])),
     ]
 
     private static let weight: Member = Member(

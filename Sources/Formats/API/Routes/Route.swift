@@ -126,7 +126,8 @@ final class Route: Sendable {
     /// Longest body in bytes.
     var bodyBytesMax: Int {
         switch body {
-        case .none: 0
+        // Many clients send `{}` with every POST.
+        case .none: method == .post ? 2 : 0
         case .payload where takesEventID: EventBody.bytesMax
         case .payload, .source: 32_768
         case .put: PutCall.bodyBytesMax
