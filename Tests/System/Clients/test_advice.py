@@ -193,7 +193,7 @@ class Advice(Case):
         for subject in (user, name):
             self.assertIn("waits for the next run", nodes.run(f"why {subject}"))
 
-    @each()
+    @each(HTTP[:1])  # Variants run side by side, and would resume each other's pause.
     def test_a_paused_app(self, variant):
         client, name = variant.connect(), f"paused/{variant.name}"
         phone, token = nodes.add_phone(tokens="activity")
