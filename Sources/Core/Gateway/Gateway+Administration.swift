@@ -55,3 +55,11 @@ extension Gateway {
 extension WireFinding {
     static let pushesPaused: WireFinding = WireFinding(warning: .pushesPaused, at: "app")
 }
+
+extension ProducerMessage {
+    /// These are exempt from `Allowance.commandsPerSecond`, at which 100,000 wrong cards would stay for 17 minutes.
+    var isAdminEnd: Bool {
+        guard case .devices(let request) = self, case .operate(_, .endActivity) = request.action else { return false }
+        return true
+    }
+}

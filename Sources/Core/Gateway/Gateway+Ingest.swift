@@ -208,7 +208,9 @@ extension Gateway {
             traits.weight == 1 || role == .admin
                 || session.allowance.takeRest(ofWeight: traits.weight, now: now.bootMilliseconds)
         else { return refuseForRate(request.sequence, session.user, session.connection) }
-        if traits.isAudited(ofAdmin: role == .admin), !session.allowance.takeCommand(now: now.bootMilliseconds) {
+        if traits.isAudited(ofAdmin: role == .admin), !request.isAdminEnd,
+            !session.allowance.takeCommand(now: now.bootMilliseconds)
+        {
             let nack = noteTooManyCommands(request.sequence, session.user)
             return respond(.nack(nack), to: session.connection)
         }
