@@ -8,7 +8,7 @@
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards; in a quarter, the backend polls
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
-#                 retention, generated requests and clients, Kubernetes, packaging
+#                 retention, earlier releases' guides, generated requests and clients, Kubernetes, packaging
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
@@ -23,6 +23,7 @@ if [ "$*" = --scenarios ]; then
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
     Tests/Scripts/libraries.sh -p 'bench_*.py'
     CARILLON_ROUNDS=120 Tests/Scripts/libraries.sh -p test_pytest_plugin.py
+    Tests/Scripts/released-guides.sh
     Tests/Scripts/api.sh
     Tests/Scripts/generated.sh java ruby php
     Tests/Scripts/sample.sh check_in_real_time
