@@ -24,4 +24,12 @@ import Wire
         #expect(
             sendable(update("u1", "u2"), signOut, .register(token), .ping(sequence: 1)) == [true, false, false, true])
     }
+
+    @Test func anAdminsEndsLeaveTogether() throws {
+        let ends = try ["a", "b"].map { name in
+            let target = try #require(Target(app: "a", kind: .activity, name: name))
+            return ProducerMessage.devices(DeviceRequest(app: "a", .operate(target, .endActivity(removesCards: true))))
+        }
+        #expect(sendable(ends[0], ends[1]) == [true, true])
+    }
 }

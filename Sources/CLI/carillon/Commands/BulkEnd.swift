@@ -13,7 +13,7 @@ struct BulkEnd: Sendable {
     }
 
     /// Enough requests in flight to share flushes, and few enough not to delay other callers.
-    private static let window: Int = 128
+    private static let window: Int = 32
 
     let targets: [Target]
     let removesCards: Bool
