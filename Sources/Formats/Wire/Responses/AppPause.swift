@@ -1,6 +1,6 @@
 package import LiveActivity
 
-/// An app's latest pause (Docs/Decisions/0028). It is kept after its end, so that a later owner of a key knows which
+/// An app's latest pause (Docs/Decisions/0027). It is kept after its end, so that a later owner of a key knows which
 /// alerts it has delayed. Times are in milliseconds since 1970.
 package struct AppPause: Hashable, Sendable {
     private static let times: Range<Int64> = 0..<1 << 50

@@ -1,6 +1,6 @@
 package import Wire
 
-/// What the apps' pauses mean for their keys (Docs/Decisions/0028). Apps are given by their index, and times are in
+/// What the apps' pauses mean for their keys (Docs/Decisions/0027). Apps are given by their index, and times are in
 /// milliseconds since 1970.
 package struct PauseRules: Sendable {
     /// An alert that a pause has delayed for longer is no news any more.
