@@ -28,7 +28,9 @@ struct CallLedger {
         let (reading, result): (Feed.Reading, PutReport.Result) = (call.reading, report.result)
         let text: String = "is \(result.rawValue) by state \(reading.number) of run \(reading.run)"
         results[result, default: 0] += 1
-        if result == .unchanged, reading.number > newestNumber { unproven = reading.number }
+        // Such an end has no card left for its state, even if the next run has yet to open.
+        let endsReplacedRun: Bool = reading.isEnd && report.id.description == "carillon-replaced"
+        if result == .unchanged, !endsReplacedRun, reading.number > newestNumber { unproven = reading.number }
         (revision, newestNumber) = (max(revision, call.revision), max(newestNumber, reading.number))
         if ![.unchanged, .refreshed].contains(result), !changes.insert(reading.number).inserted {
             return "\(text), which was stored already"
