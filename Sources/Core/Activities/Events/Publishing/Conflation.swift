@@ -23,6 +23,8 @@ final class Conflation {
         guard let old = keyState.newest else { return .next }
         var freed = next.waits(now) ? nil : endStanding(keyState)
         let alertTimestamp = keyState.protected.flatMap { $0.yieldsProtectedSlot ? $0.unusedTimestamp : nil }
+        // Read before the alert is dropped: a start may have left with a later timestamp than that one.
+        let isAlertTimestampTooOld: Bool = keyState.protected?.isTooOld == true
         if let alert = keyState.protected, next.replacesAlert(alert, now) {
             freed = alertTimestamp
             if !alert.isReleased { context.outbox.counters.conflated += 1 }
@@ -31,6 +33,7 @@ final class Conflation {
         let fate = keyState.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
             let unused: Int64? = alertTimestamp.flatMap(keyState.inheritTimestamp)
+            if unused != nil, isAlertTimestampTooOld { old.requireFreshTimestamp() }
             settler.dropProtected(keyState)
             keyState.moveAside(stands: fate == .stands)
             writer.writeProtected(keyState)
