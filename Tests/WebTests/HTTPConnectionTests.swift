@@ -7,12 +7,12 @@ import Testing
 
 @Suite struct HTTPConnectionTests {
     @Test func theKernelGivesUpOnAClientThatAcknowledgesNothing() throws {
-        let listener = HTTPListener(try Listener(host: "127.0.0.1", port: 0), HTTPServer.Limits())
-        let client = try RawHTTP(port: listener.socket.port)
+        let listener = HTTPListener([try Listener(host: "127.0.0.1", port: 0)], HTTPServer.Limits())
+        let client = try RawHTTP(port: listener.port)
         client.request("GET", "/")
-        var waiting = pollfd(fd: listener.socket.descriptor, events: Int16(POLLIN), revents: 0)
+        var waiting = pollfd(fd: listener.sockets[0].descriptor, events: Int16(POLLIN), revents: 0)
         try #require(poll(&waiting, 1, 20_000) == 1)
-        let descriptor: Int32 = try #require(try listener.socket.accept())
+        let descriptor: Int32 = try #require(try listener.sockets[0].accept())
         defer { close(descriptor) }
         var limit: UInt32 = 0
         var size = socklen_t(MemoryLayout<UInt32>.size)

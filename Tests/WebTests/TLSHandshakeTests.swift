@@ -20,10 +20,11 @@ struct TLSHandshakeTests {
         defer { try? FileManager.default.removeItem(atPath: path) }
         let issued = try CertificateAuthority().issue(names: ["localhost"])
         try Data(issued.certificatePEM + issued.keyPEM).write(to: URL(fileURLWithPath: path))
-        let listener = HTTPListener(try Listener(host: "127.0.0.1", port: 0), HTTPServer.Limits())
+        let listener = HTTPListener([try Listener(host: "127.0.0.1", port: 0)], HTTPServer.Limits())
         let poller = Poller()
         let server = try HTTPServer(
-            listener, try HTTPServer.Identity(certificateFile: path, keyFile: path), poller: poller, tag: 0,
+            listener.sockets[0], of: listener, try HTTPServer.Identity(certificateFile: path, keyFile: path),
+            poller: poller, tag: 0,
             handler: NoRequests())
         // One client is still waiting when the server stops.
         defer { server.stop() }
@@ -36,7 +37,7 @@ struct TLSHandshakeTests {
             }
             return !isBusy && listener.counts.withLock { $0.open } == open
         }
-        let clients: [RawHTTP] = try (0..<2).map { _ in try RawHTTP(port: listener.socket.port) }
+        let clients: [RawHTTP] = try (0..<2).map { _ in try RawHTTP(port: listener.port) }
         for client in clients { client.send(bytes: [0x16, 3, 1, 2, 0, 1]) }
         #expect(comesToRest(open: 2))
         clients[0].hangUp()

@@ -48,8 +48,9 @@ actor WebLoop {
     private let api: APISite?
     private let probes: ProbeSite
     private let phones: PhoneSite?
-    private let apiServer: HTTPServer?
-    private let probeServer: HTTPServer?
+    private let apiServers: [HTTPServer]
+    private let probeServers: [HTTPServer]
+    private var servers: [HTTPServer] { apiServers + probeServers }
     private var batch: [ListenerResponse] = []
     private var lookAt: Int64 = 0
     private var stopCheckAt: Int64 = .max
@@ -87,23 +88,30 @@ actor WebLoop {
             let wakeup: Wakeup = thread.wakeup
             let site: any HTTPHandler =
                 phoneSite ?? APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: wakeup)
-            apiServer = try HTTPServer(
-                listener, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue,
-                handler: ReadySite(probes, beside: site))
+            apiServers = try Self.serve(
+                listener, try Self.identity(settings), poller, .api, handler: ReadySite(probes, beside: site))
             counts = listener.counts
-            (api, apiPort) = (site as? APISite, listener.socket.port)
+            (api, apiPort) = (site as? APISite, listener.port)
         } else {
-            (api, apiServer, apiPort, counts) = (nil, nil, nil, nil)
+            (api, apiServers, apiPort, counts) = (nil, [], nil, nil)
         }
         if let place = settings.probes {
-            let listener = try place.listen()
             var limits = HTTPServer.Limits()
             (limits.connections, limits.connectionsPerAddress) = (64, 16)
-            probeServer = try HTTPServer(
-                HTTPListener(listener, limits), nil, poller: poller, tag: Tag.probes.rawValue, handler: probes)
+            let listener: HTTPListener = HTTPListener(try place.listen(), limits)
+            probeServers = try Self.serve(listener, nil, poller, .probes, handler: probes)
             probePort = listener.port
         } else {
-            (probeServer, probePort) = (nil, nil)
+            (probeServers, probePort) = ([], nil)
+        }
+    }
+
+    private static func serve(
+        _ listener: HTTPListener, _ identity: HTTPServer.Identity?, _ poller: Poller, _ tag: Tag,
+        handler: any HTTPHandler
+    ) throws(Fault) -> [HTTPServer] {
+        try listener.sockets.map { socket throws(Fault) in
+            try HTTPServer(socket, of: listener, identity, poller: poller, tag: tag.rawValue, handler: handler)
         }
     }
 
@@ -117,8 +125,7 @@ actor WebLoop {
     }
 
     private func run() {
-        apiServer?.whenRefused = node.refused
-        probeServer?.whenRefused = node.refused
+        for server in servers { server.whenRefused = node.refused }
         var isBusy = false
         while !responses.isClosed {
             isBusy = turn(isBusy: isBusy)
@@ -127,12 +134,10 @@ actor WebLoop {
         api?.outcomes.stop()
         // Deliver the core's last responses before closing the connections.
         takeResponses()
-        apiServer?.drain()
-        probeServer?.drain()
+        for server in servers { server.drain() }
         let end = Clock.bootMilliseconds() + Self.endMilliseconds
         repeat { isBusy = turn(isBusy: true) } while isBusy && Clock.bootMilliseconds() < end
-        apiServer?.stop()
-        probeServer?.stop()
+        for server in servers { server.stop() }
     }
 
     /// Runs one turn. Returns whether the next turn should start without waiting.
@@ -156,9 +161,10 @@ actor WebLoop {
         api?.outcomes.poll(now: now)
         followStage(now: now)
         var isBusyStill = false
-        for (server, tag) in [(apiServer, Tag.api), (probeServer, Tag.probes)] {
-            guard let server, isBusy || server.isDue || ready.contains(tag.rawValue) else { continue }
-            if server.run() { isBusyStill = true }
+        for (servers, tag) in [(apiServers, Tag.api), (probeServers, Tag.probes)] {
+            for server in servers where isBusy || server.isDue || ready.contains(tag.rawValue) {
+                if server.run() { isBusyStill = true }
+            }
         }
         thread.runJobs()
         return isBusyStill
@@ -179,12 +185,12 @@ actor WebLoop {
         let stage: Stage = stage.withLock { $0 }
         guard stage != .serving else { return }
         probes.isStopping = true
-        apiServer?.keepsAlive = false
+        for server in apiServers { server.keepsAlive = false }
         guard stage == .finishing else { return }
         api?.outcomes.stop()
-        apiServer?.stopListening()
+        for server in apiServers { server.stopListening() }
         stopCheckAt = now + 20
-        if apiServer?.isInUse(after: now - Self.activeMilliseconds) != true { finished.signal() }
+        if !apiServers.contains(where: { $0.isInUse(after: now - Self.activeMilliseconds) }) { finished.signal() }
     }
 
     /// Pauses while the process is out of descriptors. A listener that cannot accept its client stays readable, so the
@@ -218,17 +224,18 @@ actor WebLoop {
         api?.look(now: now)
         probes.look(now: now)
         phones?.look(now: now)
-        apiServer?.look(now: now)
-        probeServer?.look(now: now)
+        for server in servers { server.look(now: now) }
         renewIdentity()
     }
 
     /// Loads a changed TLS certificate and key. Unusable ones are reported, and the previous pair stays in use.
     private func renewIdentity() {
-        guard let apiServer, settings.identityFiles != nil else { return }
+        guard let apiServer = apiServers.first, settings.identityFiles != nil else { return }
         var fault: Fault?
         do throws(Fault) {
-            if let identity = try Self.identity(settings) { try apiServer.change(identity) }
+            if let identity = try Self.identity(settings) {
+                for server in apiServers { try server.change(identity) }
+            }
         } catch {
             fault = error
         }
@@ -245,13 +252,15 @@ actor WebLoop {
 }
 
 extension WebSettings.Place {
-    /// Opens the port.
-    func listen() throws(Fault) -> Listener {
+    /// Opens the port on each of the host's addresses. Only the first is required.
+    func listen() throws(Fault) -> [Listener] {
         guard host == "*" else {
-            return try Listener(host: LocalAddresses.of(host)[0], port: port)
+            let addresses: [String] = try LocalAddresses.of(host)
+            let first: Listener = try Listener(host: addresses[0], port: port)
+            return [first] + addresses.dropFirst().compactMap { try? Listener(host: $0, port: first.port) }
         }
         // Prefer a dual-stack socket, and fall back to IPv4.
-        if let listener = try? Listener(host: "::", port: port) { return listener }
-        return try Listener(host: "0.0.0.0", port: port)
+        if let listener = try? Listener(host: "::", port: port) { return [listener] }
+        return [try Listener(host: "0.0.0.0", port: port)]
     }
 }

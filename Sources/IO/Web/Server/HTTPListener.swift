@@ -2,20 +2,23 @@ internal import CLinux
 import CarillonHTTP2
 import Loops
 
-/// A listening socket, with the limits and counts that hold across all threads that serve it.
+/// The listening sockets of one endpoint, with the limits and counts that hold across them and all their threads.
 ///
 /// Threads: any.
-final class HTTPListener: @unchecked Sendable {  // `socket` never changes, and the kernel lets threads share it
-    let socket: Listener
+final class HTTPListener: @unchecked Sendable {  // `sockets` never change, and the kernel lets threads share them
+    /// One for each address of the host, and never empty.
+    let sockets: [Listener]
     let limits: HTTPServer.Limits
     let counts: Lock<ListenerCounts>
     let connections: OpenConnections
     /// Counts the requests of each client behind a trusted proxy. Nil if no proxy is trusted.
     let forwarded: Lock<ForwardedClients>?
 
-    init(_ socket: Listener, _ limits: HTTPServer.Limits) {
+    var port: UInt16 { sockets[0].port }
+
+    init(_ sockets: [Listener], _ limits: HTTPServer.Limits) {
         let counts: Lock<ListenerCounts> = Lock(ListenerCounts())
-        (self.socket, self.limits, self.counts) = (socket, limits, counts)
+        (self.sockets, self.limits, self.counts) = (sockets, limits, counts)
         connections = OpenConnections(limits, counts: counts)
         forwarded = limits.proxies.map { Lock(ForwardedClients($0, limit: limits.connectionsPerAddress)) }
         // A connection is accepted only once its first bytes have arrived, so that the server can peek at them before
@@ -28,6 +31,8 @@ final class HTTPListener: @unchecked Sendable {  // `socket` never changes, and 
 
     private func setOption(_ option: Int32, to value: Int32) {
         var value: Int32 = value
-        setsockopt(socket.descriptor, Int32(IPPROTO_TCP), option, &value, socklen_t(MemoryLayout<Int32>.size))
+        for socket in sockets {
+            setsockopt(socket.descriptor, Int32(IPPROTO_TCP), option, &value, socklen_t(MemoryLayout<Int32>.size))
+        }
     }
 }

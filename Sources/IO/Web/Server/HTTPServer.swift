@@ -82,7 +82,7 @@ public final class HTTPServer {
 
     let handler: any HTTPHandler
     let shared: HTTPListener
-    private var listener: Listener { shared.socket }
+    private let listener: Listener
     private var limits: Limits { shared.limits }
     /// Suspends TLS connections while their handshake waits for the client. Nil without TLS.
     private let handshakes: TLSHandshakes?
@@ -109,12 +109,13 @@ public final class HTTPServer {
     /// Called for each client that connects with ZeroMQ instead of HTTP, so that the mistake can be logged.
     var whenRefused: @Sendable (_ fault: Fault, _ address: String) -> Void = { _, _ in }
 
-    /// Serves a listener, with TLS when there is an identity; `poller` wakes the loop with `tag`.
+    /// Serves one socket of `shared`, with TLS when there is an identity; `poller` wakes the loop with `tag`.
     init(
-        _ shared: HTTPListener, _ identity: Identity?, poller: Poller, tag: UInt64, handler: any HTTPHandler
+        _ listener: Listener, of shared: HTTPListener, _ identity: Identity?, poller: Poller, tag: UInt64,
+        handler: any HTTPHandler
     ) throws(Fault) {
         self.handler = handler
-        self.shared = shared
+        (self.listener, self.shared) = (listener, shared)
         handshakes = identity == nil ? nil : TLSHandshakes()
         self.identity = identity
         validity = identity?.readValidity()
@@ -123,7 +124,7 @@ public final class HTTPServer {
         callbacks = .allocate(capacity: 1)
         callbacks.initialize(to: httpCallbacks())
         do throws(Fault) {
-            server = try Self.start(shared.socket, shared.limits, identity, callbacks)
+            server = try Self.start(listener, shared.limits, identity, callbacks)
         } catch {
             callbacks.deallocate()
             throw error
