@@ -100,7 +100,7 @@ package final class CarillonNode: Sendable {
         let core = try transport.closingOnFault { () throws(Fault) in
             try recover(store, coreSettings, description, log: log)
         }
-        let mesh = try transport.closingOnFault { () throws(Fault) in try transport.openMesh(node) }
+        let mesh = try transport.closingOnFault { () throws(Fault) in try transport.openMesh(node, log: log) }
         let (endpoint, context, authenticator) = (transport.endpoint, transport.context, transport.authenticator)
         let thread = LoopThread(name: "core")
         let web = try transport.openWeb(settings, node, rules, simulator: simulator, thread: thread, log: log)

@@ -71,7 +71,7 @@ package enum NodeCheck {
         func attemptPort(_ body: () throws(Fault) -> Void) {
             attempt { () throws(Fault) in
                 do throws(Fault) { try body() } catch {
-                    guard findings.running != nil, error.detail.contains(inUse) else { throw error }
+                    guard findings.running != nil, error.isPortTaken else { throw error }
                 }
             }
         }
@@ -143,8 +143,6 @@ package enum NodeCheck {
         guard access(path, F_OK) != 0, crl_errno() == ENOENT else { return }
         throw Fault(.backupMissing, "no such file, so there is nothing to restore", at: path)
     }
-
-    private static let inUse = String(cString: strerror(EADDRINUSE))
 
     /// Binds the port and releases it at once.
     private static func listen(_ endpoint: String) throws(Fault) {

@@ -44,7 +44,7 @@ struct ProducerTransport {
         options.ioThread = node.hasMesh ? 1 : nil
         guard !settings.cluster.insecure else {
             (allowList, authenticator, security, identity) = (nil, nil, nil, nil)
-            port = try ProducerPort(context: context, endpoint: node.producers, security: .insecure, options: options)
+            port = try Self.listen(node, .insecure, context, options, log: log)
             port.whenRefused = audit.refused
             return
         }
@@ -82,10 +82,16 @@ struct ProducerTransport {
             }, whenRefused: audit.refused)
         allowList = list
         identity = (certificate.publicKey, security?.allowList)
-        port = try ProducerPort(
-            context: context, endpoint: node.producers,
-            security: .server(certificate: certificate, domain: Self.domain), options: options)
+        port = try Self.listen(node, .server(certificate: certificate, domain: Self.domain), context, options, log: log)
         port.whenRefused = audit.refused
+    }
+
+    private static func listen(
+        _ node: NodeSettings, _ security: Security, _ context: MessagingContext, _ options: SocketOptions, log: Logger
+    ) throws(Fault) -> ProducerPort {
+        try PortRetry(log).open { () throws(Fault) in
+            try ProducerPort(context: context, endpoint: node.producers, security: security, options: options)
+        }
     }
 
     private static func meshSecurity(
@@ -102,7 +108,7 @@ struct ProducerTransport {
     }
 
     /// Binds the control and data sockets for traffic between nodes. Returns nil if the node has no such endpoints.
-    func openMesh(_ node: NodeSettings) throws(Fault) -> MeshPort? {
+    func openMesh(_ node: NodeSettings, log: Logger) throws(Fault) -> MeshPort? {
         guard node.hasMesh else { return nil }
         var mesh = MeshSettings(control: node.control, data: node.data, security: security)
         mesh.ioThreads = (control: 0, data: 1)
@@ -114,7 +120,7 @@ struct ProducerTransport {
         mesh.whenLooked = { [members] changes, silentSince in
             members.withLock { $0.follow(changes, silentSince: silentSince, now: Clock.bootMilliseconds()) }
         }
-        return try MeshPort(context: context, settings: mesh)
+        return try PortRetry(log).open { () throws(Fault) in try MeshPort(context: context, settings: mesh) }
     }
 
     /// Runs `body`, a later step of the node's startup. If it throws, closes the producers' port and the authenticator.

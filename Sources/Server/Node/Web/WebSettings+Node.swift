@@ -51,7 +51,9 @@ extension ProducerTransport {
         listener.simulator = SimulatorAccess(settings, rules, control: simulator)
         listener.phoneRefused = { [audit] in audit.refused($0) }
         listener.requestRefused = { [audit] in audit.eventLog.add($0, of: $1, by: $2) }
-        return try closingOnFault { () throws(Fault) in try WebService(places, listener) }
+        return try closingOnFault { () throws(Fault) in
+            try PortRetry(log).open { () throws(Fault) in try WebService(places, listener) }
+        }
     }
 }
 
