@@ -38,6 +38,7 @@ enum ClusterRecoverCommand {
         let settings = try program.settings()
         let name = invocation.text("name") ?? ""
         let isMeant = invocation.flag("accept-loss") && !invocation.flag("dry-run")
+        if isMeant { try program.requireClusterVariables(settings, node: name) }
         var all = settings
         all.nodes += settings.seedNodes
         let stopped = try stoppedNodes(invocation.text("stopped") ?? "", among: all.nodes.map(\.name))

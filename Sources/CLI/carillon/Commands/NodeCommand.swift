@@ -135,6 +135,7 @@ enum NodeCommand {
     private static func run(_ program: Program, _ invocation: Invocation, isTrial: Bool) throws(Fault) -> ExitStatus {
         var settings = try program.settings()
         let name = try name(invocation, settings)
+        try program.requireClusterVariables(settings, node: name)
         if isTrial { return check(program, settings, name, isRestored: invocation.flag("restored")) }
         if invocation.flag("restored"), let node = settings.node(name) { try NodeCheck.requireBackup(of: node) }
         if let node = settings.node(name) { try awaitAddresses(of: node, program.console) }
