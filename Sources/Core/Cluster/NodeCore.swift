@@ -133,7 +133,7 @@ package final class NodeCore {
 
     /// Records how much memory the process uses and may use, in bytes. Call it several times a second.
     package func noteMemory(used: Int, limit: Int, now: Moment) {
-        let load = MemoryLoad(used: used, failoverReserve: run?.shards.failoverBytes ?? 0, limit: limit)
+        let load = MemoryLoad(used: used, failoverReserve: failoverReserve, limit: limit)
         memory.measure(load, now: now.bootMilliseconds)
         owner.memoryRoom = memory.room
     }

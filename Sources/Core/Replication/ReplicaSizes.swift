@@ -12,5 +12,7 @@ final class ReplicaSizes {
         if bytes[index].count == 0 { bytes.remove(at: index) }
     }
 
+    func count(of owner: NodeID) -> Int { bytes.first { $0.owner == owner }?.count ?? 0 }
+
     func largest(except node: NodeID) -> Int { bytes.reduce(0) { $1.owner == node ? $0 : max($0, $1.count) } }
 }

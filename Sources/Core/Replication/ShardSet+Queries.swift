@@ -101,9 +101,15 @@ extension ShardSet {
 
     /// An estimate of the memory to reserve for a failover, in bytes. It covers taking over the shards of the peer with
     /// the most data here, and loading or transferring the device registry.
-    package var failoverBytes: Int {
-        sizes.largest(except: me) + shards[Int(Shard.registry)].table.rows.count * Self.loadedRowBytes
+    package var failoverBytes: Int { sizes.largest(except: me) + registryLoadBytes }
+
+    /// The reserve while `peer`, one of three nodes, is down. The other two could not survive a second failure, so it
+    /// covers only the third of the shards that each will own again, or what is left to take over.
+    package func failoverBytes(whileMissing peer: NodeID) -> Int {
+        max(sizes.count(of: peer), sizes.largest(except: me) * 2 / 3) + registryLoadBytes
     }
+
+    private var registryLoadBytes: Int { shards[Int(Shard.registry)].table.rows.count * Self.loadedRowBytes }
 
     /// The extra bytes that each row takes while its shard is loaded at startup or transferred to another node.
     private static var loadedRowBytes: Int { 64 }

@@ -110,6 +110,7 @@ import Wire
         #expect(sets.map(\.failoverBytes) == [0, bytes, bytes])
         _ = placed(sets, entry(2, [1, 0, 2]))
         #expect(sets.map(\.failoverBytes) == [bytes, 0, bytes])
+        #expect([1, 2].map { sets[0].failoverBytes(whileMissing: Self.ids[$0]) } == [bytes, bytes * 2 / 3])
     }
 
     @Test func aLoneNodeCommitsWhenItsDiskHasIt() {
