@@ -7,6 +7,7 @@ import Wire
 extension ShardSet {
     /// Reports that all batches up to this one are durable on this node.
     package func stored(upTo batch: UInt64, now: Int64) {
+        registryCopy.stored(upTo: batch)
         while let change = ownChanges.first, change.batch <= batch {
             ownChanges.removeFirst()
             let shard = shards[Int(change.shard)]

@@ -59,7 +59,7 @@ package final class ShardSet {
     var arrivals: [UInt16: RowsArrival] = [:]
     var stagedBytes = 0
     var merges: [RowsMerge] = []
-    var registryCopy: (rows: Int, until: Int64) = (0, .min)
+    var registryCopy: RegistryCopy = RegistryCopy()
     var promises = FIFO<PromiseUnderWay>()
     var ownChanges = FIFO<OwnChange>()
     var toCheck: [HeldShard] = []
@@ -191,6 +191,7 @@ package final class ShardSet {
         }
         checkAll()
         flushProgress()
+        submitRegistryCopy(in: batch)
     }
 
     /// Returns the pending effects in order, and clears them.

@@ -72,6 +72,14 @@ import Testing
         #expect(turn(3).isEmpty, "it waits")
     }
 
+    @Test mutating func aVeryLargeBatchHangsLater() {
+        disk.write(Array(repeating: StoreWrite(kind: .record, key: [0], value: []), count: 50_000))
+        pass(3_900)
+        #expect(!disk.isHanging)
+        pass(300)
+        #expect(disk.isHanging)
+    }
+
     @Test mutating func nothingWaitsForABatchWhoseNumberWasSkipped() {
         _ = turn(0)
         stored(1)

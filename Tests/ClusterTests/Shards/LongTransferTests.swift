@@ -18,6 +18,7 @@ import Wire
     private var mostStored = 0
     private var mostApplied = 0
     private var saidItCopies = false
+    private var isLearnerWriting: Bool = false
 
     init() {
         var settings = ShardSetTests.timeless
@@ -45,7 +46,7 @@ import Wire
     private func step(writes: [ShardWrite] = [], loses: () -> Bool = { false }) {
         (batch, now) = (batch + 1, now + 100)
         for (node, set) in sets.enumerated() {
-            set.stored(upTo: batch - 1, now: now)
+            if node == 0 || !isLearnerWriting { set.stored(upTo: batch - 1, now: now) }
             for message in inboxes[node] where !loses() {
                 set.handle(message, from: ids[1 - node], generation: 1, batch: batch, now: now)
             }
@@ -77,6 +78,18 @@ import Wire
         }
         #expect(isCopied && sets[0].counters.wholeTransfers == 1)
         expectEqualTables()
+    }
+
+    @Test func itIsReportedUntilItIsOnDisk() {
+        isLearnerWriting = true
+        for _ in 0..<500 { step() }
+        #expect(sets[0].digest(Shard.registry) == sets[1].digest(Shard.registry))
+        saidItCopies = false
+        for _ in 0..<10 { step() }
+        #expect(saidItCopies && sets[1].registryRowsCopied(now: now) != nil)
+        isLearnerWriting = false
+        step()
+        #expect(sets[1].registryRowsCopied(now: now) == nil)
     }
 
     @Test func itBeginsAgainSoonIfTheLearnerHasDroppedIt() {

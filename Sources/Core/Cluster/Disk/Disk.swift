@@ -27,6 +27,10 @@ struct Disk: Sendable {
     private static let lookMilliseconds: Int64 = 500
     /// How many times the delay between retries may double.
     private static let doublingsMax = 2
+    /// Rows of one batch beyond this many, as in a copy of the device registry, get time of their own.
+    private static let ordinaryRowsMax: Int = 20_000
+    /// The rate at which a sound disk takes such rows even if the node is short of CPU.
+    private static let slowestRowsPerMillisecond: Int = 10
 
     /// The number of the batch that new rows go into.
     private(set) var openBatch: UInt64 = 1
@@ -181,12 +185,18 @@ struct Disk: Sendable {
         openHoldsWaiting = true
     }
 
+    /// The extra time for the largest batch in flight, which may share a transaction with the oldest.
+    private var bulkMilliseconds: Int64 {
+        let rows: Int = underWay.reduce(0) { max($0, $1.writes.count - Self.ordinaryRowsMax) }
+        return Int64(rows / Self.slowestRowsPerMillisecond)
+    }
+
     /// Checks whether the oldest batch has been in flight for too long. Returns true when it first counts as hanging.
     mutating func look(now: Int64) -> Bool {
         defer { lookedAt = now }
         guard !underWay.isEmpty, !isHanging, lookedAt != .min else { return false }
         waited += min(max(0, now - lookedAt), Self.lookMilliseconds)
-        guard waited >= hangMilliseconds else { return false }
+        guard waited >= hangMilliseconds, waited >= hangMilliseconds + bulkMilliseconds else { return false }
         isHanging = true
         return true
     }

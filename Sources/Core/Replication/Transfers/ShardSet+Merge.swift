@@ -28,6 +28,7 @@ extension ShardSet {
     /// A shard that this node is taking over goes first, since nobody serves it meanwhile.
     func advanceMerges(now: Int64) {
         for merge in merges { shards[Int(merge.last.shard)].sourceSince = now }
+        if merge(of: Shard.registry) != nil, registryCopy.isRunning(now: now) { registryCopy.progressed(now: now) }
         let urgent: RowsMerge? = merges.first { shards[Int($0.last.shard)].isLeading }
         if let merge = urgent ?? merges.first { advance(merge, now: now) }
     }
@@ -87,7 +88,7 @@ extension ShardSet {
             shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
         effects.append(.sendAfterStored(taken, to: merge.peer.node))
         shard.completion = taken
-        if piece.shard == Shard.registry { registryCopy.until = .min }
+        if piece.shard == Shard.registry { registryCopy.merged() }
         evaluate(shard)
     }
 }

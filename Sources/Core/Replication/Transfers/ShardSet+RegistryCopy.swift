@@ -3,20 +3,24 @@ import Wire
 
 /// Keeps shards away from a node that is copying a large device registry, because it could not start their cards.
 extension ShardSet {
-    /// How long a copy that has stalled still counts as running, in milliseconds.
-    private static let stalledCopyMilliseconds: Int64 = 30_000
-
     /// The number of rows that have arrived; nil unless this node is copying the registry.
-    package func registryRowsCopied(now: Int64) -> Int? { now < registryCopy.until ? registryCopy.rows : nil }
+    package func registryRowsCopied(now: Int64) -> Int? { registryCopy.isRunning(now: now) ? registryCopy.rows : nil }
 
     func noteRegistryCopy(_ piece: RowsPiece, now: Int64) {
-        registryCopy.rows = (piece.piece == 0 ? 0 : registryCopy.rows) + piece.rows.count
+        registryCopy.count(rows: piece.rows.count, isFirstPiece: piece.piece == 0)
         guard !piece.isLast else { return }
-        let isKnown: Bool = now < registryCopy.until
+        let isKnown: Bool = registryCopy.isRunning(now: now)
         guard isKnown || piece.piece >= settings.longTransferPieces && !isOnlyCatchingUp
         else { return }
-        registryCopy.until = now + Self.stalledCopyMilliseconds
+        registryCopy.progressed(now: now)
         if !isKnown { reportRegistryCopy(now: now) }
+    }
+
+    func submitRegistryCopy(in batch: UInt64) {
+        guard registryCopy.awaitsBatch else { return }
+        // The rows may be in the batch before, and an empty batch never becomes durable.
+        effects.append(.store([stateRow(shards[Int(Shard.registry)])]))
+        registryCopy.submitted(in: batch)
     }
 
     /// An owner whose registry is intact keeps its shards.
@@ -25,6 +29,6 @@ extension ShardSet {
     /// Coordinators of 0.6 ignore this report from any node but the registry's owner.
     func reportRegistryCopy(now: Int64) {
         let registry: HeldShard = shards[Int(Shard.registry)]
-        if now < registryCopy.until, !registry.isLeading { effects.append(.waiting([registry.placed])) }
+        if registryCopy.isRunning(now: now), !registry.isLeading { effects.append(.waiting([registry.placed])) }
     }
 }
