@@ -22,6 +22,17 @@ import Testing
         #expect(limit(groups: "5:cpu,cpuacct:/x\n4:memory:/docker/1f\n0::/\n", files) == 3000)
     }
 
+    @Test func memoryHighAndTheMachineAreReadButAreNoLimit() {
+        let files: [String: String] = [
+            "/proc/self/cgroup": "0::/a/b\n", "/sys/fs/cgroup/a/b/memory.high": "max\n",
+            "/sys/fs/cgroup/a/memory.high": "500\n",
+            "/proc/meminfo": "MemTotal:    4096 kB\nMemFree:    1 kB\nMemAvailable:    1024 kB\n",
+        ]
+        #expect(HostMemory { files[$0] } == HostMemory(available: 1 << 20, total: 4 << 20, throttledAbove: 500))
+        #expect(ProcessMemory.groupLimit { files[$0] } == nil)
+        #expect(HostMemory.current != nil)
+    }
+
     @Test func thisProcessIsWithinItsLimit() throws {
         #expect((1 << 20..<ProcessMemory.limit).contains(try #require(ProcessMemory.resident)))
     }

@@ -329,7 +329,7 @@ extension Code {
         directoryGone, databaseDamaged, diskFailing,
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
-        memoryFull, memoryShort, cpuShort, phonesRefused,
+        memoryFull, memoryShort, memoryPressure, cpuShort, phonesRefused,
         limitReached, limitNear, appPaused, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
         certificateExpired, certificateEnds,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,

@@ -98,11 +98,11 @@ extension Code {
 
     /// New keys, tokens or channels are refused because a limit is reached. Existing ones are still served.
     public static let limitReached = condition(
-        180, "limit-reached", "A node, producer or app has reached a limit, and more is rejected.",
-        "A producer's settings apply after carillon reload, and those in [limits] after a restart.")
-    /// A limit is 80% full.
+        180, "limit-reached", "A node has reached a limit, and more is rejected.",
+        "The settings in [limits] apply after a restart.")
+    /// A limit is 80% full, or one that does not concern all producers is reached.
     public static let limitNear = condition(
-        181, "limit-near", "A node, producer, app or activity has used 80% of a limit.",
+        181, "limit-near", "A node, producer, app or activity has used at least 80% of a limit.",
         "A producer's settings apply after carillon reload, and those in [limits] after a restart.", isWarning: true)
     /// An admin has paused an app.
     public static let appPaused: Code = condition(
@@ -116,6 +116,11 @@ extension Code {
     public static let memoryShort: Code = condition(
         188, "memory-short", "A node needs more than 80% of its memory, including its reserve for a failover.",
         "Give the nodes more memory before the cluster refuses new data.", isWarning: true)
+    /// Memory is scarce, although the node is well within its own limit. Nothing is refused.
+    public static let memoryPressure: Code = condition(
+        240, "memory-pressure", "A node's machine is short of memory, or the node is close to its memory.high.",
+        "The kernel may throttle or kill the node. Add memory, or give the node a hard limit that fits.",
+        isWarning: true)
     /// A node's core thread spends much of its time waiting for a CPU.
     public static let cpuShort: Code = condition(
         201, "cpu-short", "A node gets too little CPU, so its pushes and lease renewals are late.",

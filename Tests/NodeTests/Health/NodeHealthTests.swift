@@ -3,6 +3,7 @@ import CarillonCluster
 import CarillonCoreTypes
 import CarillonStorage
 import Codes
+import Loops
 import Testing
 import Wire
 
@@ -24,6 +25,10 @@ import Wire
             change(&app)
             facts.apps = [app]
         }
+    }
+
+    private static func usingAGibibyte(on host: HostMemory) -> NodeFacts {
+        facts { ($0.memory, $0.hostMemory) = (MemoryLoad(used: 1 << 30, failoverReserve: 0, limit: host.total), host) }
     }
 
     private static func unknownApp(unsent: Int) -> NodeFacts {
@@ -116,6 +121,7 @@ import Wire
         (.memoryFull, "n1", facts { $0.memory = MemoryLoad(used: 7 << 30, failoverReserve: 2 << 30, limit: 10 << 30) }),
         (.cpuShort, "n1", facts { $0.cpuWaitPercent = 80 }),
         (.memoryShort, "n1", facts { $0.memory = MemoryLoad(used: 8 << 30, failoverReserve: 0, limit: 10 << 30) }),
+        (.memoryPressure, "n1", usingAGibibyte(on: HostMemory(available: 900 << 20, total: 10 << 30))),
         (.phonesRefused, "n1", facts { $0.phoneRefusal = ("`limits.http_connections` was reached", 500) }),
         (.clockUnlikeAPNs, "n1", facts { $0.clockSkewSeconds = -90 }),
         (.stampsAhead, "n1", facts { $0.timestampsAhead = (2, "match/7", 86_400) }),
@@ -138,6 +144,22 @@ import Wire
     @Test func shardsThatLackTheSameNodesAreCountedTogether() {
         let found = NodeHealth.conditions(Self.facts { $0.stuck = [(409, ["n4", "n5"]), (407, ["n4", "n5"])] })
         #expect(found.map(\.text) == ["816 shards are stuck: waiting for replicas on n4, n5"])
+    }
+
+    @Test func memoryHighWarnsAtFourFifths() {
+        let found: [HealthCondition] = [1_280, 1_300].flatMap { (high: Int) in
+            let host: HostMemory = HostMemory(available: 2 << 30, total: 64 << 30, throttledAbove: high << 20)
+            return NodeHealth.conditions(Self.usingAGibibyte(on: host))
+        }
+        #expect(found.map(\.text) == ["n1 needs 1024 MiB, and memory.high is 1280 MiB"])
+        #expect(!Code.memoryPressure.isUnhealthy)
+    }
+
+    @Test(arguments: [Capacity.producerKeys, .producerTokens, .producerStarts, .producerDevices])
+    func aFullQuotaIsOnlyAWarning(_ capacity: Capacity) {
+        let full: Filling = Filling(capacity, of: "scores", count: 5, most: 5)
+        let found: [HealthCondition] = NodeHealth.conditions(Self.facts { $0.fillings = [full] })
+        #expect(found.map(\.code) == [.limitNear] && found[0].text.hasPrefix("scores, on n1, is using 5 of 5"))
     }
 
     @Test func aSweepThatFailsIsNotBlamedOnTheLog() {

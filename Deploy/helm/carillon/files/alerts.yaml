@@ -93,7 +93,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
       - alert: CarillonMemoryShort
-        expr: count by (job, instance) (carillon_trouble{reason=~"memory-short|memory-full"} > 0)
+        expr: count by (job, instance) (carillon_trouble{reason=~"memory-short|memory-full|memory-pressure"} > 0)
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -33,6 +33,7 @@ final class HealthMonitor {
     private let begunAnewAt: Int64?
     private var conditionWatch = ConditionWatch()
     private var cpu: CPUWatch = CPUWatch()
+    private var hostMemory: HostMemory?
     /// The error code last logged for failing database maintenance, so that it is logged only once; nil while that
     /// works.
     private var housekeepingTold: Code?
@@ -82,7 +83,7 @@ final class HealthMonitor {
         }
         let missed = core.owner.inspector.recentMisses(atMost: 3, now: now)
         facts.missed = (missed.count, missed.rows.map { $0.key.name })
-        facts.cpuWaitPercent = cpu.waitingPercent
+        (facts.cpuWaitPercent, facts.hostMemory) = (cpu.waitingPercent, hostMemory)
         facts.isLeftBehind = core.isLeftBehind
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
@@ -144,6 +145,7 @@ final class HealthMonitor {
     func check(_ gateway: Gateway, now: Moment) {
         let boot = now.bootMilliseconds
         watchStore()
+        hostMemory = HostMemory.current
         if let waited = RunQueue.waitedMilliseconds { cpu.note(waited: waited, now: boot) }
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         let (begun, ended) = conditionWatch.look(conditions(view, gateway, apns.statistics(), now: now), now: boot)

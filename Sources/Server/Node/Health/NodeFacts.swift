@@ -2,6 +2,7 @@ internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonStorage
 internal import Codes
+internal import Loops
 
 /// The facts by which a node judges its health. They are plain values, so every health condition can be tested without
 /// a node.
@@ -185,6 +186,7 @@ struct NodeFacts {
     var fillings: [Filling] = []
     var pausedApps: [String] = []
     var memory: MemoryLoad?
+    var hostMemory: HostMemory?
     var cpuWaitPercent: Int = 0
     /// Why the phone listener last turned a phone away, and how many milliseconds ago.
     var phoneRefusal: (reason: String, milliseconds: Int64)?

@@ -1,13 +1,15 @@
 internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import Codes
+internal import Loops
 
 /// Health rules for limits, memory, file descriptors, certificates and clocks. These conditions can occur even while
 /// every device has its newest state.
 extension NodeHealth {
     static func filling(_ code: Code, isFull: Bool) -> Rule {
         Rule(code) { facts in
-            facts.fillings.filter { $0.isNear && ($0.isFull && $0.capacity.stopsNewWork) == isFull }.map { filling in
+            let near: [Filling] = facts.fillings.filter(\.isNear)
+            return near.filter { ($0.isFull && $0.capacity.stopsAllProducers) == isFull }.map { filling in
                 let capacity: Capacity = filling.capacity
                 let holder: String = filling.holder.isEmpty ? facts.name : "\(filling.holder), on \(facts.name),"
                 let remedy: String = filling.followsMemory ? Capacity.memoryRemedy : capacity.remedy
@@ -27,6 +29,17 @@ extension NodeHealth {
             let result: String = load.isFull ? "is refused" : "will be refused after \(load.room >> 20) MiB more"
             return [(facts.name, "\(use); new data \(result)")]
         }
+    }
+
+    static let memoryPressure: Rule = Rule(.memoryPressure) { facts in
+        guard let load = facts.memory, !load.isShort, let host = facts.hostMemory else { return [] }
+        let needed: Int = load.used + load.failoverReserve
+        if let high = host.throttledAbove, needed >= high - high / 5 {
+            let text: String = "\(facts.name) needs \(needed >> 20) MiB, and memory.high is \(high >> 20) MiB"
+            return [(facts.name, text)]
+        }
+        let left: String = "\(host.available >> 20) of \(host.total >> 20) MiB"
+        return host.isShort ? [(facts.name, "the machine of \(facts.name) has \(left) available")] : []
     }
 
     static let phonesRefused: Rule = Rule(.phonesRefused) { facts in

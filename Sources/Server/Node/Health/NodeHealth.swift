@@ -326,7 +326,7 @@ struct NodeHealth {
         },
         memory(.memoryFull) { $0.isFull },
         memory(.memoryShort) { $0.isShort && !$0.isFull },
-        phonesRefused,
+        memoryPressure, phonesRefused,
         filling(.limitReached, isFull: true),
         filling(.limitNear, isFull: false),
         Rule(.appPaused) { $0.pausedApps.map { ($0, "the app \($0) is paused, and sends no pushes") } },

@@ -48,11 +48,10 @@ package enum Capacity: String, CaseIterable, Sendable {
         }
     }
 
-    /// Whether reaching it makes the cluster unhealthy. The others concern one activity, or only further connections,
-    /// and a start does without a channel.
-    package var stopsNewWork: Bool {
-        ![.activityTokens, .activityStarts, .sessions, .producerConnections, .appChannels, .producerChannels].contains(
-            self)
+    /// Whether reaching it makes the cluster unhealthy. The others concern one producer, one activity or only further
+    /// connections, and a start does without a channel.
+    package var stopsAllProducers: Bool {
+        [.keys, .updateTokens, .topicStarts, .deviceTokens, .signOuts].contains(self)
     }
 
     /// About what one more costs a node, together with the replicas that it holds for its peers.
