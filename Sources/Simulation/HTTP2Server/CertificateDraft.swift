@@ -2,6 +2,7 @@ internal import CLinux
 internal import COpenSSL
 import CarillonHTTP2
 internal import Codes
+internal import Loops
 
 /// What will stand in a certificate.
 struct CertificateDraft {
@@ -41,8 +42,9 @@ struct CertificateDraft {
 
     private func setValidity(_ certificate: OpaquePointer) -> Bool {
         let day = 86_400
+        let end: Int64 = Clock.expiry(afterMilliseconds: Int64((startsInDays + lifetimeDays) * day) * 1000)
         return X509_gmtime_adj(X509_getm_notBefore(certificate), startsInDays * day) != nil
-            && X509_gmtime_adj(X509_getm_notAfter(certificate), (startsInDays + lifetimeDays) * day) != nil
+            && ASN1_TIME_set(X509_getm_notAfter(certificate), Int(end / 1000)) != nil
     }
 
     private func setSubject(_ certificate: OpaquePointer) -> Bool {

@@ -69,7 +69,7 @@ struct InitPlace {
             File(path: configuration, meaning: "the configuration"),
             File(path: path("data/keys"), meaning: "the node and admin keys"),
         ]
-        let end = Clock.wallMilliseconds() + Self.tokenMilliseconds
+        let end = Clock.expiry(afterMilliseconds: Self.tokenMilliseconds)
         for (role, name, file, meaning) in [
             (Certificate.Role.producer, NewCluster.producer, NewCluster.tokenFile, "the token for your backend"),
             (.reader, NewCluster.reader, NewCluster.passwordFile, "the password for the console"),

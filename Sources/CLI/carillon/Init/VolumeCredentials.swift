@@ -46,7 +46,7 @@ struct VolumeCredentials {
         for (credential, text) in given { try store(text, as: credential, until: Self.lastingTokenEnd) }
         for credential in own where hasNewKeys {
             guard let text = try storedText(of: credential) ?? credential.generated() else { continue }
-            try store(text, as: credential, until: Clock.wallMilliseconds() + InitPlace.tokenMilliseconds)
+            try store(text, as: credential, until: Clock.expiry(afterMilliseconds: InitPlace.tokenMilliseconds))
         }
         return notes
     }
