@@ -52,6 +52,10 @@ public struct Settings: Sendable, Hashable {
     public var simulator = SimulatorSettings()
     /// `[demo]`.
     public var demo = DemoSettings()
+    /// The credentials that variables give for sections of the extra configuration.
+    package var furtherSecrets: [FurtherSecret] = []
+    /// The secrets that were evidently not random when the settings were read.
+    package var weakSecrets: [WeakSecret] = []
 
     /// Creates the default settings, which have no node and no app.
     public init() {}

@@ -29,7 +29,8 @@ struct ClusterOverrides {
     /// Whether all nodes send to one simulator. With Google's key it only stands in for Apple, and each has its own.
     private var sharesSimulator: Bool {
         let variables: ContainerVariables = ContainerVariables(given)
-        return !variables.names(withPrefix: "CARILLON_APP_").contains { name in
+        let names: [String] = (try? variables.names(meantFor: variables["CARILLON_APP"] ?? NewCluster().app)) ?? []
+        return !names.contains { name in
             let key: String = name.hasSuffix("_FILE") ? String(name.dropLast("_FILE".count)) : name
             return key.hasSuffix("_KEY") && variables.hasRealKey(key)
         }

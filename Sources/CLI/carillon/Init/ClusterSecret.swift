@@ -1,5 +1,4 @@
 internal import COpenSSL
-internal import CarillonTerminal
 internal import Codes
 
 /// The one secret of a cluster of containers. Keys that are derived from it reveal neither it nor each other.
@@ -15,12 +14,8 @@ struct ClusterSecret {
 
     init(_ variables: ContainerVariables) throws(Fault) {
         var (given, origin): (String?, String) = (variables[Self.variable], Self.variable)
-        if given == nil, let path = variables[Self.fileVariable] {
-            // The path is not shown, because the secret may have been written in its place.
-            guard let bytes = try? CommandFiles.read(path, bytesMax: 65_536).get() else {
-                throw Fault(variable: Self.fileVariable, "does not name a file that the node can read")
-            }
-            (given, origin) = (SavedText(bytes).string, Self.fileVariable)
+        if given == nil, let text = try variables.secret(inFileOf: Self.fileVariable) {
+            (given, origin) = (text, Self.fileVariable)
         }
         text = (given ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
         try ContainerVariables.check(secret: text, lengthMin: 32, of: origin)

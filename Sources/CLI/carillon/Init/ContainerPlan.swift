@@ -56,10 +56,11 @@ struct ContainerPlan {
             throw Fault(
                 variable: "CARILLON_APP", "the volume holds the app \(stored[0]); use that name, or a new volume")
         }
-        let strays: [String] = variables.names(withPrefix: "CARILLON_APP_").filter {
+        let strays: [String] = try variables.names(meantFor: name).filter {
             !$0.hasPrefix(ContainerVariables.prefix("app", name))
         }
         guard stored.isEmpty, let stray = strays.min() else { return name }
-        throw Fault(variable: stray, "is not for the app \(name); set CARILLON_APP to your app's name")
+        let advice: String = "set CARILLON_APP to your app's name, or add a further app to CARILLON_EXTRA_CONFIG"
+        throw Fault(variable: stray, "is not for the app \(name); \(advice)")
     }
 }

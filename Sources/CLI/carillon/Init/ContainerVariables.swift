@@ -1,3 +1,5 @@
+internal import CarillonConfiguration
+internal import CarillonTerminal
 internal import Codes
 
 /// A container's variables. Empty ones count as unset, as platforms show them for fields that were left blank.
@@ -7,8 +9,10 @@ struct ContainerVariables {
         Credential.all.map(\.variable) + [ClusterSecret.variable, ClusterSecret.fileVariable, ContainerPeers.variable]
 
     private let values: [String: String]
+    private let environment: [String: String]
 
     init(_ environment: [String: String]) {
+        self.environment = environment
         let secrets: [String: String] = environment.filter { Credential.all.map(\.variable).contains($0.key) }
         values = environment.mapValues(Quotes.removed).merging(secrets) { $1 }
             .mapValues { $0.filter { !$0.isNewline } }.filter { !$0.value.isEmpty }
@@ -17,6 +21,28 @@ struct ContainerVariables {
     subscript(name: String) -> String? { values[name] }
 
     func names(withPrefix prefix: String) -> [String] { values.keys.filter { $0.hasPrefix(prefix) }.sorted() }
+
+    /// The names that begin with `CARILLON_APP_`, except those of further apps in the extra configuration.
+    func names(meantFor app: String) throws(Fault) -> [String] {
+        let own: String = Self.prefix("app", app)
+        let prefixes: [String] = try ExtraConfiguration(environment).names(of: "app").map { Self.prefix("app", $0) }
+        return names(withPrefix: "CARILLON_APP_").filter { name in
+            let longest: String? = (prefixes + [own]).filter(name.hasPrefix).max { $0.count < $1.count }
+            return longest == nil || longest == own
+        }
+    }
+
+    /// The secret in the file that `variable` names. As in a variable, line breaks are not part of it.
+    func secret(inFileOf variable: String) throws(Fault) -> String? {
+        guard let path = values[variable] else { return nil }
+        // The path is not shown, because the secret may have been written in its place.
+        guard let bytes = try? CommandFiles.read(path, bytesMax: 65_536).get() else {
+            throw Fault(variable: variable, "does not name a file that the node can read")
+        }
+        let lines: [Substring] = SavedText(bytes).string.split(whereSeparator: \.isNewline)
+        let words: [String] = lines.map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+        return words.joined()
+    }
 
     /// Whether the variable `name`, or `name_FILE`, gives a key that is not the simulator's.
     func hasRealKey(_ name: String) -> Bool {
@@ -31,7 +57,14 @@ struct ContainerVariables {
     static func check(secret text: String, lengthMin: Int, of variable: String) throws(Fault) {
         guard text.utf8.count < lengthMin || !text.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else { return }
         let form: String = "at least \(lengthMin) ASCII characters without spaces"
-        throw Fault(variable: variable, "must have \(form); create one with openssl rand -hex 32")
+        throw Fault(variable: variable, "must have \(form); \(advice(onRefused: text))")
+    }
+
+    private static func advice(onRefused secret: String) -> String {
+        if let stray = StrayText(in: secret) { return stray.rawValue }
+        if let lookalike = SavedText(secret.utf8).lookalike() { return "it \(lookalike.advice)" }
+        if let flaw = SecretFlaw(secret), flaw != .guessable { return "it \(flaw.rawValue)" }
+        return "create one with openssl rand -hex 32"
     }
 }
 

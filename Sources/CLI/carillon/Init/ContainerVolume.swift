@@ -40,9 +40,12 @@ struct ContainerVolume {
         let text: String = ContainerPlan.openingListeners(in: cluster?.configuration ?? former ?? "")
         let settings: Settings = try program.settings(Array(text.utf8))
         try SuppliedKey.check(settings)
+        let further: FurtherCredentials = try FurtherCredentials(settings, variables)
+        given.merge(further.given) { own, _ in own }
         let isNew: Bool = former == nil || access(settings.keys.directory(of: .node), F_OK) != 0
         let isGrowing: Bool = secret != nil && !belongsToCluster
-        guard !isTrial else { return !isNew && !isGrowing && cluster == nil }
+        guard !isTrial else { return !isNew && !isGrowing && cluster == nil && further.areStored(in: place) }
+        try further.revokeFormer(in: place)
         try writeKeys(settings, given: given, secret: secret, isNew: isNew)
         if let former, cluster != nil {
             try VolumeFile(file.path + ".old").store(former, mode: 0o644)
@@ -81,7 +84,9 @@ struct ContainerVolume {
     private func newCluster(replacing stored: Settings?) throws(Fault) -> NewCluster? {
         let kept: NodeSettings? = stored?.node(node)
         if peers != nil, kept == nil, let other = stored?.nodes.first {
-            let detail: String = "the volume holds the node \(other.name); use that name, or a new volume"
+            let detail: String =
+                "the volume holds the node \(other.name); use that name, or a new volume. If two hosts have each "
+                + "other's names, swap their addresses in \(ContainerPeers.variable) instead"
             throw Fault(variable: "CARILLON_NAME", detail)
         }
         guard var cluster = try ContainerPlan(variables).cluster(replacing: stored?.apps ?? []) else { return nil }

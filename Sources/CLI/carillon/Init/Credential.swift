@@ -25,6 +25,8 @@ struct Credential: Hashable {
     let variable: String
     let file: String
     let kind: Kind
+    /// Whose key a `producerKey` is.
+    var keyOwner: String = NewCluster.producer
 
     /// The value that its variable gives, or nil.
     func given(in variables: ContainerVariables) throws(Fault) -> String? {
@@ -70,6 +72,6 @@ struct Credential: Hashable {
 
     /// The key pair for a value of `producerKey`.
     func certificate(_ text: String) throws(Fault) -> Certificate {
-        try Certificate(name: NewCluster.producer, role: .producer, secretText: text, from: variable)
+        try Certificate(name: keyOwner, role: .producer, secretText: text, from: variable)
     }
 }

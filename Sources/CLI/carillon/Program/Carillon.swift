@@ -1,4 +1,5 @@
 internal import CLinux
+internal import CarillonConfiguration
 internal import CarillonTerminal
 internal import Codes
 
@@ -28,7 +29,7 @@ struct Carillon {
         case .success(.run(let invocation)):
             return perform(invocation, Program(environment: environment, invocation: invocation))
         case .failure(let fault):
-            let status = console.fail(fault)
+            let status = console.fail(fault.namingStrayText(in: environment))
             if console.format != .json { console.say("Try 'carillon --help'.") }
             return status
         }
@@ -57,7 +58,7 @@ struct Carillon {
         do throws(Fault) {
             return program.end(try CommandTable.body(of: invocation.command)(program, invocation))
         } catch {
-            return program.console.fail(error)
+            return program.console.fail(error.namingStrayText(in: program.environment))
         }
     }
 }

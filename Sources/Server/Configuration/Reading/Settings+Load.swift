@@ -55,20 +55,33 @@ extension Settings {
     public static func parse(
         _ bytes: [UInt8], file: String, environment: [String: String], otherVariables: Set<String> = []
     ) -> Result<LoadedSettings, SettingsProblems> {
-        switch TomlParser.parse(bytes, file: file) {
-        case .failure(let fault): return .failure(SettingsProblems(faults: [fault]))
-        case .success(let root):
-            var reader = SettingsReader(file: file, environment: environment)
-            let entries = root.table ?? []
-            guard checkVersion(entries, &reader) else { return .failure(SettingsProblems(faults: reader.faults)) }
-            let settings = read(entries, file, &reader)
-            CrossChecks(settings: settings).run(&reader)
-            reader.warnOfUnknownVariables(others: otherVariables.union(Variables.exceptions))
-            let faults = reader.faults
-            return faults.isEmpty
-                ? .success(LoadedSettings(settings: settings, warnings: reader.warnings))
-                : .failure(SettingsProblems(faults: faults, warnings: reader.warnings, readable: settings))
+        let main: [TomlEntry]
+        let extra: ExtraConfiguration
+        do throws(Fault) {
+            main = try TomlParser.parse(bytes, file: file).get().table ?? []
+            extra = try ExtraConfiguration(environment)
+        } catch {
+            var problems: SettingsProblems = SettingsProblems(error)
+            // A broken extra configuration must not keep an operator from querying the cluster.
+            let rest: [String: String] = environment.filter { !ExtraConfiguration.variables.contains($0.key) }
+            if rest != environment {
+                problems.readable = try? parse(bytes, file: file, environment: rest).get().settings
+            }
+            return .failure(problems)
         }
+        var reader = SettingsReader(file: file, extraOrigin: extra.origin, environment: environment)
+        guard checkVersion(main, &reader) else { return .failure(SettingsProblems(faults: reader.faults)) }
+        var settings = read(extra.added(to: main), file, &reader)
+        let secrets: [FurtherSecret] = FurtherSecret.all(of: extra)
+        settings.add(given: secrets.filter { reader.firstVariable(of: $0.variables) != nil })
+        settings.weakSecrets = WeakSecret.all(in: settings, environment: environment)
+        CrossChecks(settings: settings).run(&reader)
+        let known: [String] = ExtraConfiguration.variables + secrets.flatMap(\.variables)
+        reader.warnOfUnknownVariables(others: otherVariables.union(Variables.exceptions).union(known))
+        let faults = reader.faults
+        return faults.isEmpty
+            ? .success(LoadedSettings(settings: settings, warnings: reader.warnings))
+            : .failure(SettingsProblems(faults: faults, warnings: reader.warnings, readable: settings))
     }
 
     /// Returns whether `config_version` is the supported one, and reports an error if not. It is checked first, because

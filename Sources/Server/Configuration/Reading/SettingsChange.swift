@@ -41,6 +41,7 @@ public struct SettingsChange: Sendable, Hashable {
         // Every part of the node identifies an app by its index, so new apps are appended.
         settings.apps += new.apps.filter { oldApps[$0.name] == nil }
         settings.budgets.app.clusterPerSecond = new.budgets.app.clusterPerSecond
+        settings.weakSecrets = new.weakSecrets
         self.settings = settings
         moving = new.apps.filter { oldApps[$0.name]?.environment ?? $0.environment != $0.environment }
         changed =

@@ -13,6 +13,7 @@ struct SettingsReader {
     }
 
     private let file: String
+    private let extraOrigin: String
     private let directory: String
     private let environment: [String: String]
     private var problems: [Problem] = []
@@ -25,9 +26,12 @@ struct SettingsReader {
     private var origins: [String: (place: String, position: SourcePosition)] = [:]
     /// The dotted names of the settings whose value was invalid.
     private var rejected: Set<String> = []
+    /// What is stray in the values of the file, by their dotted names.
+    private var strays: [String: StrayText] = [:]
 
-    init(file: String, environment: [String: String]) {
+    init(file: String, extraOrigin: String, environment: [String: String]) {
         self.file = file
+        self.extraOrigin = extraOrigin
         directory = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
         // An env file saved on Windows, or a secret created with echo, leaves a line ending on the value.
         self.environment = environment.mapValues { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
@@ -120,6 +124,7 @@ struct SettingsReader {
         guard let name = environment["CARILLON_NAME"], !name.isEmpty else { return nil }
         if TextForm.isNodeName(name) { return name }
         let rule = "up to 63 characters (a-z, 0-9, -, _) and start with a letter"
+        strays["this_node"] = StrayText(in: name)
         report(.badValue, "the node name in --name or CARILLON_NAME must have \(rule)", at: "this_node")
         return nil
     }
@@ -153,6 +158,7 @@ struct SettingsReader {
             store(check(variable: text, field, key), field, key, into: &section)
         } else if let entry {
             origins[key] = (place(entry.node.position), entry.node.position)
+            strays[key] = StrayText(in: entry.node)
             store(field.type.check(entry.node), field, key, into: &section)
         } else {
             if field.required && sectionIsThere {
@@ -212,7 +218,8 @@ struct SettingsReader {
     /// Records an error at the place where the setting or section named `key` got its value.
     mutating func report(_ code: Code, _ detail: String, at key: String) {
         let origin = origins[key] ?? (file, SourcePosition())
-        problems.append(Problem(position: origin.position, fault: Fault(code, detail, at: origin.place)))
+        let fault: Fault = Fault(code, detail, at: origin.place).naming(strays[key])
+        problems.append(Problem(position: origin.position, fault: fault.namingStrayText(in: environment)))
     }
 
     /// Whether the setting or section named `key` was given explicitly, in the file or by an environment variable.
@@ -240,6 +247,6 @@ struct SettingsReader {
     }
 
     private func place(_ position: SourcePosition) -> String {
-        position.line == 0 ? file : "\(file):\(position.line):\(position.column)"
+        position.place(in: position.isExtra ? extraOrigin : file)
     }
 }

@@ -2,6 +2,10 @@
 struct SourcePosition: Sendable, Hashable {
     var line: UInt32 = 0
     var column: UInt32 = 0
+    /// Whether it is in the extra configuration rather than the main file.
+    var isExtra: Bool = false
+
+    func place(in file: String) -> String { line == 0 ? file : "\(file):\(line):\(column)" }
 }
 
 /// A value of a TOML document with its position.

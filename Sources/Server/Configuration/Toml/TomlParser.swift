@@ -4,7 +4,7 @@ internal import Codes
 /// Reads TOML 1.0 into a tree with positions, through the C wrapper around toml++.
 enum TomlParser {
     /// The root table, or the first syntax error at `file:line:column`.
-    static func parse(_ input: [UInt8], file: String) -> Result<TomlNode, Fault> {
+    static func parse(_ input: [UInt8], file: String, isExtra: Bool = false) -> Result<TomlNode, Fault> {
         let saved = SavedText(input)
         let bytes: [UInt8] = saved.bytes
         // toml++ accepts invalid UTF-8 that it cannot print later, so reject it here.
@@ -15,7 +15,7 @@ enum TomlParser {
             let text = "a key has more than \(TomlPaths.partsMax) parts"
             return .failure(Fault(.configurationSyntax, text, at: "\(file):\(line)"))
         }
-        var builder = TomlBuilder()
+        var builder = TomlBuilder(isExtra: isExtra)
         var error = crl_toml_error()
         let outcome = bytes.withUnsafeBytes { raw in
             withUnsafeMutablePointer(to: &builder) { builder in
@@ -69,13 +69,16 @@ private struct TomlBuilder {
         var elements: [TomlNode] = []
     }
 
+    private let isExtra: Bool
     private var stack: [Open] = []
     var root: TomlNode?
 
+    init(isExtra: Bool) { self.isExtra = isExtra }
+
     mutating func visit(_ event: crl_toml_event) {
         let key = text(event.key, event.key_length)
-        let keyPosition = SourcePosition(line: event.key_line, column: event.key_column)
-        let position = SourcePosition(line: event.line, column: event.column)
+        let keyPosition = SourcePosition(line: event.key_line, column: event.key_column, isExtra: isExtra)
+        let position = SourcePosition(line: event.line, column: event.column, isExtra: isExtra)
         switch Int(event.kind) {
         case CRL_TOML_TABLE_BEGIN, CRL_TOML_ARRAY_BEGIN:
             let isTable = Int(event.kind) == CRL_TOML_TABLE_BEGIN

@@ -1,0 +1,81 @@
+internal import CLinux
+internal import CarillonConfiguration
+internal import Codes
+
+/// The credentials of the extra configuration's producers, readers and apps. They are never generated, and last only as
+/// long as their variables, so an old volume accepts the same callers as a new one.
+struct FurtherCredentials {
+    /// Lists the files that were written for them.
+    private static let recordFile: String = "data/further/files"
+
+    private(set) var given: [Credential: String] = [:]
+    private let keys: KeySettings
+
+    init(_ settings: Settings, _ variables: ContainerVariables) throws(Fault) {
+        keys = settings.keys
+        var holders: [String: String] = [:]
+        for name in ContainerVariables.own { holders[variables[name] ?? ""] = name }
+        for secret in settings.furtherSecrets {
+            let credential: Credential = try Credential(secret)
+            let text: String = try Self.value(of: credential, in: variables)
+            if let twin = holders.updateValue(credential.variable, forKey: text) {
+                throw Fault(variable: credential.variable, "must differ from \(twin)")
+            }
+            given[credential] = text
+        }
+    }
+
+    func areStored(in place: InitPlace) -> Bool { given.keys.allSatisfy { VolumeFile(place.path($0.file)).exists } }
+
+    /// Revokes those of an earlier start whose variable or section is gone. Call it before `given` is stored.
+    func revokeFormer(in place: InitPlace) throws(Fault) {
+        let record: VolumeFile = VolumeFile(place.path(Self.recordFile))
+        guard record.exists || !given.isEmpty else { return }
+        let current: [String] = given.keys.flatMap { [place.path($0.file)] + keyFiles(of: $0) }.sorted()
+        let former: [String] = try record.read()?.split(separator: "\n").map(String.init) ?? []
+        for path in Set(former).subtracting(current) {
+            guard unlink(path) == 0 || crl_errno() == ENOENT else {
+                throw Fault(.outputUnwritable, String(cString: strerror(crl_errno())), at: path)
+            }
+        }
+        try record.store(current.map { $0 + "\n" }.joined(), mode: 0o644)
+    }
+
+    private func keyFiles(of credential: Credential) -> [String] {
+        switch credential.kind {
+        case .httpToken(let role, let owner, _): ["\(keys.directory(of: role))/\(owner).token"]
+        case .producerKey:
+            [keys.publicFile(.producer, credential.keyOwner), keys.secretFile(.producer, credential.keyOwner)]
+        case .phoneSecret: []
+        }
+    }
+
+    private static func value(of credential: Credential, in variables: ContainerVariables) throws(Fault) -> String {
+        if let text = try credential.given(in: variables) { return text }
+        let variable: String = credential.variable + "_FILE"
+        let saved: String = try variables.secret(inFileOf: variable) ?? ""
+        let fromFile: Credential = Credential(variable: variable, file: credential.file, kind: credential.kind)
+        guard let text = try fromFile.given(in: ContainerVariables([variable: saved])) else {
+            throw Fault(variable: variables[variable] == nil ? credential.variable : variable, "the secret is empty")
+        }
+        return text
+    }
+}
+
+extension Credential {
+    /// Throws for the container's own producer and reader, which have variables already.
+    init(_ secret: FurtherSecret) throws(Fault) {
+        let kind: Kind =
+            switch secret.kind {
+            case .producerToken: .httpToken(.producer, owner: secret.owner, lengthMin: 32)
+            case .readerToken: .httpToken(.reader, owner: secret.owner, lengthMin: 16)
+            case .producerKey: .producerKey
+            case .phoneSecret: .phoneSecret
+            }
+        let keyOwner: String = kind == .producerKey ? secret.owner : NewCluster.producer
+        if kind != .phoneSecret, let own = Self.all.first(where: { $0.kind == kind && $0.keyOwner == keyOwner }) {
+            throw Fault(variable: secret.variable, "use \(own.variable) for \(secret.owner)")
+        }
+        self.init(variable: secret.variable, file: secret.file, kind: kind, keyOwner: keyOwner)
+    }
+}
