@@ -5,7 +5,7 @@ package import CarillonCoreTypes
 package import CarillonDelivery
 package import CarillonMembership
 package import CarillonReplication
-import Wire
+package import Wire
 
 /// The settings of a node's core, fixed at startup.
 package struct NodeCoreSettings: Sendable {
@@ -15,6 +15,8 @@ package struct NodeCoreSettings: Sendable {
     package var admission = AdmissionSettings()
     /// The cluster-wide rate limits at startup: apps' `cluster_per_second` and Firebase projects' quotas.
     package var ceilings: [Ceiling] = []
+    /// What the node compares with its peers, as of its start.
+    package var outline: SettingsOutline = SettingsOutline()
     /// The cluster's configured name. Nodes configured with another cluster name are refused.
     package var clusterName: String
     /// Names of the nodes that vote at bootstrap, in the configuration's order.

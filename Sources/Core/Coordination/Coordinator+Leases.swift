@@ -34,7 +34,7 @@ extension Coordinator {
         guard clock != .unknown || settings.mutant == .clockRuleDropped else {
             return refuse(request, member.id, .tooEarly)
         }
-        guard !withheld.contains(member.id) else {
+        guard !withheld.contains(member.id), !delaysFirstLease(of: member, state, now: now) else {
             asks[member.id]?.isRefused = true
             return refuse(request, member.id, .tooEarly)
         }

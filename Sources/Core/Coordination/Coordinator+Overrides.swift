@@ -90,7 +90,9 @@ extension Coordinator {
             if let owner = goal.first { nodes[owner]?.targetOwned += 1 }
             let replicaMoves = goal.count { !entry.replicas.contains($0) }
             // A node that cannot serve gets no shard merely to improve the balance.
-            let changesOwner = goal.first.map { $0 != entry.owner && !situation.has($0, .hindered) } ?? false
+            let changesOwner =
+                goal.first.map { $0 != entry.owner && !situation.has($0, .hindered) && !situation.has($0, .outlier) }
+                ?? false
             let hasSurplus = !entry.former.isEmpty || entry.replicas.contains { !situation.has($0, .takesShards) }
             report.replicaMoves += replicaMoves
             if changesOwner { report.ownerMoves += 1 }
@@ -116,6 +118,10 @@ extension Coordinator {
             if candidates.contains(where: { $0.id == member.id && $0.mayOwn }) { return nil }
             if situation.has(member.id, .draining) { return "\(member.name) is stopping or degraded" }
             if situation.has(member.id, .copiesRegistry) { return "\(member.name) is copying the device registry" }
+            // Waiting cannot help an outlier, and every rolling change of an app or producer has one.
+            if situation.has(member.id, [.outlier, .mayAct]), watch.isSettled(member.id, now: situation.now) {
+                return nil
+            }
             return "\(member.name) has just joined or lost its lease, and cannot own shards yet"
         }
         return members + (blockage(situation).map { [$0] } ?? [])

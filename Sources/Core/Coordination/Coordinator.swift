@@ -58,6 +58,7 @@ package final class Coordinator {
     /// Members that cannot serve and have ignored a handoff request for `deafMilliseconds`. They get no lease until
     /// other members own their shards.
     var withheld: Set<NodeID> = []
+    var outliers: Outliers = Outliers()
     /// The operators' acceptances of data loss that are still in effect, by shard.
     var accepted: [UInt16: AcceptedLoss] = [:]
 
@@ -116,6 +117,9 @@ package final class Coordinator {
     /// Records the current leader, so that lease requests can be redirected to it.
     package func know(coordinator: NodeID?) { leader = coordinator }
 
+    /// Records which members started with other settings than all the others.
+    package func know(outliers nodes: Set<NodeID>) { outliers.replace(with: nodes) }
+
     private func forget() {
         leases = [:]
         asks = [:]
@@ -127,6 +131,7 @@ package final class Coordinator {
         clocks = ClockWatch(settings: settings, me: me)
         hindered = [:]
         withheld = []
+        outliers = Outliers()
         accepted = [:]
         candidates = []
         plan = nil
@@ -194,7 +199,8 @@ package final class Coordinator {
             facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
         case .bootstrapConfig, .lease, .leaseRefused, .notCoordinator, .handoff, .acceptLoss, .channelLost,
             .channelOver,
-            .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
+            .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown,
+            .outline:
             return
         }
     }

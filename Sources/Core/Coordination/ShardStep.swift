@@ -87,6 +87,10 @@ struct ShardJudge {
         if !able.isEmpty, able.allSatisfy({ situation.has($0, .hindered) }), entry.replicas.contains(where: returns) {
             return .wait
         }
+        let hasOnlyOutliers: Bool = !able.isEmpty && able.allSatisfy(isOutlier)
+        if hasOnlyOutliers, entry.replicas.contains(where: { isAboutToServe($0, succeeding: entry.owner) }) {
+            return .wait
+        }
         let changesSet =
             facts.isReleased && entry.former.isEmpty && !isSame(wanted, entry.replicas)
             && isReady(wanted, entry, facts) && wanted.contains(where: able.contains)
@@ -107,6 +111,18 @@ struct ShardJudge {
         situation.has(node, .living) && !situation.has(node, .barred) && !givesUp(node)
     }
 
+    /// Whether a member that agrees with the others has merely not asked a new coordinator for a lease yet.
+    private func isAboutToServe(_ node: NodeID, succeeding owner: NodeID?) -> Bool {
+        node != owner && returns(node) && !isOutlier(node) && !situation.hasLapsed(node)
+    }
+
+    /// How unfit a member is to own a shard; 0 if it is fit.
+    private func reluctance(_ node: NodeID) -> Int {
+        if givesUp(node) { return 3 }
+        if isOutlier(node) { return 2 }
+        return situation.has(node, .copiesRegistry) ? 1 : 0
+    }
+
     private func successor(
         _ able: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> NodeID? {
@@ -114,13 +130,13 @@ struct ShardJudge {
         // unable to serve while another replica is not. Otherwise prefer a healthy node, then any node over the
         // previous owner.
         if let planned = wanted.first, able.contains(planned), !givesUp(planned) || able.allSatisfy(givesUp),
-            !facts.isReleased || planned != entry.owner
+            !isOutlier(planned), !facts.isReleased || planned != entry.owner
         {
             return planned
         }
         func rank(_ node: NodeID) -> (Int, Int, Int, Int, NodeID) {
             (
-                givesUp(node) ? 2 : situation.has(node, .copiesRegistry) ? 1 : 0, node == entry.owner ? 1 : 0,
+                reluctance(node), node == entry.owner ? 1 : 0,
                 facts.synced.contains(node) ? 0 : 1, owned[node] ?? 0, node
             )
         }
@@ -189,6 +205,7 @@ struct ShardJudge {
         let missing = wanted.filter { !entry.replicas.contains($0) }
         let isRegistry = shard == Shard.registry
         if situation.has(owner, .draining), entry.replicas.contains(where: { isWilling($0) }) { return .handoff }
+        if isOutlier(owner), entry.replicas.contains(where: isPreferred) { return .handoff }
         let learners = isRegistry ? listeners(entry.replicas) : missing
         guard isSame(learners, entry.learners) else {
             // Add learners only if every living one can store the shard: a move ends only when all have caught up.
@@ -202,7 +219,7 @@ struct ShardJudge {
                 ? swap(entry, to: [owner] + wanted.filter { $0 != owner }, isRegistry: isRegistry)
                 : part(entry, owner, wanted, isRegistry: isRegistry)
         }
-        return wanted.first.map { $0 != owner && isWilling($0) } ?? false ? .handoff : .none
+        return wanted.first.map { $0 != owner && isPreferred($0) } ?? false ? .handoff : .none
     }
 
     /// Moves a shard off an owner that should no longer hold it. Only a replica can take over, so if no wanted node is
@@ -222,6 +239,10 @@ struct ShardJudge {
     }
 
     private func isWilling(_ node: NodeID) -> Bool { mayAct(node) && !givesUp(node) }
+
+    private func isPreferred(_ node: NodeID) -> Bool { isWilling(node) && !isOutlier(node) }
+
+    private func isOutlier(_ node: NodeID) -> Bool { situation.has(node, .outlier) }
 
     private func givesUp(_ node: NodeID) -> Bool { situation.has(node, .draining) || situation.has(node, .hindered) }
 

@@ -30,6 +30,8 @@ struct Situation {
         static let late: Ability = Ability(rawValue: 1024)
         /// The member is copying the device registry, and cannot start cards yet.
         static let copiesRegistry: Ability = Ability(rawValue: 2048)
+        /// The member is one of the `Outliers`.
+        static let outlier: Ability = Ability(rawValue: 4096)
         /// The member is alive and was not removed, so its replicas count towards a quorum.
         static let living: Ability = [.alive, .present]
     }
@@ -49,6 +51,7 @@ struct Situation {
     /// Whether the plan may give a member shards. A late one keeps its place in it.
     func mayOwn(_ node: NodeID) -> Bool {
         (has(node, .mayAct) || has(node, .late)) && !has(node, .draining) && !has(node, .copiesRegistry)
+            && !has(node, .outlier)
     }
 
     /// Whether a member is alive and can store replicas, and so can catch up as a learner. One whose disk is full would
@@ -107,6 +110,7 @@ extension Coordinator {
             ability.insert(isLate(member, ability, now: now) ? .late : .lapsed)
         }
         if facts.copiesRegistry(node, since: now - settings.waitingMilliseconds) { ability.insert(.copiesRegistry) }
+        if outliers.contains(node) { ability.insert(.outlier) }
         if settings.mutant == .reassignWithoutLeaseEnd, !responses || seen == .suspect {
             ability.insert(.lapsed)
             ability.remove(.mayAct)

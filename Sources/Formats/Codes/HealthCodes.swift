@@ -321,7 +321,7 @@ extension Code {
         historiesDiffer, voteDamaged, nodeLeftBehind, nodeOutdated,
         clusterUnmade, clustersDiffer, quorumLost, coordinatorMissing,
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,
-        appUnserved, appMissing, eventsWithheld,
+        appUnserved, appMissing, eventsWithheld, nodeDiffers,
         shardsLost, copiesMissing, copiesFew, zoneShared,
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
         tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent, otherEnvironmentFailing, fcmFailing,

@@ -157,13 +157,22 @@ extension Code {
     /// The nodes' configurations differ, so some nodes would refuse requests that others accept.
     public static let configurationsDiffer = condition(
         152, "configurations-differ", "Apps, permissions or cluster-wide settings differ between nodes.",
-        "Deploy the same cluster.toml to all nodes, run carillon reload, and restart any node that requires it.")
+        "Give all nodes the same cluster.toml or variables, run carillon reload, and restart any node that requires "
+            + "it.")
 
     /// The nodes' configurations began to differ recently, which is normal during a rolling reload or restart.
     public static let configurationsChange = condition(
         153, "configurations-change", "A change to cluster.toml has not reached all nodes yet.",
-        "Deploy the same file to the listed nodes, then run carillon reload or restart them. The cluster becomes "
-            + "unhealthy if they still differ after 10 minutes.", isWarning: true)
+        "Give the listed nodes the same file or variables, then run carillon reload or restart them. The cluster "
+            + "becomes unhealthy if they still differ after 10 minutes.", isWarning: true)
+
+    /// Only a warning, because a rolling change begins with such a node.
+    public static let nodeDiffers: Code = condition(
+        211, "node-differs",
+        "A node started without an app or producer that all others have, or with another bundle ID or environment. "
+            + "It owns no shards that another node can serve.",
+        "Give it the same cluster.toml or variables as the others, and restart it. If the change is intended, continue "
+            + "with the next node.", isWarning: true)
 
     /// A node stores data of an app that is not configured. Only a warning, since the removal may be intended.
     public static let appMissing = condition(

@@ -221,6 +221,7 @@ actor CoreLoop {
             var apps: OwnerSettings = OwnerSettings(settings)
             apps.firebaseProjects = io.senders.fcm.projectNames
             core.useApps(of: apps, now: Moment.now())
+            core.reload(settings.outline)
             // Wake the loop, so that the next turn carries out the core's effects.
             handle.thread.wakeup.signal()
         }

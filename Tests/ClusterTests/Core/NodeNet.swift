@@ -55,6 +55,8 @@ struct NodeNet {
     /// The `lease_ms` with which a node starts, if it is not the default.
     var leaseMilliseconds: [String: Int64] = [:]
     var leases: [String: Int64] = [:]
+    /// The outline with which each node starts next.
+    var outlines: [String: SettingsOutline] = [:]
     /// The send budgets of those nodes that have one in this test.
     var budgets: [String: UnlockedSendBudget] = [:]
     /// How far the wall clocks of nodes were set, in milliseconds.
@@ -118,6 +120,7 @@ struct NodeNet {
         if let keysInTransitMax { settings.keysInTransitMax = keysInTransitMax }
         settings.markMilliseconds = markMilliseconds
         settings.adoptedTokensPerTurn = 8
+        if let outline = outlines[name] { settings.outline = outline }
         settings.coordinator.placedOnly = placedOnly
         if let lease = leaseMilliseconds[name] { settings.coordinator.leaseMilliseconds = lease }
         settings.isRestored = restored.contains(name)
@@ -356,9 +359,11 @@ struct NodeNet {
     private func header(_ name: String, _ member: Member?) -> MeshHeader {
         let node = nodes[name]!
         let record = node.core.identity!
-        return MeshHeader(
+        var header = MeshHeader(
             cluster: node.core.bootstrapConfig?.cluster ?? .none, sender: record.id, generation: record.generation,
             target: member?.id ?? .none, targetGeneration: member?.incarnation.generation ?? 0)
+        if olderMinors[name] == nil { header.outlineDigest = node.core.header(to: member).outlineDigest }
+        return header
     }
 
     // MARK: Looking

@@ -84,6 +84,7 @@ import Wire
         (.apnsCutOff, "n2", facts { $0.members[1].isCutOff = true }),
         (.apnsServesNothing, "cricket", app(late: 900) { $0.failing = (16_000, "403 InvalidProviderToken") }),
         (.connectionReplaced, "cricket", app { $0.replaced = (12, "500 InternalServerError") }),
+        (.nodeDiffers, "n3", facts { $0.outliers = ["n3": ["app.shop.bundle_id"]] }),
         (.appMissing, "n1 shop", unknownApp(unsent: 0)),
         (.appUnserved, "n1 shop", unknownApp(unsent: 1)),
         (.eventsWithheld, "n1 scores", withheld),

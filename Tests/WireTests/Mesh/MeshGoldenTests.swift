@@ -67,9 +67,9 @@ import Wire
     /// The sizes that Docs state; a ping is what every node sends twice a second.
     @Test func pingsAreSmall() {
         let empty = MeshFrame.encode(.membership(.ping(sequence: 1, Gossip(wallMilliseconds: 0))), MeshSamples.header)
-        #expect(empty.count == 104)
+        #expect(empty.count == 108)
         let verdicts = Gossip(updates: Array(repeating: MeshSamples.verdict, count: 6), wallMilliseconds: 0)
         let full = MeshFrame.encode(.membership(.ping(sequence: 1, verdicts)), MeshSamples.header)
-        #expect(full.count == 104 + 6 * 45)
+        #expect(full.count == 108 + 6 * 45)
     }
 }

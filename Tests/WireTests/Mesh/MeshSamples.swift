@@ -8,7 +8,7 @@ enum MeshSamples {
     static let cluster = NodeID(high: 0xc1c1_c1c1_c1c1_c1c1, low: 0xc2c2_c2c2_c2c2_c2c2)
     static let header = header(minor: MeshHeader.minor)
     /// Bytes of `header` with magic, versions and length.
-    static let headerBytes = 7 + 69
+    static let headerBytes = 7 + 73
 
     /// The release is fixed, so that the vectors do not change with the program's version.
     static func header(minor: UInt8) -> MeshHeader {
@@ -93,6 +93,7 @@ enum MeshSamples {
         ),
         ("hand-over", .coordination(.handoff(term: 4, [Progress.ShardEpoch(shard: 17, epoch: 5)]))),
         ("accept-loss", .coordination(.acceptLoss(term: 4, [Progress.ShardEpoch(shard: 17, epoch: 5)]))),
+        ("outline", .coordination(.outline(SettingsOutline(["app.ride": ""]), wantsReply: true))),
         ("directory-asked", .coordination(.directoryAsked)),
         (
             "directory-known", .coordination(.directoryKnown(Incarnation(generation: 5, counter: 6), .restored))

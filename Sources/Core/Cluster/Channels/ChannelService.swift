@@ -38,6 +38,7 @@ final class ChannelService {
     func lead() {
         isLeading = true
         desk.lead(log.state.channels, appIndex: owner.appIndex)
+        if log.consensus?.isTransferring == true { pause(dropping: []) }
     }
 
     func stepDown() {

@@ -26,6 +26,7 @@ final class NodeRun {
     let handoff: Handoff
     let loader: ShardLoader
     let failover: Failover
+    let outlines: OutlineExchange
 
     init(
         settings: NodeCoreSettings, description: NodeDescription, identity: NodeIdentity, store: StoreLoader,
@@ -50,7 +51,8 @@ final class NodeRun {
         let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers, post)
         health = HealthMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
         channels = ChannelService(settings, owner, log, outbox, bridge)
-        leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels)
+        outlines = OutlineExchange(settings.outline, me, membership, log, peers)
+        leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels, outlines)
         handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge, peers)
         loader = ShardLoader(settings, owner, shards, log)
         router = RequestRouter(me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader)
@@ -73,7 +75,7 @@ final class NodeRun {
             random: random)
         let control = ControlReceiver(
             settings, me, generation, membership, log, outbox, trust, lease, directory, duplicates, coordination, loop,
-            bootstrap)
+            bootstrap, outlines)
         let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links, post)
         inputs = InputDispatcher(
             owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication,

@@ -19,10 +19,13 @@ final class Leadership {
     private let lease: LeaseKeeper
     private let health: HealthMonitor
     private let channels: ChannelService
+    private let outlines: OutlineExchange
     private let placement: PlacementService
 
     /// How often a coordinator that cannot serve checks whether another voter should lead, in milliseconds.
     private static let resignMilliseconds: Int64 = 1_000
+    /// Longer, because a leader does nothing during an attempt, and an outlier can do most of the work.
+    private static let outlierResignMilliseconds: Int64 = 10_000
     /// This node's `Coordinator`, which acts only while the node leads; nil until the node belongs to a cluster.
     private(set) var coordinator: Coordinator?
     private(set) var coordinatesTerm: UInt64?
@@ -32,7 +35,8 @@ final class Leadership {
 
     init(
         _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox,
-        _ peers: PeerSender, _ lease: LeaseKeeper, _ health: HealthMonitor, _ channels: ChannelService
+        _ peers: PeerSender, _ lease: LeaseKeeper, _ health: HealthMonitor, _ channels: ChannelService,
+        _ outlines: OutlineExchange
     ) {
         self.me = me
         self.membership = membership
@@ -43,6 +47,7 @@ final class Leadership {
         self.lease = lease
         self.health = health
         self.channels = channels
+        self.outlines = outlines
         placement = PlacementService(membership, log, outbox)
     }
 
@@ -79,15 +84,19 @@ final class Leadership {
         // this node's clock to decide between two others that disagree.
         lease.know(coordinator: me, now: now.bootMilliseconds)
         lease.hurry()
+        if isOutlier { resignAt = .min }
+        resignIfOutlier(now: now)
         channels.lead()
     }
 
     func coordinate(now: Moment) {
         guard coordinatesTerm != nil else { return }
         resignIfHindered(now: now)
+        resignIfOutlier(now: now)
         guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds, let consensus = log.consensus,
             let bootstrapConfig = log.bootstrapConfig
         else { return }
+        reportOutliers()
         coordinator?.tick(
             state: log.state, view: membership.rows, voters: consensus.voters, bootstrapConfig: bootstrapConfig,
             hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
@@ -100,13 +109,34 @@ final class Leadership {
         guard health.isHindered, now.bootMilliseconds >= resignAt, let consensus = log.consensus else { return }
         resignAt = now.bootMilliseconds + Self.resignMilliseconds
         guard !log.state.placement.entries.contains(where: { $0.owner == me }) else { return }
-        let heir = consensus.voters.voters.first { voter in
+        guard let heir = agreeingHeir ?? heirs.first else { return }
+        consensus.transfer(to: heir, now: now.bootMilliseconds)
+    }
+
+    /// An outlier would manage an app's channels under the wrong bundle ID, or not at all. The log takes no proposals
+    /// during a transfer, so a new leader begins one before it looks at the channels.
+    private func resignIfOutlier(now: Moment) {
+        guard now.bootMilliseconds >= resignAt, isOutlier, let heir = agreeingHeir else { return }
+        resignAt = now.bootMilliseconds + Self.outlierResignMilliseconds
+        log.consensus?.transfer(to: heir, now: now.bootMilliseconds)
+    }
+
+    private var isOutlier: Bool { outlines.outliers[me] != nil }
+
+    /// The other voters that could lead.
+    private var heirs: [NodeID] {
+        (log.consensus?.voters.voters ?? []).filter { voter in
             guard voter != me, let row = membership.row(voter) else { return false }
             return row.state == .alive && !row.member.isDraining && !row.member.isHindered
         }
-        guard let heir else { return }
-        consensus.transfer(to: heir, now: now.bootMilliseconds)
     }
+
+    /// After an election, the leader that has just died still counts as alive, but is not in step.
+    private var agreeingHeir: NodeID? {
+        heirs.first { outlines.outliers[$0] == nil && (!isOutlier || log.consensus?.isInStep($0) == true) }
+    }
+
+    func reportOutliers() { coordinator?.know(outliers: Set(outlines.outliers.keys)) }
 
     func settleCoordinator(now: Moment) {
         for effect in coordinator?.takeEffects() ?? [] {

@@ -19,12 +19,13 @@ final class ControlReceiver {
     private let coordination: CoordinationReceiver
     private let loop: EffectLoop
     private let bootstrap: Bootstrap
+    private let outlines: OutlineExchange
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ generation: UInt64, _ membership: Membership, _ log: ClusterLog,
         _ outbox: Outbox, _ trust: PeerTrust, _ lease: LeaseKeeper, _ directory: DataDirectory,
         _ duplicates: DuplicateNodeDetector,
-        _ coordination: CoordinationReceiver, _ loop: EffectLoop, _ bootstrap: Bootstrap
+        _ coordination: CoordinationReceiver, _ loop: EffectLoop, _ bootstrap: Bootstrap, _ outlines: OutlineExchange
     ) {
         self.settings = settings
         self.me = me
@@ -39,6 +40,7 @@ final class ControlReceiver {
         self.coordination = coordination
         self.loop = loop
         self.bootstrap = bootstrap
+        self.outlines = outlines
     }
 
     func receive(_ message: ControlMessage, _ header: MeshHeader, now: Moment) {
@@ -53,6 +55,12 @@ final class ControlReceiver {
         }
         bootstrap.noteCluster(of: header)
         coordination.noteHeard(header, now: now)
+        // Last, because the message may introduce its sender, or bring the outline.
+        defer {
+            if header.cluster == log.bootstrapConfig?.cluster, !trust.isOutdated(header) {
+                outlines.compare(header, now: now.bootMilliseconds)
+            }
+        }
         if case .membership(let message) = message {
             guard isBelieved(message, header, now: now) else { return outbox.counters.unheard += 1 }
             membership.handle(message, header, now: lease.clock.uncorrected(now))
@@ -82,6 +90,8 @@ final class ControlReceiver {
                 return outbox.counters.unheard += 1
             }
             log.consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
+        case .coordination(.outline(let outline, let wantsReply)):
+            outlines.receive(outline, wantsReply: wantsReply, header)
         case .coordination(.directoryAsked): directory.respondToDirectoryQuery(header.sender, now: now)
         case .coordination(.directoryKnown(let mark, let standing)):
             guard directory.hearOfDirectory(mark, standing, from: header.sender, now: now) == .outdated else { return }

@@ -50,13 +50,14 @@ final class CoordinationReceiver {
     func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         switch message {
         // `ControlReceiver` handles these, which only peers send.
-        case .bootstrapConfig, .directoryAsked, .directoryKnown: break
+        case .bootstrapConfig, .directoryAsked, .directoryKnown, .outline: break
         case .leaseRequest(_, _, let wall, let isProven, _) where isDeaf(header):
             // The sender counts as dead and gets no lease, but its clock still helps to find the right time.
             guard log.isPresent(header.sender) else { return }
             leadership.coordinator?.noteClock(of: header.sender, wallMilliseconds: wall, isProven: isProven, now: now)
         case .leaseRequest, .progress, .waiting:
             meet(message, header, now: now)
+            leadership.reportOutliers()
             leadership.coordinator?.handle(
                 message, header, state: log.state, lastIndex: log.consensus?.lastIndex ?? 0,
                 voters: log.consensus?.voters.voters ?? [],

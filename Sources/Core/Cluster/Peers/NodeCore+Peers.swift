@@ -20,6 +20,7 @@ extension NodeCore {
             generation: identity?.generation ?? 0, target: target?.id ?? .none,
             targetGeneration: target?.incarnation.generation ?? 0)
         header.roomMebibytes = memory.ownRoomMebibytes
+        header.outlineDigest = run?.outlines.ownDigest ?? 0
         return header
     }
 

@@ -56,6 +56,9 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// To the owner of the device registry: APNs accepted a push to the device token `address`, which was quarantined
     /// or registered long ago. The registry then keeps the token as valid.
     case tokenUsed(kind: UInt8, app: String, address: [UInt8])
+    /// The sender's outline, for a peer whose digest differs. With `wantsReply`, the peer sends its own. Since mesh
+    /// protocol 2.8.
+    indirect case outline(SettingsOutline, wantsReply: Bool)
 
     /// Longest token in bytes.
     public static let addressBytesMax = 1024

@@ -26,6 +26,8 @@ public struct MeshHeader: Hashable, Sendable {
     /// How much more data the sender has memory for, in MiB. `UInt16.max` means at least that much, or unknown. Since
     /// mesh protocol 2.3.
     public var roomMebibytes: UInt16 = .max
+    /// The sender's `SettingsOutline.digest`; 0 below minor version 8.
+    package var outlineDigest: UInt32 = 0
 
     /// Makes a header.
     public init(

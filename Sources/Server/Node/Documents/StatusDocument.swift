@@ -74,7 +74,7 @@ struct StatusDocument {
         json.member("uptime_ms", now.bootMilliseconds - startedAtMilliseconds)
         let readings = readings(gateway, now: now)
         Metrics.top.writeMembers(readings, &json)
-        reloader.configuration.write(settings, level: core.featureLevel, &json)
+        reloader.configuration.write(settings, level: core.featureLevel, gaps: core.settingsGaps, &json)
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         view.write(core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers, &json)
         writeMesh(readings, &json)

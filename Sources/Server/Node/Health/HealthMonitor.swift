@@ -58,6 +58,11 @@ final class HealthMonitor {
 
     private var settings: Settings { reloader.settings }
 
+    private var outliers: [String: [String]] {
+        guard core.coordinatorID == core.id else { return [:] }
+        return Dictionary(core.outliers.map { (core.displayName(of: $0.key), $0.value) }) { first, _ in first }
+    }
+
     /// All current health conditions that this node can detect.
     func conditions(_ view: ClusterView, _ gateway: Gateway, _ sending: ProviderStatistics, now: Moment)
         -> [HealthCondition]
@@ -68,6 +73,7 @@ final class HealthMonitor {
         let descriptors = DescriptorUsage.current()
         facts.descriptors = (descriptors.limit, DescriptorLimit.needed(settings))
         facts.openDescriptors = descriptors.open
+        facts.outliers = outliers
         facts.unknownApps = core.owner.loader.appsWithoutSettings(now: now)
         facts.withheld = core.owner.status.withheldEvents(longerThan: NodeHealth.lateMilliseconds, now: now)
         if let problem = store.statistics().housekeepingProblem {

@@ -175,6 +175,8 @@ struct NodeFacts {
     var apps: [AppFact] = []
     /// Apps that have stored rows or channels, and no section in this node's configuration.
     var unknownApps: [UnknownApp] = []
+    /// On the coordinator, the settings in which each outlier differs, by its name.
+    var outliers: [String: [String]] = [:]
     /// Producers whose events have been held back for too long, because this node's configuration does not authorize
     /// them.
     var withheld: [WithheldEvents] = []

@@ -38,4 +38,14 @@ extension NodeHealth {
     }
 
     static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+
+    static let outliers: Rule = Rule(.nodeDiffers) { facts in
+        facts.outliers.sorted { $0.key < $1.key }.map { node, names in
+            let gaps: [String] = names.prefix(3).map { name in
+                name.split(separator: ".").count == 2 ? "without [\(name)]" : "with another \(name)"
+            }
+            let more: String = names.count > gaps.count ? " (and \(names.count - gaps.count) more)" : ""
+            return (node, "\(node) gets no shards, because it alone started \(gaps.joined(separator: " and "))\(more)")
+        }
+    }
 }

@@ -266,7 +266,7 @@ struct NodeHealth {
         },
         Rule(.connectionReplaced) { facts in replacedConnections(facts) },
         unknownApps(.appUnserved, haveUnsent: true),
-        unknownApps(.appMissing, haveUnsent: false),
+        unknownApps(.appMissing, haveUnsent: false), outliers,
         withheld,
         outdated,
         late(.budgetShort) { app in

@@ -56,13 +56,14 @@ struct ConfigurationState {
     var readingTaken: UInt64 = 0
 
     /// Writes the `configuration` object of the status document. `settings` are the ones in effect.
-    func write(_ settings: Settings, level: FeatureLevel, _ json: inout JSONWriter) {
+    func write(_ settings: Settings, level: FeatureLevel, gaps: [String], _ json: inout JSONWriter) {
         let marks: [(String, String)] = settings.marks
         let fieldsMax: Int = JSONLimits.nodeReport.keysPerObjectMax
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
         Metrics.configuration.write(Settings.fingerprint(of: marks + values), &json) { json in
             json.member("since_ms", sinceMilliseconds)
             json.strings("needs_restart", waiting)
+            if !gaps.isEmpty { json.strings("differing", gaps) }
             json.object("sections") { json in
                 for (section, mark) in marks.prefix(fieldsMax) { json.member(section, mark) }
             }

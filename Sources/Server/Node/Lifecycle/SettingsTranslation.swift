@@ -73,6 +73,7 @@ extension NodeCoreSettings {
             seeds: Self.seeds(settings, besides: node))
         admission = AdmissionSettings(settings)
         ceilings = settings.ceilings
+        outline = settings.outline
         membership = GossipSettings(settings.membership)
         let coordination = settings.coordinator
         consensus.electionMilliseconds =

@@ -11,6 +11,7 @@ extension World {
         checkCoordinator()
         checkViews()
         checkZones()
+        checkOutlier()
         for shard in shards where violation == nil { checkShard(shard) }
     }
 

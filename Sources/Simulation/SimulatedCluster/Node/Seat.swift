@@ -32,6 +32,8 @@ struct Seat: Sendable {
     var isPatient: Bool = true
     /// Whether the node has `TurnLimits.tight` and a small mailbox for offers.
     var hasTightTurns: Bool = false
+    /// The node tells its peers that it has another bundle ID.
+    var isOutlier: Bool = false
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -92,6 +94,7 @@ struct Seat: Sendable {
         }
         if !isPatient { (settings.coordinator.lateLeasesMax, settings.shards.longTransferPieces) = (0, 1 << 20) }
         settings.logEntriesKept = 64
+        settings.outline = SettingsOutline(["app.shop.bundle_id": isOutlier ? "wrong" : "right"])
         settings.adoptedRowsPerTurn = 8
         settings.adoptedTokensPerTurn = 2
         (settings.mutant, settings.isRestored) = (mutant, isRestored)

@@ -82,6 +82,8 @@ package struct Violation: Hashable, Sendable {
         case putsAreIdempotent = "I40"
         /// A paused app sends nothing, on any node.
         case pausesStopPushes = "I41"
+        /// A node that alone started with other settings neither coordinates nor owns a shard that another can serve.
+        case outliersOwnNothing = "I42"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

@@ -148,7 +148,7 @@ struct World {
             hasSmallPieces: report.seed % 5 == 2 || scheme.plan == .strain, renews: story?.renews == true,
             splitThreshold: splitThreshold,
             isRestored: story?.futures?.isRestored == true, isPatient: options.isPatient,
-            hasTightTurns: hasTightTurns)
+            hasTightTurns: hasTightTurns, isOutlier: index == outlier(among: count))
     }
 
     /// True in half of the seeds. In the plan `strain` each item stands for hundreds, so no turn could keep up.

@@ -71,6 +71,7 @@ extension CoordinationMessage: MeshMessage {
         case .channelUnwanted: .channelUnwanted
         case .tokenRefused: .tokenRefused
         case .tokenUsed: .tokenUsed
+        case .outline: .outline
         }
     }
 
@@ -94,6 +95,7 @@ extension CoordinationMessage: MeshMessage {
         case .channelUnwanted: .channelUnwanted(name: [])
         case .tokenRefused: .tokenRefused(kind: 0, app: "", address: [], fault: 0)
         case .tokenUsed: .tokenUsed(kind: 0, app: "", address: [])
+        case .outline: .outline(.blank, wantsReply: false)
         default: nil
         }
     }
@@ -118,6 +120,8 @@ extension CoordinationMessage: MeshMessage {
         case .acceptLoss(let term, let shards): self = .acceptLoss(term: coder.coded(term), coder.coded(shards: shards))
         case .waiting(let shards): self = .waiting(coder.coded(shards: shards))
         case .served(let shards): self = .served(coder.coded(shards: shards))
+        case .outline(let outline, let wantsReply):
+            self = .outline(coder.coded(outline), wantsReply: coder.coded(wantsReply))
         case .directoryAsked: break
         case .directoryKnown(let mark, let standing): self = .directoryKnown(coder.coded(mark), coder.coded(standing))
         case .channelLost(let name):

@@ -49,5 +49,6 @@ extension MeshHeader {
         coder.field(&program.patch)
         release = program
         if minor >= 3 { coder.field(&roomMebibytes) }
+        if minor >= 8 { coder.field(&outlineDigest) }
     }
 }

@@ -38,6 +38,7 @@ enum MeshKind: UInt8, CaseIterable {
     case tokenUsed = 80
     case channelWanted = 81
     case channelUnwanted = 82
+    case outline = 83
 
     case copies = 129
     case copied = 130
@@ -94,6 +95,7 @@ enum MeshKind: UInt8, CaseIterable {
         case .tokenUsed: "token-used"
         case .channelWanted: "channel-wanted"
         case .channelUnwanted: "channel-unwanted"
+        case .outline: "outline"
         case .copies: "copies"
         case .copied: "copied"
         case .promise: "promise"
