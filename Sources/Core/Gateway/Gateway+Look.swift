@@ -1,4 +1,6 @@
+import CarillonActivityTypes
 import CarillonCluster
+import CarillonOwner
 import CarillonPrimitives
 import Codes
 import Wire
@@ -12,6 +14,9 @@ extension Gateway {
         let apps: Set<String> = payloadApps(query, call, role: role)
         switch way(of: query, core, now: now) {
         case .here:
+            if let app = unreadApp(in: query, core, now: now) {
+                return refuse(pending(query.sequence, .document, call), Fault(missingApp: app, on: settings.node))
+            }
             let origin = remember(query.sequence, .document, call)
             effects.append(.look(query, origin: origin, payloadApps: apps))
         case .node(let member):
@@ -46,6 +51,15 @@ extension Gateway {
             return .nowhere(Fault(.noAnswer, "\(node) is not responding"))
         }
         return .node(member)
+    }
+
+    /// An app that other members have, and whose activities this node's document would omit although it owns them.
+    private func unreadApp(in query: DocumentQuery, _ core: NodeCore, now: Moment) -> String? {
+        let missing: [String] = core.missingApps
+        guard !missing.isEmpty else { return nil }
+        guard case .names = query.subject else { return missing.first { $0 == query.name?.app } }
+        return core.owner.loader.appsWithoutSettings(now: now).first { $0.keyCount > 0 && missing.contains($0.name) }?
+            .name
     }
 }
 

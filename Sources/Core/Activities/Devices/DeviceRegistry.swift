@@ -418,6 +418,7 @@ package final class DeviceRegistry {
         }
         guard RegistryKey.isValid(row), let app = context.appIndex[RegistryKey(row.bytes).appName] else {
             context.unread.keepDevice(row, tokenApp: DeviceRows.app(tokenKey: row.key))
+            if kind == .erasure { erasures.countUnread() }
             return Fault.unreadable(kind, row.value ?? [])
         }
         guard !apply(row, kind, app: app) else { return nil }

@@ -31,6 +31,9 @@ package struct Erasures {
         _ = times.takeNew()
     }
 
+    /// For an erasure of an app that this node lacks. Its replicas held the user too, so its file must be rewritten.
+    mutating func countUnread() { revision += 1 }
+
     mutating func removeAll() { times = SignOuts() }
 
     mutating func findExpired(after milliseconds: Int64, atMost count: Int, now: Moment) -> [DeviceName] {

@@ -114,7 +114,9 @@ extension Gateway {
             let (request, key): (PendingRequest, Key) = (
                 pending(search.sequence, .activity, call), search.activity.name
             )
-            guard let app = appIndex(key.appBytes) else { return refuse(request, Fault(.unknownApp)) }
+            guard let app = appIndex(key.appBytes) else {
+                return refuse(request, Fault(missingApp: key.app, on: settings.node))
+            }
             guard search.shards.allSatisfy(core.owner.serves) else {
                 return refuse(request, Fault(.shardMoves, "a partition of the activity is moving"))
             }

@@ -9,23 +9,34 @@ import Wire
 /// Translates one request of an export or import into an input for the core, and the core's reply into its response.
 final class TransferCall {
     private let request: TransferRequest
+    private let node: String
+    /// The apps that another member has, and this node lacks.
+    private let missingApps: [String]
     /// The import lines that were not passed to the core, because they are invalid or belong to another node.
     private var withheld: ImportResult = ImportResult()
 
-    init(_ request: TransferRequest) { self.request = request }
+    init(_ request: TransferRequest, node: String, missingApps: [String]) {
+        (self.request, self.node, self.missingApps) = (request, node, missingApps)
+    }
 
     var isReadOnly: Bool { request.lines == nil }
 
     /// Builds the core's operation. An import keeps only the records whose key `isLocal`. Call it once, on the owner.
     func operation(isLocal: (Key?) -> Bool) -> TransferInput.Operation {
         switch request {
-        case .export(let cursor): return .export(cursor)
+        case .export(let cursor, _): return .export(cursor)
         case .restore(let lines, let options):
             var records: [(line: Int, record: TransferRecord)] = []
             for line in 1...lines.count {
                 do throws(WireFault) {
                     let record = try TransferRecord(lines[line - 1] ?? [])
-                    if isLocal(record.key) { records.append((line, record)) } else { withheld.remaining.append(line) }
+                    if !isLocal(record.key) {
+                        withheld.remaining.append(line)
+                    } else if let app = missingApp(of: record) {
+                        withheld.lines.refuse(line: line, Fault(missingApp: app, on: node))
+                    } else {
+                        records.append((line, record))
+                    }
                 } catch {
                     withheld.lines.refuse(line: line, error.fault)
                 }
@@ -34,9 +45,20 @@ final class TransferCall {
         }
     }
 
+    private func missingApp(of record: TransferRecord) -> String? {
+        missingApps.first { app in
+            if case .device(let device) = record { device.app == app } else { record.key?.app == app }
+        }
+    }
+
     func response(to response: TransferResponse, sequence: Int64) -> GatewayMessage {
         switch response {
-        case .page(let page): return .devices(sequence: sequence, document: page.document)
+        case .page(var page):
+            if let fault = page.skipped.refusal(node: node, missingApps: missingApps) {
+                return .nack(Nack(fault.code, sequence: sequence, detail: fault.detail))
+            }
+            if case .export(_, namesLeftovers: false) = request { page.skipped = SkippedRows() }
+            return .devices(sequence: sequence, document: page.document)
         case .restored(var result):
             result.remaining += withheld.remaining
             for error in withheld.lines.errors { result.lines.refuse(line: error.line, error.fault) }
@@ -49,14 +71,15 @@ extension Gateway {
     mutating func carry(
         _ transfer: TransferRequest, in request: DeviceRequest, _ call: Call, _ core: NodeCore, now: Moment
     ) {
-        let (state, shard) = (TransferCall(transfer), transfer.shard(by: core.shard))
+        let state: TransferCall = TransferCall(transfer, node: settings.node, missingApps: core.missingApps)
+        let shard: UInt16 = transfer.shard(by: core.shard)
         guard core.featureLevel.supports(.transfer) else {
             let detail = "Export and import need every node to be upgraded"
             let nack = Nack(.upgradeIncomplete, sequence: request.sequence, detail: detail, retryMilliseconds: 1_000)
             return finish(pending(request.sequence, .transfer(state), call), .nack(nack))
         }
         let way: Routing =
-            if case .export(let cursor) = transfer { core.routeExport(at: cursor, now: now) } else {
+            if case .export(let cursor, _) = transfer { core.routeExport(at: cursor, now: now) } else {
                 core.route(shard: shard, now: now)
             }
         direct(.devices(request), .transfer(state), call, way, core, now: now) { origin in

@@ -220,7 +220,9 @@ extension Gateway {
         }
         let request = pending(publish.sequence, .publish, call)
         guard takesEvents else { return refuse(request, Fault(.draining)) }
-        guard let app = appIndex(publish.target.name.appBytes) else { return refuse(request, Fault(.unknownApp)) }
+        guard let app = appIndex(publish.target.name.appBytes) else {
+            return refuse(request, Fault(missingApp: publish.target.name.app, on: settings.node))
+        }
         trace(publish, .takenFromNode)
         accept(publish, inspection, call, app: app, core, now: now)
     }

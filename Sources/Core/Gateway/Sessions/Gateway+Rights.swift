@@ -76,3 +76,10 @@ extension Nack {
         self.init(.unknownApp, sequence: sequence, detail: "The app '\(app)' is not configured", field: "app")
     }
 }
+
+extension Fault {
+    /// For a request that the caller's node has accepted, and that `node` is responsible for.
+    init(missingApp app: String, on node: String) {
+        self.init(.unknownApp, "\(node) has no [app.\(app)]. Give all nodes the same apps", at: "app")
+    }
+}

@@ -86,17 +86,23 @@ package struct ExportPage: Hashable, Sendable {
     package private(set) var lines: [UInt8] = []
     package private(set) var count: Int = 0
 
+    /// Only `apps` is part of the document.
+    package var skipped: SkippedRows = SkippedRows()
+
     package init(next: ExportCursor) { self.next = next }
 
     package init?(document: [UInt8]) {
-        guard let end = document.firstIndex(of: 0x0A),
-            let next = ExportCursor(text: String(decoding: document[..<end], as: UTF8.self))
-        else { return nil }
+        guard let end = document.firstIndex(of: 0x0A) else { return nil }
+        let words: [String] = document[..<end].split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
+        guard let next = words.first.flatMap(ExportCursor.init) else { return nil }
+        skipped.apps = Set(words.dropFirst())
         (self.next, lines) = (next, Array(document[(end + 1)...]))
         count = lines.count { $0 == 0x0A }
     }
 
-    package var document: [UInt8] { Array(next.text.utf8) + [0x0A] + lines }
+    package var document: [UInt8] {
+        Array(([next.text] + skipped.apps.sorted()).joined(separator: " ").utf8) + [0x0A] + lines
+    }
 
     /// Whether the page must end, at 2,000 records or half of `documentBytesMax`. That bounds the work of a core turn,
     /// and leaves room for one more line of any length.

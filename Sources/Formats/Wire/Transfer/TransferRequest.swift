@@ -2,7 +2,8 @@ import LiveActivity
 
 /// One page of an export or one batch of an import. Admins only.
 package enum TransferRequest: Hashable, Sendable {
-    case export(ExportCursor)
+    /// With `namesLeftovers`, the page names the apps that it skipped, which a client before 0.8 cannot read.
+    case export(ExportCursor, namesLeftovers: Bool = false)
     /// A batch of records to import. It goes to the owner of the first record's shard, which applies all the records
     /// whose shards it owns.
     case restore(JSONLines, ImportOptions)
@@ -11,7 +12,7 @@ package enum TransferRequest: Hashable, Sendable {
         let text: String = try header.text("cursor", limit: ExportCursor.textBytesMax)
         guard text.isEmpty else {
             guard let cursor = ExportCursor(text: text) else { throw header.fault("cursor", "is not of an export") }
-            self = .export(cursor)
+            self = .export(cursor, namesLeftovers: try header.flag("leftovers"))
             return
         }
         var options = ImportOptions()
@@ -23,7 +24,9 @@ package enum TransferRequest: Hashable, Sendable {
 
     func write(_ header: inout HeaderWriter) {
         switch self {
-        case .export(let cursor): header.string("cursor", cursor.text)
+        case .export(let cursor, let namesLeftovers):
+            header.string("cursor", cursor.text)
+            header.flag("leftovers", namesLeftovers)
         case .restore(_, let options):
             header.flag("dry_run", options.isDryRun)
             header.flag("resume", options.resumes)
@@ -38,7 +41,7 @@ package enum TransferRequest: Hashable, Sendable {
     /// import. A record without a key, such as a device, gives `Shard.registry`.
     package func shard(by shardOfKey: (Key) -> UInt16?) -> UInt16 {
         switch self {
-        case .export(let cursor): cursor.shard
+        case .export(let cursor, _): cursor.shard
         case .restore(let lines, _): (try? TransferRecord(lines[0] ?? []))?.key.flatMap(shardOfKey) ?? Shard.registry
         }
     }

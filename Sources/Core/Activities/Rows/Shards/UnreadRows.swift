@@ -54,6 +54,21 @@ package final class UnreadRows {
         return Array(found.values)
     }
 
+    /// Adds what an export misses of the cursor's shard, catalog or registry.
+    package func addSkipped(at cursor: ExportCursor, to skipped: inout SkippedRows) {
+        switch cursor.phase {
+        case .channels: skipped.apps.formUnion(channels.filter { !$0.value.isEmpty }.keys)
+        case .devices, .finished:
+            let apps: [String] = deviceCounts.filter { $0.value > 0 }.map(\.key)
+            skipped.apps.formUnion(apps)
+            if apps.isEmpty, !devices.isEmpty { skipped.hasUnnamedApp = true }
+        case .shards:
+            skipped.apps.formUnion(shares[cursor.shard, default: [:]].keys)
+            if shares[cursor.shard]?.isEmpty == true { skipped.hasUnnamedApp = true }
+        }
+        if newerCounts[cursor.shard] != nil { skipped.hasNewerRows = true }
+    }
+
     // MARK: Rows of shards
 
     /// Keeps the rows that could not be loaded from a shard, which are `unread.rows`, and counts them by app.

@@ -60,6 +60,9 @@ package struct Exporter {
     }
 
     private func writePart(to page: inout ExportPage, epoch: UInt64, _ links: Links, _ visits: inout Int) -> Bool {
+        context.unread.addSkipped(at: page.next, to: &page.skipped)
+        // A row of a configured app that could not be loaded is corrupt, and was reported then.
+        page.skipped.apps = page.skipped.apps.filter { context.appIndex[$0] == nil }
         let (shard, first) = (page.next.shard, page.next.position.item)
         let all: [Item] = items(page.next.phase, shard) + (links[shard] ?? []).map { item($0.key, $0.row, shard) }
         let left: [Item] = all.filter { !$0.sortKey.lexicographicallyPrecedes(first) }
