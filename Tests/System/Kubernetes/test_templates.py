@@ -3,6 +3,8 @@
 import base64
 import functools
 import json
+import re
+import shutil
 import tempfile
 import tomllib
 import unittest
@@ -45,6 +47,47 @@ def render(**values: Any) -> dict[str, Any]:
 
 def settings(**values: Any) -> dict[str, Any]:
     return tomllib.loads(render(**values)["ConfigMap/carillon"]["data"]["cluster.toml"])
+
+
+class ReserveChannelsTests(unittest.TestCase):
+    """Upgrades of a copy of the chart, which looks up the installed objects in a file."""
+
+    def setUp(self) -> None:
+        self.chart = Path(self.enterContext(tempfile.TemporaryDirectory()), "carillon")
+        shutil.copytree(CHART, self.chart)
+        lookup = r'lookup ("v1" "ConfigMap" \S+ \(.*?\)|"apps/v1" "StatefulSet" \S+ "")'
+        for file in self.chart.glob("templates/*.tpl"):
+            file.write_text(re.sub(lookup, '(.Files.Get "installed.json" | fromJson)', file.read_text()))
+        self.installed: dict[str, Any] = {"metadata": {}}
+
+    def reserving(self, apps: str = "ride shop", is_new: bool = False, **given: bool) -> list[str]:
+        (self.chart / "installed.json").write_text(json.dumps(self.installed))
+        values = {
+            "apps": dict.fromkeys(apps.split(), RIDE),
+            "config": {"app": {name: {"reserve_channels": value} for name, value in given.items()}},
+        }
+        options = ["-s", "templates/configmap.yaml", f"--is-upgrade={not is_new}", "-f", "-"]
+        self.installed = yaml.safe_load(run("helm", "template", self.chart, *options, stdin=json.dumps(values)))
+        sections = tomllib.loads(self.installed["data"]["cluster.toml"])["app"]
+        return [name for name, app in sections.items() if app.get("reserve_channels")]
+
+    def forget_record(self) -> None:
+        """Leaves the ConfigMap as the chart of 0.7 wrote it."""
+        del self.installed["metadata"]["annotations"]
+
+    def test_a_value_stays_with_its_app(self) -> None:
+        self.assertEqual(self.reserving(ride=True), ["ride"])
+        self.forget_record()
+        self.assertEqual(self.reserving(ride=True), ["ride"])
+        self.assertEqual(self.reserving(), [])
+
+    def test_a_new_installation_keeps_it_for_every_app(self) -> None:
+        self.assertEqual(self.reserving("ride", is_new=True), ["ride"])
+        self.forget_record()
+        self.assertEqual(self.reserving(), ["ride", "shop"])
+        self.assertEqual(self.reserving(ride=False), ["shop"])
+        self.forget_record()
+        self.assertEqual(self.reserving(ride=False), ["shop"])
 
 
 class TemplateTests(unittest.TestCase):

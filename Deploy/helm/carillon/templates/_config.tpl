@@ -40,6 +40,30 @@
 {{- toYaml $config }}
 {{- end }}
 
+{{/*
+The apps that get reserve_channels without a value, with commas between them, or "*" in a new installation. The
+ConfigMap records it. That of 0.7 has no record, so its apps keep what they have, unless a value accounts for it.
+*/}}
+{{- define "carillon.reservingApps" -}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "carillon.fullname" .) }}
+{{- $annotations := dig "metadata" "annotations" dict $installed }}
+{{- if and .Release.IsInstall (include "carillon.isConnected" .) }}*
+{{- else if hasKey $annotations "carillon/reserve-channels" }}{{ get $annotations "carillon/reserve-channels" }}
+{{- else }}
+{{- $kept := list }}
+{{- $isEveryApp := true }}
+{{- range $section := dig "data" "cluster.toml" "" $installed | print "\n" | splitList "\n[" }}
+{{- with regexFind `^app\.[^.\]]+\]` (replace `"` "" $section) | trimPrefix "app." | trimSuffix "]" }}
+{{- $hasValue := hasKey (get ($.Values.config.app | default dict) . | default dict) "reserve_channels" }}
+{{- if and (contains "\nreserve_channels = true" $section) (not $hasValue) }}{{ $kept = append $kept . }}
+{{- else }}{{ $isEveryApp = false }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and $kept $isEveryApp }}*{{ else }}{{ join "," $kept }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* The settings that the chart derives, as YAML. They are the same from three pods up, or scaling restarts pods. */}}
 {{- define "carillon.settings" -}}
 {{- $name := include "carillon.fullname" . }}
@@ -77,6 +101,7 @@ this_node:
   data_dir: /data/node
   shutdown_delay_ms: {{ mul .Values.shutdownDelaySeconds 1000 }}
 app:
+  {{- $reserving := include "carillon.reservingApps" . | splitList "," }}
   {{- range $key, $app := include "carillon.apps" . | fromYaml }}
   {{ quote $key }}:
     bundle_id: {{ quote $app.bundleId }}
@@ -104,10 +129,7 @@ app:
     {{- end }}
     {{- end }}
     identify_cards: true
-    {{- /* A release that was installed without it keeps its behavior, and helm template cannot tell. */}}
-    {{- $isNew := and $.Release.IsInstall (include "carillon.isConnected" $) }}
-    {{- $installed := lookup "v1" "ConfigMap" $.Release.Namespace (include "carillon.fullname" $) }}
-    {{- if or $isNew (contains "reserve_channels = true" (toString $installed.data)) }}
+    {{- if or (has "*" $reserving) (has $key $reserving) }}
     reserve_channels: true
     {{- end }}
   {{- end }}
