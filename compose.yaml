@@ -26,7 +26,8 @@ x-logging: &logging
   options: {max-size: 50m, max-file: "4"}
 
 x-container: &container
-  image: localhost/carillon:latest
+  # Compose builds only a missing image, so the tag changes with each release.
+  image: localhost/carillon:0.7.0
   working_dir: /var/lib/carillon/single
   read_only: true
   tmpfs: [/tmp]
@@ -37,7 +38,7 @@ x-container: &container
 x-service: &service
   <<: *container
   pull_policy: never
-  env_file: ["${CARILLON_ENV_FILE:-/dev/null}"]
+  env_file: ["${CARILLON_ENV_FILE:-Deploy/empty.env}"]
   restart: unless-stopped
   stop_grace_period: 30s
   # A ceiling, not a reservation (Docs/Production.md, "Memory").

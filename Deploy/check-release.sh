@@ -27,6 +27,7 @@ version=$(sed -nE 's/.* current.* = ProgramVersion\(([0-9]+), ([0-9]+), ([0-9]+)
     Sources/Formats/Wire/Mesh/ProgramVersion.swift)
 if [ "${1:-v$version}" != "v$version" ]; then refuse "The tag is $1, but the server's version is $version."; fi
 expect_line CHANGELOG.md "## $version"
+expect_line compose.yaml "image: localhost/carillon:$version"
 expect_line Deploy/helm/carillon/Chart.yaml "version: $version"
 expect_line Deploy/helm/carillon/Chart.yaml "appVersion: \"$version\""
 expect_line Sources/Clients/CarillonKit/CarillonKit.podspec "spec.version = \"$version\""

@@ -11,6 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 FILES = [
     "CHANGELOG.md",
+    "compose.yaml",
     "Sources/Clients/Python/pyproject.toml",
     "Sources/Clients/TypeScript/package.json",
     "Sources/Formats/Wire/Mesh/ProgramVersion.swift",
@@ -60,8 +61,9 @@ class Release(unittest.TestCase):
         self.assertIn("this repository is Other/Fork", self.run_in_clone(check, status=78, repository="Other/Fork"))
         self.set_project("", "")
         (self.clone / "Sources/Clients/CarillonKit/CarillonKit.podspec").write_text('  spec.version = "0.0.1"\n')
+        (self.clone / "compose.yaml").write_text("  image: localhost/carillon:latest\n")
         message = self.run_in_clone(check, status=78)
-        for name in ["REPOSITORY", "MAINTAINER", "CarillonKit.podspec"]:
+        for name in ["REPOSITORY", "MAINTAINER", "CarillonKit.podspec", "compose.yaml"]:
             self.assertIn(name, message)
 
 
