@@ -11,6 +11,13 @@ import Testing
         #expect(seconds == [1, 3, 7, 11])
     }
 
+    @Test func aPeerWithTwoKeysIsTriedWithBothAtASteadyPace() throws {
+        let keys: [PublicKey] = try (0..<2).map { _ in try Certificate.generate(name: "n", role: .node).publicKey }
+        let link: MeshLink = MeshLink(1, .data, known[0], text: "", keys: keys, bytesMax: 1, now: 0)
+        let steps: [MeshLink.Step] = (Int64(1)...31).map { link.look(now: $0 * 1_500, isHeard: false) }
+        #expect(keys.map { key in steps.count { $0 == .dial(.init(address: known[0], key: key)) } } == [15, 15])
+    }
+
     private let known = ["127.0.0.2", "127.0.0.3"].map { TCPEndpoint(host: $0, port: 1) }
 
     private func dial(_ address: TCPEndpoint) -> MeshLink.Step { .dial(MeshLink.Way(address: address, key: nil)) }

@@ -58,6 +58,8 @@ final class MeshLink {
     private var keys: [PublicKey]
     /// The peer's public key that the last dial expected. Nil before the first dial, or without encryption.
     private var dialledKey: PublicKey?
+    /// The key of the last connection, which is tried first. A shared key does not show which node has switched.
+    private var workingKey: PublicKey?
     private let bytesMax: Int
     private var unwanted = Multipart()
     private(set) var socket: Socket?
@@ -125,6 +127,7 @@ final class MeshLink {
     /// Pairs each address with each of the peer's keys. Returns a step to dial the first pair, and keeps the rest in
     /// `candidates`.
     private func dial(_ addresses: [TCPEndpoint]) -> Step {
+        let keys: [PublicKey] = keys.filter { $0 == workingKey } + keys.filter { $0 != workingKey }
         let ways = addresses.flatMap { address in
             keys.isEmpty ? [Way(address: address, key: nil)] : keys.map { Way(address: address, key: $0) }
         }
@@ -138,7 +141,7 @@ final class MeshLink {
         guard keys != self.keys else { return .nothing }
         if let dialledKey, !keys.contains(dialledKey) { return nil }
         let isElsewhere = dialledKey != nil && keys.first != self.keys.first && keys.first != dialledKey
-        self.keys = keys
+        (self.keys, workingKey) = (keys, nil)
         // A peer that has authenticated with its other key has restarted, and now listens with that key.
         return isElsewhere ? start() : .nothing
     }
@@ -157,6 +160,7 @@ final class MeshLink {
         // With messages in flight there is a connection, however slow.
         isReachable = socket.map { $0.isWritable || flight.load.frames > 0 } ?? false
         guard !isReachable else {
+            workingKey = dialledKey
             triedAt = now
             redialDelay = Self.redialMilliseconds
             heardRedialDelay = Self.redialHeardMilliseconds
@@ -175,7 +179,8 @@ final class MeshLink {
         if now - triedAt >= (isHeard ? heardRedialDelay : redialDelay) {
             triedAt = now
             if isHeard { heardRedialDelay = min(2 * heardRedialDelay, Self.redialHeardMillisecondsMax) }
-            redialDelay = min(2 * redialDelay, Self.redialMillisecondsMax)
+            // With two keys, a longer delay could be spent on the wrong one while the peer is back.
+            if keys.count < 2 { redialDelay = min(2 * redialDelay, Self.redialMillisecondsMax) }
             return start()
         }
         return !endpoint.isNumeric && now - askedAt >= Self.askMilliseconds ? .ask : .nothing

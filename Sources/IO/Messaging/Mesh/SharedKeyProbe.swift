@@ -10,11 +10,13 @@ package struct SharedKeyProbe: Sendable {
     private static let timeoutMilliseconds: Int64 = 2_000
 
     private let certificate: Certificate
+    private let serverKeys: @Sendable () -> [PublicKey]
     private let context: MessagingContext
 
     /// Nil unless the nodes share a key.
     package init?(_ mesh: MeshPort) {
-        guard let security = mesh.settings.security, security.sharedName != nil else { return nil }
+        guard let security = mesh.settings.security, let name = security.sharedName else { return nil }
+        serverKeys = { security.allowList.snapshot.certificates(of: name).map(\.publicKey) }
         (certificate, context) = (security.certificate, mesh.context)
     }
 
@@ -24,13 +26,16 @@ package struct SharedKeyProbe: Sendable {
             let address = (try? SystemResolver.addresses(of: place.host, port: place.port))?.first(where: Self.greets),
             let host = SystemResolver.numericHost(of: address)
         else { return false }
+        let isRefused: Bool = Set([certificate.publicKey] + serverKeys()).allSatisfy { key in
+            (try? breaksOffHandshake(at: TCPEndpoint(host: host, port: place.port), serverKey: key)) == true
+        }
         // The second greeting shows that the node has not stopped meanwhile.
-        return (try? breaksOffHandshake(at: TCPEndpoint(host: host, port: place.port))) == true && Self.greets(address)
+        return isRefused && Self.greets(address)
     }
 
-    private func breaksOffHandshake(at endpoint: TCPEndpoint) throws(Fault) -> Bool {
+    private func breaksOffHandshake(at endpoint: TCPEndpoint, serverKey: PublicKey) throws(Fault) -> Bool {
         var options: SocketOptions = SocketOptions()
-        options.security = .client(certificate: certificate, serverKey: certificate.publicKey)
+        options.security = .client(certificate: certificate, serverKey: serverKey)
         let socket: Socket = try Socket(.dealer, context: context, options: options)
         let monitor: SocketMonitor = try SocketMonitor(socket, context: context)
         defer {
