@@ -8,6 +8,8 @@ public import Codes
 /// The certificates and keys with which the simulator and its clients authenticate each other. Missing files are
 /// created.
 public struct SimulatorCredentials: Sendable, Hashable {
+    private static let authorityName: String = "Carillon APNs simulator"
+
     /// Directory of the files, mode 0700 when it is made here.
     public let directory: String
     /// ID of the provider key.
@@ -32,6 +34,9 @@ public struct SimulatorCredentials: Sendable, Hashable {
     /// The Firebase service account in Google's form; secret.
     public var serviceAccountPath: String { directory + "/service-account.json" }
 
+    /// The public half of a second provider key with the same ID.
+    var secondKeyPath: String { directory + "/second-provider-key.pem" }
+
     /// The signing key of this ID; secret.
     public func providerKeyPath(of keyID: String) -> String { directory + "/AuthKey_\(keyID).p8" }
 
@@ -55,7 +60,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
     /// Replaces the files with ones that follow from `seed`, unless they already do. Hosts with the same seed can use
     /// one simulator without copying a file. `seed` returns that many bytes for a label.
     package func derive(serverNames: [String], seed: (String, Int) throws(Fault) -> [UInt8]) throws(Fault) {
-        let providerKey: [UInt8] = try SeededKeys.p256(seed: seed("simulator provider key", 32))
+        let providerKey: [UInt8] = try Self.providerKey(from: seed)
         guard (try? readFile(providerKeyPath)) != providerKey else { return }
         try makePrivateDirectory(directory)
         // The provider key goes first and returns last, so that the next start completes an interrupted change.
@@ -64,12 +69,37 @@ public struct SimulatorCredentials: Sendable, Hashable {
             keyPEM: try SeededKeys.rsa(seed: seed("simulator account key", 256)),
             idSeed: try seed("simulator account ID", 40))
         try writeFile(serviceAccountPath, account, mode: 0o600)
-        try writeCertificates(serverNames: serverNames, authorityKey: SeededKeys.p256(seed: seed("simulator CA", 32)))
+        try writeCertificates(serverNames: serverNames, authorityKey: Self.authorityKey(from: seed))
         try writeFile(providerKeyPath, providerKey, mode: 0o600)
     }
 
+    /// Also trusts the hosts whose files follow from `seed`; nil ends that. Only public keys are written.
+    package func trust(seed: ((String, Int) throws(Fault) -> [UInt8])?) throws(Fault) {
+        guard seed != nil || fileExists(secondKeyPath) else { return }
+        let end: [UInt8] = Array("-----END CERTIFICATE-----\n".utf8)
+        var authorities: [UInt8] = try readFile(authorityPath)
+        if let own = authorities.firstRange(of: end) { authorities.removeSubrange(own.upperBound...) }
+        if let seed {
+            let key: [UInt8] = try Self.publicKeyPEM(ofPrivate: Self.providerKey(from: seed))
+            try writeFile(secondKeyPath, key, mode: 0o644)
+            authorities += try CertificateAuthority(
+                commonName: Self.authorityName, keyPEM: Self.authorityKey(from: seed)
+            ).certificatePEM
+        }
+        try writeFile(authorityPath, authorities, mode: 0o644)
+        if seed == nil { unlink(secondKeyPath) }
+    }
+
+    private static func providerKey(from seed: (String, Int) throws(Fault) -> [UInt8]) throws(Fault) -> [UInt8] {
+        try SeededKeys.p256(seed: seed("simulator provider key", 32))
+    }
+
+    private static func authorityKey(from seed: (String, Int) throws(Fault) -> [UInt8]) throws(Fault) -> [UInt8] {
+        try SeededKeys.p256(seed: seed("simulator CA", 32))
+    }
+
     private func writeCertificates(serverNames: [String], authorityKey: [UInt8]?) throws(Fault) {
-        let authority = try CertificateAuthority(commonName: "Carillon APNs simulator", keyPEM: authorityKey)
+        let authority = try CertificateAuthority(commonName: Self.authorityName, keyPEM: authorityKey)
         let issued = try authority.issue(names: serverNames)
         try writeFile(authorityPath, authority.certificatePEM, mode: 0o644)
         try writeFile(authorityKeyPath, try authority.keyPEM(), mode: 0o600)

@@ -9,11 +9,14 @@ internal import Codes
 struct TokenVerifier: ~Copyable {
     private static let remembered = 4096
     private var keys: [String: OpaquePointer] = [:]
+    /// Keys that are valid besides those with the same ID, while a cluster secret changes.
+    private var secondKeys: [String: OpaquePointer] = [:]
     private var verdicts: [[UInt8]: Credential] = [:]
     private var serial: UInt64 = 0
 
     /// Takes the public keys. Throws `simulator-credentials` for one that cannot be read.
-    init(_ keys: [SimulatorKey]) throws(Fault) {
+    init(_ keys: [SimulatorKey], secondKeys: [String: [UInt8]] = [:]) throws(Fault) {
+        self.secondKeys = secondKeys.compactMapValues(Self.readPublicKey)
         for key in keys { try add(key) }
     }
 
@@ -28,6 +31,7 @@ struct TokenVerifier: ~Copyable {
 
     deinit {
         for key in keys.values { EVP_PKEY_free(key) }
+        for key in secondKeys.values { EVP_PKEY_free(key) }
     }
 
     private static func readPublicKey(_ pem: [UInt8]) -> OpaquePointer? {
@@ -60,6 +64,11 @@ struct TokenVerifier: ~Copyable {
 
     private func verdict(_ text: ProviderTokenText) -> TokenVerdict {
         guard let key = keys[text.keyID] else { return .unknownKey }
+        if let second = secondKeys[text.keyID], verdict(text, by: second) == .good { return .good }
+        return verdict(text, by: key)
+    }
+
+    private func verdict(_ text: ProviderTokenText, by key: OpaquePointer) -> TokenVerdict {
         guard let signature = Self.derSignature(text.signature) else { return .bad }
         let context = EVP_MD_CTX_new()
         defer {

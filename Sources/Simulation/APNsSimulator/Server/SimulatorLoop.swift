@@ -66,7 +66,8 @@ actor SimulatorLoop {
         let ownKey = SimulatorKey(
             ProviderKey(id: settings.keyID, teamID: settings.teamID),
             publicKeyPEM: try SimulatorCredentials.publicKeyPEM(ofPrivate: readFile(credentials.providerKeyPath)))
-        verifier = try TokenVerifier([ownKey] + settings.keys)
+        let secondKeys: [String: [UInt8]] = (try? [settings.keyID: readFile(credentials.secondKeyPath)]) ?? [:]
+        verifier = try TokenVerifier([ownKey] + settings.keys, secondKeys: secondKeys)
         context = try TLSServerContext(
             TLSServerSettings(
                 credentials: credentials.server, requestsClientCertificate: true, acceptsMissingALPN: true))
