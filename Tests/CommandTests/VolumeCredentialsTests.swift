@@ -52,6 +52,52 @@ import Testing
         #expect(try volume.value(of: token) == own)
     }
 
+    @Test func onlyWhatAnEmptyVolumeDerivesAwaitsConfirmation() throws {
+        try start("a", given: [token: String(repeating: "t", count: 32)], isNew: true)
+        try start("a")
+        #expect(try volume.unconfirmed() == Array(Credential.all.dropFirst()))
+    }
+
+    @Test func aSingleNodeThatJoinsAwaitsNothing() throws {
+        try start(nil, isNew: true)
+        try start("a")
+        #expect(try volume.derived().count == 1 && volume.unconfirmed().isEmpty)
+    }
+
+    @Test(arguments: [true, false], Credential.all)
+    func aVerdictOutlastsRestarts(isConfirmed: Bool, credential: Credential) throws {
+        try start("a", isNew: true)
+        let text: String = try credential.derived(from: secret("a"))
+        try volume.settle(credential, derivedAs: text, isConfirmed: isConfirmed)
+        for hasNewKeys in [false, true] {
+            try start("a", isNew: hasNewKeys)
+            #expect(((try? volume.value(of: credential)) == text) == isConfirmed)
+            #expect(try !volume.unconfirmed().contains(credential))
+        }
+    }
+
+    @Test func aSuppliedFileOutlastsAVerdictAndARotationOfTheSecret() throws {
+        try start("a", isNew: true)
+        let files: [VolumeFile] = ["producer/server", "reader/eyes"].map {
+            VolumeFile("\(folder.path)/keys/\($0).token")
+        }
+        let supplied: String = "sha256 = \(String(repeating: "5e", count: 32))\nexpires_at_ms = 7\n"
+        for file in files { try file.store(supplied, mode: 0o644) }
+        try volume.settle(token, derivedAs: token.derived(from: secret("a")), isConfirmed: false)
+        try volume.detachRevoked()
+        try start("b")
+        #expect(try files.map { try $0.read() } == [supplied, supplied])
+        #expect(try volume.derived() == Array(Credential.all.suffix(2)))
+    }
+
+    @Test func aFurtherCredentialHasANextValueInAVariableOrAFile() throws {
+        let further: Credential = Credential(variable: "CARILLON_APP_RIDE_PHONE_SECRET", file: "", kind: .phoneSecret)
+        let text: String = String(repeating: "t", count: 32)
+        for (suffix, value) in [("_NEXT", text), ("_NEXT_FILE", try folder.file("next", text + "\n"))] {
+            #expect(try further.next(in: ContainerVariables([further.variable + suffix: value])) == text)
+        }
+    }
+
     @Test(arguments: ["a", nil])
     func onlyANewKeyDirectoryRestoresARevokedToken(letter: String?) throws {
         try start(letter, isNew: true)

@@ -331,7 +331,7 @@ extension Code {
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         memoryFull, memoryShort, memoryPressure, cpuShort, phonesRefused,
         limitReached, limitNear, appPaused, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
-        certificateExpired, certificateEnds,
+        certificateExpired, certificateEnds, credentialsDiffer,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,
     ]
 }

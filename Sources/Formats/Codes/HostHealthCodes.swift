@@ -174,6 +174,11 @@ extension Code {
         "Give it the same cluster.toml or variables as the others, and restart it. If the change is intended, continue "
             + "with the next node.", isWarning: true)
 
+    /// A caller is accepted by some nodes and refused by others, which is normal during a rotation.
+    public static let credentialsDiffer: Code = condition(
+        220, "credentials-differ", "The nodes accept different tokens or keys from a caller.",
+        "Finish the rotation, or give every node the same credential variables or key files.", isWarning: true)
+
     /// A node stores data of an app that is not configured. Only a warning, since the removal may be intended.
     public static let appMissing = condition(
         190, "app-missing", "A node stores activities, tokens or channels of an app that is not in its configuration.",

@@ -54,10 +54,14 @@ extension Code {
     public static let phoneKeyUnusable: Code = Code(
         "CRL-W123", "phone-key-unusable", "A key file in phone_keys cannot be used.",
         "Create a secret with openssl rand -hex 32, or a public key with openssl pkey -pubout.", exit: .config)
+    /// A node on a new volume does not know yet whether a credential from the cluster secret has been revoked.
+    public static let credentialUnconfirmed: Code = Code(
+        "CRL-W220", "credential-unconfirmed", "This new node is waiting for its peers to confirm the credential.",
+        "Retry, or use another node. If it lasts, run carillon status.", retryable: true, exit: .temporary)
 
     /// The codes of area W: HTTP requests, their bearer tokens and the phones' JWTs.
     static let webCodes: [Code] = [
         tokenMissing, tokenUnknown, tokenExpired, unknownPath, unknownMethod, bodyTooLong, tokenMalformed, tokenExists,
-        unsupportedEncoding, phoneTokenInvalid, phoneNotAllowed, phoneLimit, phoneKeyUnusable,
+        unsupportedEncoding, phoneTokenInvalid, phoneNotAllowed, phoneLimit, phoneKeyUnusable, credentialUnconfirmed,
     ]
 }

@@ -87,7 +87,8 @@ actor WebLoop {
         if let listener {
             let wakeup: Wakeup = thread.wakeup
             let site: any HTTPHandler =
-                phoneSite ?? APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: wakeup)
+                phoneSite
+                ?? APISite(node, settings.tokens.map { TokenDirectory($0, gate: node.credentials) }, wakeup: wakeup)
             apiServers = try Self.serve(
                 listener, try Self.identity(settings), poller, .api, handler: ReadySite(probes, beside: site))
             counts = listener.counts

@@ -12,12 +12,13 @@ public final class WebService: Sendable {
     private let loop: WebLoop
     private let phoneLoops: [WebLoop]
     private let phoneIntake: PhoneIntake?
+    private let credentials: CredentialGate
     /// The mailbox that carries the requests of HTTP callers and probes to the core.
     public let asked: Mailbox<ListenerRequest>
 
     /// Opens the ports. No request is served before `start`.
     public init(_ settings: WebSettings, _ node: ListenerNode) throws(Fault) {
-        asked = node.asked
+        (asked, credentials) = (node.asked, node.credentials)
         var listener: HTTPListener?
         if let place = settings.api { listener = HTTPListener(try place.listen(), settings.limits) }
         loop = try WebLoop(settings, node, listener: listener)
@@ -51,7 +52,10 @@ public final class WebService: Sendable {
     package var phoneRefusals: Lock<PhoneRefusals>? { phoneIntake?.refusals }
 
     /// Replaces the keys that verify the JWTs of phones.
-    package func use(_ keys: PhoneKeys) { phoneIntake?.keys.withLock { $0 = keys } }
+    package func use(_ keys: PhoneKeys) { phoneIntake?.keys.withLock { $0 = keys.behind(credentials) } }
+
+    /// Nil without a phone listener.
+    package var phoneCredentials: [CallerCredential]? { phoneIntake?.keys.withLock { $0 }.credentials }
 
     /// Checks that the ports can be opened and the TLS certificate can be used.
     public static func check(_ settings: WebSettings) throws(Fault) {

@@ -51,6 +51,7 @@ actor CoreLoop {
         /// The sockets for traffic between nodes; nil in a one-node cluster.
         let mesh: MeshPort?
         let allowList: AllowList?
+        let credentials: NodeCredentials
         /// This node's public key and the allow-list of other nodes; nil without certificates.
         let identity: (own: PublicKey, nodes: AllowList?)?
         let book: Lock<ProducerBook>

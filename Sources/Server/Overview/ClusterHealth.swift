@@ -62,6 +62,7 @@ public struct ClusterHealth: Sendable {
         attributeCounts(responses)
         checkAgreement(responses)
         checkConfigurations(responses)
+        for warning in CredentialReport.differences(responses) { add(warning) }
         leaveOutConsequences(silent)
         subjects = Set(conditions.map(Self.subject))
         checkShards(responses, silent)

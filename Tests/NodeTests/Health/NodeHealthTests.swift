@@ -180,7 +180,7 @@ import Wire
         let together: Set<Code> = [
             .nodeStopping, .nodeForgotten, .nodeUnlisted, .nodeUnheard, .nodeUnasked, .nodeAbsent, .clustersDiffer,
             .coordinatorsDiffer, .copiesMissing, .copiesFew, .configurationsDiffer, .configurationsChange,
-            .quorumLost, .troubleUnknown, .warningUnknown,
+            .credentialsDiffer, .quorumLost, .troubleUnknown, .warningUnknown,
         ]
         #expect(Set(rules.map(\.code)).union(together) == Set(Code.troubles), "no row of the table is never told")
     }

@@ -79,6 +79,10 @@ class InstallationTests(unittest.TestCase):
                 ({"SECRET": ""}, "CARILLON_SECRET: must have at least 32"),
                 ({"SECRET": "", "SECRET_FILE": "hidden"}, "CARILLON_SECRET_FILE: does not name a file"),
                 ({"PRODUCER_TOKEN": SECRET}, "must differ"),
+                ({"SECRET_NEXT": "hidden"}, "CARILLON_SECRET_NEXT: must have at least 32"),
+                ({"PHONE_SECRET_NEXT": "hidden"}, "CARILLON_PHONE_SECRET_NEXT: must have at least 32"),
+                ({"PRODUCER_TOKEN_NEXT": SECRET}, "must differ from CARILLON_PRODUCER_TOKEN_NEXT"),
+                ({"PRODUCER_TOKEN_NEXT": "t" * 32, "CONSOLE_PASSWORD_NEXT": "t" * 32}, "must differ"),
                 ({"PRODUCER_KEY": "hidden"}, "must have 40"),
                 ({"PEERS": ""}, "CARILLON_PEERS: is required with CARILLON_SECRET"),
                 ({"PEERS": "n1=127.0.0.1"}, "at least three"),
@@ -102,15 +106,17 @@ class InstallationTests(unittest.TestCase):
             self.assertEqual((first["CARILLON_PRODUCER_TOKEN"], len(set(first.values()))), (token, 4))
             key = json.loads((volume.directory / "data/simulator/service-account.json").read_text())["private_key"]
             subprocess.run(["openssl", "pkey", "-check"], input=key.encode(), capture_output=True, check=True)
+            self.assertEqual(volume.ask("GET /v1/status", token)[0], 503, "no peer has confirmed it")
             self.assertIn("belongs to a cluster", volume.attempt({"CARILLON_PEERS": "", "CARILLON_SECRET": ""})[1])
             self.assertIn("holds the node n1", volume.attempt({"CARILLON_NAME": "n2"})[1])
 
             replaced = {"CARILLON_CONSOLE_PASSWORD": "p" * 16}
-            self.assertEqual(boot(volume, **replaced), first | replaced)
+            self.assertEqual(boot(volume, **replaced, CARILLON_CONSOLE_PASSWORD_NEXT="q" * 16), first | replaced)
+            self.assertEqual([volume.ask("GET /v1/status", letter * 16)[0] for letter in "pq"], [200, 200])
             (volume.directory / "data/keys/producer/server.token").unlink()
-            restart(volume)
+            restart(volume, CARILLON_CONSOLE_PASSWORD_NEXT="")
             self.assertNotIn(token, volume.run("keys export --env", statuses=range(1, 100)))
-            for revoked in (token, first["CARILLON_CONSOLE_PASSWORD"]):
+            for revoked in (token, first["CARILLON_CONSOLE_PASSWORD"], "q" * 16):
                 self.assertEqual(volume.ask("GET /v1/status", revoked)[0], 401)
 
             later = boot(volume, CARILLON_SECRET=SECRET[::-1], CARILLON_PHONE_SECRET=first["CARILLON_PHONE_SECRET"])

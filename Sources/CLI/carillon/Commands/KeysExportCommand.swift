@@ -98,7 +98,7 @@ enum KeysExportCommand {
                 throw Fault(.badOptionValue, "expected a host name or address without a port", at: "--host")
             }
             // During a rotation a node may use either of its keys.
-            nodes += try CertificateFiles(settings, .node, name).publicKeys().map { key in
+            nodes += try program.serverKeys(of: name, settings).map { key in
                 ["name": .string(name), "endpoint": .string(endpoint.description), "server_key": .string("\(key)")]
             }
         }
@@ -110,6 +110,9 @@ enum KeysExportCommand {
     }
 
     private static func key(of name: String, _ program: Program, _ settings: Settings) throws(Fault) -> Certificate {
+        if let next = try NextCredentials(settings, ContainerVariables(program.environment)).key(of: name) {
+            return next
+        }
         let files: CertificateFiles = CertificateFiles(settings, .producer, name)
         guard !files.exists else { return try Certificate.readOwn(files.secretPath) }
         guard settings.isClusterOfOne else {

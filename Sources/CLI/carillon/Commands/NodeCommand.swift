@@ -132,6 +132,13 @@ enum NodeCommand {
         return try run(program.confiningPlainHTTP(), invocation, isTrial: isTrial)
     }
 
+    private static func credentials(_ program: Program, _ invocation: Invocation, _ settings: Settings) throws(Fault)
+        -> NodeCredentials
+    {
+        guard invocation.flag("container") else { return NodeCredentials() }
+        return try NextCredentials(settings, ContainerVariables(program.environment)).forNode()
+    }
+
     private static func run(_ program: Program, _ invocation: Invocation, isTrial: Bool) throws(Fault) -> ExitStatus {
         var settings = try program.settings()
         let name = try name(invocation, settings)
@@ -139,6 +146,7 @@ enum NodeCommand {
         if isTrial { return check(program, settings, name, isRestored: invocation.flag("restored")) }
         if invocation.flag("restored"), let node = settings.node(name) { try NodeCheck.requireBackup(of: node) }
         if let node = settings.node(name) { try awaitAddresses(of: node, program.console) }
+        let credentials: NodeCredentials = try credentials(program, invocation, settings)
         let simulator =
             settings.simulator.startsWithNode ? try startSimulator(settings, variables: program.environment) : nil
         defer { simulator?.end() }
@@ -155,7 +163,7 @@ enum NodeCommand {
             let node = try CarillonNode.start(
                 settings, name: name, log: log, isRestored: isRestored,
                 hasBegunAnew: hasBegunAnew, readSettings: program.loader,
-                simulator: SimulatorAppPhones.control(settings)
+                simulator: SimulatorAppPhones.control(settings), credentials: credentials
             ) { keeps in
                 keepsDirectory.withLock { $0 = keeps }
                 kill(getpid(), SIGUSR2)

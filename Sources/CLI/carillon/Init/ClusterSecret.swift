@@ -1,5 +1,7 @@
 internal import COpenSSL
+internal import CarillonConfiguration
 internal import Codes
+internal import Messaging
 
 /// The one secret of a cluster of containers. Keys that are derived from it reveal neither it nor each other.
 ///
@@ -7,20 +9,28 @@ internal import Codes
 struct ClusterSecret {
     static let variable: String = "CARILLON_SECRET"
     static let fileVariable: String = "CARILLON_SECRET_FILE"
+    static let nextVariable: String = variable + NextCredentials.suffix
     private static let salt: [UInt8] = Array("carillon cluster secret".utf8)
     private static let alphabet: [Character] = Array("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
 
     private let text: String
 
-    init(_ variables: ContainerVariables) throws(Fault) {
-        var (given, origin): (String?, String) = (variables[Self.variable], Self.variable)
-        if given == nil, let text = try variables.secret(inFileOf: Self.fileVariable) {
-            (given, origin) = (text, Self.fileVariable)
+    /// The second secret of a rotation, or nil.
+    static func next(_ variables: ContainerVariables) throws(Fault) -> ClusterSecret? {
+        guard variables[nextVariable] != nil || variables[nextVariable + "_FILE"] != nil else { return nil }
+        return try ClusterSecret(variables, variable: nextVariable)
+    }
+
+    init(_ variables: ContainerVariables, variable: String = Self.variable) throws(Fault) {
+        let fileVariable: String = variable + "_FILE"
+        var (given, origin): (String?, String) = (variables[variable], variable)
+        if given == nil, let text = try variables.secret(inFileOf: fileVariable) {
+            (given, origin) = (text, fileVariable)
         }
         text = (given ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
         try ContainerVariables.check(secret: text, lengthMin: 32, of: origin)
-        if let twin = Credential.all.first(where: { variables[$0.variable] == text }) {
-            throw Fault(variable: origin, "must differ from \(twin.variable)")
+        if let twin = Credential.variables.first(where: { variables[$0] == text }) {
+            throw Fault(variable: origin, "must differ from \(twin)")
         }
     }
 
@@ -44,6 +54,11 @@ struct ClusterSecret {
     }
 
     func curveKey(for label: String) throws(Fault) -> String { Self.curveKey(from: try bytes(for: label, count: 40)) }
+
+    func nodeKey(_ keys: KeySettings) throws(Fault) -> Certificate {
+        try Certificate(
+            name: keys.sharedNodeKey, role: .node, secretText: curveKey(for: "node key"), from: Self.variable)
+    }
 
     /// A CURVE secret key from 40 bytes. It has only letters and digits, so that it needs no quotes in a variable.
     static func curveKey(from bytes: [UInt8]) -> String { String(bytes.map { alphabet[Int($0) % alphabet.count] }) }

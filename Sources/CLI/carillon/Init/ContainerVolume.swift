@@ -42,11 +42,14 @@ struct ContainerVolume {
         try SuppliedKey.check(settings)
         let further: FurtherCredentials = try FurtherCredentials(settings, variables)
         given.merge(further.given) { own, _ in own }
+        let next: ClusterSecret? = try NextCredentials(settings, variables).secret
         let isNew: Bool = former == nil || access(settings.keys.directory(of: .node), F_OK) != 0
         let isGrowing: Bool = secret != nil && !belongsToCluster
         guard !isTrial else { return !isNew && !isGrowing && cluster == nil && further.areStored(in: place) }
         try further.revokeFormer(in: place)
+        if next != nil, !isNew { try VolumeCredentials(place, settings.keys).detachRevoked() }
         try writeKeys(settings, given: given, secret: secret, isNew: isNew)
+        if let secret { try writeSimulatorKeys(settings, secret: secret, next: next) }
         if let former, cluster != nil {
             try VolumeFile(file.path + ".old").store(former, mode: 0o644)
             program.console.say("Replaced the simulator's configuration, which is kept as \(place.configuration).old.")
@@ -107,15 +110,19 @@ struct ContainerVolume {
         try makePrivate(keys.secretFile(.admin, NewCluster.admin))
         // The node does not need this one, so a failure is left for `keys export` to report.
         try? makePrivate(keys.secretFile(.producer, NewCluster.producer))
-        guard let secret else { return }
         // The key of a former single node would stay valid between nodes.
-        if nodeKey != node {
+        if secret != nil, nodeKey != node {
             for path in [keys.publicFile(.node, node), keys.secretFile(.node, node)] { unlink(path) }
         }
+    }
+
+    private func writeSimulatorKeys(_ settings: Settings, secret: ClusterSecret, next: ClusterSecret?) throws(Fault) {
         guard settings.apps.contains(where: { $0.environment == .simulator }) else { return }
         let simulation: SimulationSettings = SimulationSettings(settings)
-        try SimulatorCredentials(directory: simulation.credentialsDirectory, keyID: simulation.keyID)
-            .derive(serverNames: simulation.serverNames, seed: secret.bytes)
+        let files: SimulatorCredentials = SimulatorCredentials(
+            directory: simulation.credentialsDirectory, keyID: simulation.keyID)
+        try files.derive(serverNames: simulation.serverNames, seed: secret.bytes)
+        try files.trust(seed: next?.bytes)
     }
 
     private func checkAccess() throws(Fault) {

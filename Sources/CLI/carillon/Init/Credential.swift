@@ -22,6 +22,9 @@ struct Credential: Hashable {
         Credential(variable: "CARILLON_PRODUCER_KEY", file: "data/producer-key", kind: .producerKey),
     ]
 
+    /// The variables of `all`, and their siblings for a rotation.
+    static let variables: [String] = all.flatMap { [$0.variable, $0.variable + NextCredentials.suffix] }
+
     let variable: String
     let file: String
     let kind: Kind
@@ -31,6 +34,18 @@ struct Credential: Hashable {
     /// The value that its variable gives, or nil.
     func given(in variables: ContainerVariables) throws(Fault) -> String? {
         guard let text = variables[variable] else { return nil }
+        return try checked(text, of: variable, variables)
+    }
+
+    /// The second value of a rotation, or nil.
+    func next(in variables: ContainerVariables) throws(Fault) -> String? {
+        let name: String = variable + NextCredentials.suffix
+        if let text = variables[name] { return try checked(text, of: name, variables) }
+        guard !Self.all.contains(self), let text = try variables.secret(inFileOf: name + "_FILE") else { return nil }
+        return try checked(text, of: name + "_FILE", variables)
+    }
+
+    private func checked(_ text: String, of variable: String, _ variables: ContainerVariables) throws(Fault) -> String {
         switch kind {
         case .httpToken(_, _, let lengthMin):
             try ContainerVariables.check(secret: text, lengthMin: lengthMin, of: variable)

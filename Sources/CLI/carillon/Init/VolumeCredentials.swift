@@ -51,10 +51,60 @@ struct VolumeCredentials {
         return notes
     }
 
+    /// The credentials that follow the cluster secret.
+    func derived() throws(Fault) -> [Credential] {
+        let listed: [Substring] = try record.read()?.split(separator: "\n") ?? []
+        return Credential.all.filter { listed.contains($0.variable[...]) }
+    }
+
+    /// Those that an empty volume has derived, and on which the peers have given no verdict yet.
+    func unconfirmed() throws(Fault) -> [Credential] { try derived().filter { marker(of: $0).exists } }
+
+    /// Stores the peers' verdict. Files that the operator has supplied in the meantime stay.
+    func settle(_ credential: Credential, derivedAs text: String, isConfirmed: Bool) throws(Fault) {
+        if !isConfirmed {
+            for file in try keyFiles(accepting: text, as: credential) { try file.remove() }
+            if try storedText(of: credential) == text {
+                // Without this file, the next start would derive the credential again.
+                let unknown: Substring = InitPlace.newSecret().prefix(40)
+                try VolumeFile(place.path(credential.file)).store(unknown + "\n", mode: 0o600)
+            }
+            try store(derived: derived().filter { $0 != credential })
+        }
+        try marker(of: credential).remove()
+    }
+
+    /// Stops deriving what the operator has revoked or replaced in the key directory. A rotation of the secret would
+    /// overwrite the replacement, and accept the revoked value as the second one.
+    func detachRevoked() throws(Fault) {
+        for credential in try derived() where credential.kind != .phoneSecret {
+            guard let text = try storedText(of: credential), try keyFiles(accepting: text, as: credential).isEmpty
+            else { continue }
+            try store(derived: derived().filter { $0 != credential })
+        }
+    }
+
+    private func keyFiles(accepting text: String, as credential: Credential) throws(Fault) -> [VolumeFile] {
+        switch credential.kind {
+        case .phoneSecret: return []
+        case .httpToken(let role, let owner, _):
+            return [tokenFile(role, owner)].filter { AccessToken.isStored(text, at: $0.path) }
+        case .producerKey:
+            let path: String = keys.publicFile(.producer, NewCluster.producer)
+            let stored: PublicKey? = try? Certificate.read(path, secret: false).publicKey
+            return try credential.certificate(text).publicKey == stored ? [VolumeFile(path), producerSecret] : []
+        }
+    }
+
+    private func marker(of credential: Credential) -> VolumeFile {
+        VolumeFile(place.path(credential.file + ".unconfirmed"))
+    }
+
+    private var record: VolumeFile { VolumeFile(place.path(Self.recordFile)) }
     private var producerSecret: VolumeFile { VolumeFile(keys.secretFile(.producer, NewCluster.producer)) }
     private var hasProducerKey: Bool { VolumeFile(keys.publicFile(.producer, NewCluster.producer)).exists }
 
-    private func storedText(of credential: Credential) throws(Fault) -> String? {
+    func storedText(of credential: Credential) throws(Fault) -> String? {
         try VolumeFile(place.path(credential.file)).read()?.filter { !$0.isWhitespace }
     }
 
@@ -73,20 +123,20 @@ struct VolumeCredentials {
 
     /// Those of `candidates` that the volume lacks, or that came from the secret.
     private func recordDerived(among candidates: [Credential]) throws(Fault) -> [Credential] {
-        let record: VolumeFile = VolumeFile(place.path(Self.recordFile))
-        let listed: [Substring] = try record.read()?.split(separator: "\n") ?? []
-        let derived: [Credential] = candidates.filter { listed.contains($0.variable[...]) || !has($0) }
+        let listed: [Credential] = try derived()
+        let current: [Credential] = candidates.filter { listed.contains($0) || !has($0) }
+        try store(derived: current)
+        return current
+    }
+
+    private func store(derived: [Credential]) throws(Fault) {
         try record.store(derived.map { $0.variable + "\n" }.joined(), mode: 0o644)
-        return derived
     }
 
     private func derive(_ credentials: [Credential], from secret: ClusterSecret, hasNewKeys: Bool) throws(Fault)
         -> [String]
     {
-        let nodeKey: String = try secret.curveKey(for: "node key")
-        try store(
-            Certificate(name: keys.sharedNodeKey, role: .node, secretText: nodeKey, from: ClusterSecret.variable), .node
-        )
+        try store(secret.nodeKey(keys), .node)
         var notes: [String] = []
         for credential in credentials {
             let (former, text): (String?, String) = (
@@ -94,6 +144,7 @@ struct VolumeCredentials {
             )
             // An unchanged one is left alone, so that a restart does not undo its revocation or rotation.
             guard former != text || hasNewKeys else { continue }
+            if former == nil, hasNewKeys { try marker(of: credential).store("", mode: 0o644) }
             try store(text, as: credential, until: Self.lastingTokenEnd)
             guard let former, former != text else { continue }
             notes.append(

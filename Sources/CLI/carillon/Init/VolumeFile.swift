@@ -15,6 +15,12 @@ struct VolumeFile {
         exists ? SavedText(try CommandFiles.read(path, bytesMax: 1 << 20).get()).string : nil
     }
 
+    func remove() throws(Fault) {
+        guard unlink(path) == 0 || crl_errno() == ENOENT else {
+            throw Fault(.outputUnwritable, String(cString: strerror(crl_errno())), at: path)
+        }
+    }
+
     /// Replaces the file atomically, unless it already has this text.
     func store(_ text: String, mode: UInt32) throws(Fault) {
         guard try read() != text else { return }

@@ -145,7 +145,7 @@ extension Program {
                 continue
             }
             // During a key rotation the node may use either key, so try both.
-            for key in try CertificateFiles(settings, .node, node.name).publicKeys() {
+            for key in try serverKeys(of: node.name, settings) {
                 addresses.append(.init(endpoint, serverKey: key))
             }
         }

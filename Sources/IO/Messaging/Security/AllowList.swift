@@ -18,6 +18,7 @@ public final class AllowList: Sendable {
         public fileprivate(set) var faults: [Fault] = []
         /// The snapshot's version: 1 for the first reading, and one more for each reload.
         public fileprivate(set) var generation: UInt64 = 0
+        fileprivate var extraByName: [String: [Certificate]] = [:]
         fileprivate var byKey: [[UInt8]: Certificate] = [:]
         fileprivate var faultsByKey: [[UInt8]: Fault] = [:]
         fileprivate var byFile: [CertificateDirectory.File: Certificate] = [:]
@@ -30,13 +31,23 @@ public final class AllowList: Sendable {
         public func role(of userID: String) -> Certificate.Role? {
             let name = Certificate.name(ofUserID: userID)
             if let certificate = byName[name], certificate.userID == userID { return certificate.role }
-            guard let next = nextByName[name], next.userID == userID else { return nil }
-            return next.role
+            return certificates(of: name).first { $0.userID == userID }?.role
         }
 
         /// The allowed certificates with this name: normally one, two during a key rotation, or none.
         public func certificates(of name: String) -> [Certificate] {
-            [byName[name], nextByName[name]].compactMap { $0 }
+            [byName[name], nextByName[name]].compactMap { $0 } + extraByName[name, default: []]
+        }
+
+        package var all: [Certificate] { Array(byKey.values) }
+
+        /// Adds a certificate that has no file, unless its key is taken or its name has another role.
+        fileprivate mutating func add(extra certificate: Certificate) {
+            guard byKey[certificate.publicKey.bytes] == nil,
+                certificates(of: certificate.name).allSatisfy({ $0.role == certificate.role })
+            else { return }
+            extraByName[certificate.name, default: []].append(certificate)
+            byKey[certificate.publicKey.bytes] = certificate
         }
 
         /// The certificate with this public key (32 bytes), if it is allowed.
@@ -73,10 +84,17 @@ public final class AllowList: Sendable {
     public static let certificatesMax = 10_000
 
     private let directories: [(role: Certificate.Role, path: String)]
+    private let extra: [Certificate]
     private let state = Lock(State())
 
     /// Reads `directories`; throws if one is unreadable. Bad files are skipped and listed in `Snapshot.faults`.
-    public init(_ directories: [Certificate.Role: String]) throws(Fault) {
+    public convenience init(_ directories: [Certificate.Role: String]) throws(Fault) {
+        try self.init(directories, extra: [])
+    }
+
+    /// Also allows those of `extra` that have the role of one of the directories.
+    package init(_ directories: [Certificate.Role: String], extra: [Certificate]) throws(Fault) {
+        self.extra = extra.filter { directories[$0.role] != nil }.map(\.publicPart)
         // Admins are read first, so that an admin's file wins if two files have the same key or name.
         self.directories = [Certificate.Role.admin, .producer, .reader, .node].compactMap { role in
             directories[role].map { (role, $0) }
@@ -115,6 +133,7 @@ public final class AllowList: Sendable {
         }
         guard state.withLock({ $0.fingerprint != fingerprint }) else { return false }
         var snapshot = Self.read(fingerprint.files, former: self.snapshot)
+        for certificate in extra { snapshot.add(extra: certificate) }
         return state.withLock { state in
             // If two threads reload at once, the result of the one that began later wins, because it is fresher.
             guard reading > state.readingStored else { return false }

@@ -25,8 +25,12 @@ extension Authenticator {
     /// Describes the refusal of a valid certificate that has too many connections or is blocked for abuse.
     static func refusal(of certificate: Certificate, _ frames: [[UInt8]]) -> RefusedConnection {
         let code: Code = certificate.role == .node ? .nodeLimit : .producerLimit
-        return RefusedConnection(
+        return refusal(of: certificate, frames, Fault(code, "too many connections, or blocked for abuse"))
+    }
+
+    static func refusal(of certificate: Certificate, _ frames: [[UInt8]], _ fault: Fault) -> RefusedConnection {
+        RefusedConnection(
             address: PeerAddress.plain(String(decoding: frames[4], as: UTF8.self)), key: certificate.publicKey,
-            name: certificate.name, fault: Fault(code, "too many connections, or blocked for abuse"))
+            name: certificate.name, fault: fault)
     }
 }

@@ -13,6 +13,8 @@ public final class Authenticator: Sendable {
         let allowList: AllowList
         let roles: Set<Certificate.Role>
         let allows: @Sendable (Certificate, UInt64) -> Bool
+        /// Why a certificate of the allow-list is refused all the same. Its client retries if the code is retryable.
+        package var objection: @Sendable (Certificate) -> Code? = { _ in nil }
 
         /// Allows certificates in `allowList` that have one of `roles`. `allows` is called on the handler's thread with
         /// the certificate and the connection number, and returns false to refuse a connection over a limit.
@@ -197,6 +199,11 @@ public final class Authenticator: Sendable {
         else {
             return Decision(
                 status: "400", text: "not allowed", counter: \.refused, refused: Self.refusal(frames, domains))
+        }
+        if let code = domain.objection(certificate) {
+            return Decision(
+                status: code.retryable ? "300" : "400", text: code.slug, counter: \.refused,
+                refused: Self.refusal(of: certificate, frames, Fault(code)))
         }
         let number = state.withLock { state in
             state.connections += 1

@@ -7,7 +7,7 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
     private enum Material {
         /// An OpenSSL HMAC context that holds the HS256 secret. Copying it for each JWT is far cheaper than creating
         /// one.
-        case secret(OpaquePointer)
+        case secret(OpaquePointer, CredentialDigest)
         case publicKey(OpaquePointer)
     }
 
@@ -15,17 +15,37 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
 
     private let algorithm: String
     private let material: Material
+    fileprivate let digest: CredentialDigest
 
     /// Reads the key for `algorithm` from the file at `path`. Faults name `place` instead of the path, because a user
     /// may have put the secret itself where the path belongs.
     package init(algorithm: String, path: String, place: String) throws(Fault) {
         self.algorithm = algorithm
         material = try Self.read(algorithm, path).mapError { Fault($0.code, $0.detail, at: place) }.get()
+        digest = Self.digest(of: material)
+    }
+
+    package init(secret: String) throws(Fault) {
+        (algorithm, material) = ("HS256", try Self.secret(SavedText(Array(secret.utf8))))
+        digest = Self.digest(of: material)
+    }
+
+    private static func digest(of material: Material) -> CredentialDigest {
+        switch material {
+        case .secret(_, let digest): return digest
+        case .publicKey(let key):
+            var der: UnsafeMutablePointer<UInt8>?
+            let count: Int32 = i2d_PUBKEY(key, &der)
+            defer { CRYPTO_free(der, nil, 0) }
+            var hash: [UInt8] = Array(repeating: 0, count: 32)
+            EVP_Digest(der, Int(max(0, count)), &hash, nil, EVP_sha256(), nil)
+            return CredentialDigest(bytes: hash)
+        }
     }
 
     deinit {
         switch material {
-        case .secret(let hmac): EVP_MAC_CTX_free(hmac)
+        case .secret(let hmac, _): EVP_MAC_CTX_free(hmac)
         case .publicKey(let key): EVP_PKEY_free(key)
         }
     }
@@ -33,12 +53,12 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
     private static func read(_ algorithm: String, _ path: String) -> Result<Material, Fault> {
         Result { () throws(Fault) -> Material in
             let file: [UInt8] = try SmallFile.read(path, bytesMax: 1 << 16, .phoneKeyUnusable)
-            if algorithm == "HS256" { return .secret(try secret(SavedText(file))) }
+            if algorithm == "HS256" { return try secret(SavedText(file)) }
             return .publicKey(try publicKey(file, algorithm))
         }
     }
 
-    private static func secret(_ text: SavedText) throws(Fault) -> OpaquePointer {
+    private static func secret(_ text: SavedText) throws(Fault) -> Material {
         var secret: ArraySlice<UInt8> = text.bytes.drop { $0 <= 0x20 }
         while let last = secret.last, last <= 0x20 { secret.removeLast() }
         guard !text.string.contains("-----BEGIN") else {
@@ -50,7 +70,7 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         guard let hmac = crl_hmac_sha256(Array(secret), secret.count) else {
             throw Fault(.phoneKeyUnusable, "OpenSSL does not provide HMAC-SHA256")
         }
-        return hmac
+        return .secret(hmac, CredentialDigest(of: String(decoding: secret, as: UTF8.self)))
     }
 
     private static func publicKey(_ file: [UInt8], _ algorithm: String) throws(Fault) -> OpaquePointer {
@@ -106,7 +126,7 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         defer { ERR_clear_error() }
         let signed: [UInt8] = token.signedBytes
         switch material {
-        case .secret(let hmac):
+        case .secret(let hmac, _):
             guard let context = EVP_MAC_CTX_dup(hmac) else { return false }
             defer { EVP_MAC_CTX_free(context) }
             var mac: [UInt8] = Array(repeating: 0, count: 32)
@@ -142,8 +162,20 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
 /// The keys that verify phones' JWTs, by app.
 package struct PhoneKeys: Sendable {
     private let byApp: [String: [PhoneKey]]
+    private let gate: CredentialGate
 
-    package init(byApp: [String: [PhoneKey]]) { self.byApp = byApp }
+    package init(byApp: [String: [PhoneKey]], gate: CredentialGate = CredentialGate()) {
+        (self.byApp, self.gate) = (byApp, gate)
+    }
+
+    /// These keys with the gate's additions and holds.
+    func behind(_ gate: CredentialGate) -> PhoneKeys {
+        PhoneKeys(byApp: byApp.mapValues { $0 + $0.flatMap { gate.nextPhoneKeys[$0.digest] ?? [] } }, gate: gate)
+    }
+
+    var credentials: [CallerCredential] {
+        byApp.flatMap { app, keys in keys.map { CallerCredential(role: "app", name: app, digest: $0.digest) } }
+    }
 
     /// Verifies the request's bearer JWT with the keys of `app`, but not its claims. An unknown app gets the same
     /// error as a wrong key.
@@ -152,7 +184,10 @@ package struct PhoneKeys: Sendable {
             throw Fault(.phoneTokenInvalid, "The request has no `Authorization: Bearer JWT` header")
         }
         let token = try PhoneToken(text)
-        guard byApp[app, default: []].contains(where: { $0.verifies(token) }) else {
+        let key: PhoneKey? = byApp[app]?.first { $0.verifies(token) }
+        let hold: CredentialGate.Hold? = key.flatMap { gate[$0.digest] }
+        guard hold != .unconfirmed else { throw Fault(.credentialUnconfirmed) }
+        guard key != nil, hold == nil else {
             throw Fault(.phoneTokenInvalid, "None of the app's `phone_keys` matches the algorithm and signature")
         }
         return token

@@ -47,6 +47,9 @@ public struct AccessToken: Sendable {
             .contains { $0.hash == hash(token) && $0.expiresAtMilliseconds > Clock.wallMilliseconds() }
     }
 
+    /// Whether the file at `path` has this token's hash.
+    package static func isStored(_ token: String, at path: String) -> Bool { content(at: path)?.hash == hash(token) }
+
     private static func content(at path: String) -> TokenFile? {
         try? TokenDirectory.parse(SmallFile.read(path, bytesMax: TokenFile.bytesMax, .tokenMalformed), path: path)
     }

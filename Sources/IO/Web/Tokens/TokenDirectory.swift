@@ -24,16 +24,20 @@ struct TokenDirectory {
     private static let tokensMax = 10_000
 
     private let places: [(role: String, path: String)]
+    private let gate: CredentialGate
     private var files: [File] = []
     /// Whether a token file could not be opened for a passing reason, so the next reload must read all files again.
-    private var isIncomplete = false
+    /// The first reload must too.
+    private var isIncomplete = true
     /// The directories that could not be listed the last time.
     private var unreadable: Set<String> = []
     private(set) var table = AccessTokens()
     /// The parsed content of each token file at the last reload, used if it is briefly unreadable.
     private var contents: [File: TokenFile] = [:]
 
-    init(_ places: [(role: String, path: String)]) { self.places = places }
+    init(_ places: [(role: String, path: String)], gate: CredentialGate = CredentialGate()) {
+        (self.places, self.gate) = (places, gate)
+    }
 
     /// Reloads all tokens if a file has changed. Returns the faults of unusable files.
     mutating func reload() -> [Fault] {
@@ -52,7 +56,15 @@ struct TokenDirectory {
                 faults.append(error)
             }
         }
+        for token in gate.nextTokens {
+            table.add(
+                TokenFile(hash: token.digest.bytes, expiresAtMilliseconds: .max), name: token.name, role: token.role)
+        }
         (self.table, self.contents) = (table, contents)
+        let loaded: [CallerCredential] = contents.map { file, content in
+            CallerCredential(role: file.role, name: file.name, digest: CredentialDigest(bytes: content.hash))
+        }
+        gate.loadedTokens.withLock { [gate] in $0 = loaded + gate.nextTokens }
         return faults
     }
 
@@ -99,7 +111,10 @@ struct TokenDirectory {
     func owner(of token: String) -> Result<AccessTokens.Owner, Fault> {
         // A token read from a file may carry a byte order mark or a line ending. Tokens are printable ASCII.
         let token = String(decoding: token.utf8.filter { $0 > 0x20 && $0 < 0x7F }, as: UTF8.self)
-        return table.owner(hash: AccessToken.hash(token), nowMilliseconds: Clock.wallMilliseconds())
+        let digest: CredentialDigest = CredentialDigest(of: token)
+        return table.owner(hash: digest.bytes, nowMilliseconds: Clock.wallMilliseconds()).flatMap { owner in
+            gate[digest].map { .failure(Fault($0.code(unknown: .tokenUnknown))) } ?? .success(owner)
+        }
     }
 
     static func list(_ directory: String, role: String) throws(Fault) -> [File] {

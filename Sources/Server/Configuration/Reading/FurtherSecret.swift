@@ -22,6 +22,8 @@ package struct FurtherSecret: Sendable, Hashable {
     package var file: String { "data/further/\(key)" }
     /// The variables that can give it.
     var variables: [String] { [variable, variable + "_FILE"] }
+    /// Those that give its second value during a rotation.
+    var nextVariables: [String] { [variable + "_NEXT", variable + "_NEXT_FILE"] }
 
     private var key: String { "\(kind.setting.section).\(owner).\(kind.setting.key)" }
 

@@ -76,7 +76,9 @@ extension Settings {
         settings.add(given: secrets.filter { reader.firstVariable(of: $0.variables) != nil })
         settings.weakSecrets = WeakSecret.all(in: settings, environment: environment)
         CrossChecks(settings: settings).run(&reader)
-        let known: [String] = ExtraConfiguration.variables + secrets.flatMap(\.variables)
+        let known: [String] =
+            ExtraConfiguration.variables + secrets.flatMap(\.variables)
+            + settings.furtherSecrets.flatMap(\.nextVariables)
         reader.warnOfUnknownVariables(others: otherVariables.union(Variables.exceptions).union(known))
         let faults = reader.faults
         return faults.isEmpty

@@ -4,6 +4,7 @@ internal import CarillonCluster
 internal import CarillonConfiguration
 import CarillonDelivery
 internal import CarillonGateway
+internal import CarillonOverview
 import CarillonOwner
 internal import CarillonPipeline
 import CarillonPrimitives
@@ -33,13 +34,15 @@ struct StatusDocument {
     private let health: HealthMonitor
     private let webhooks: Webhooks
     private let eventLog: EventLogInbox
+    private let credentials: CredentialInventory
     private let log: Logger
     private let startedAtMilliseconds: Int64
 
     init(
         core: NodeCore, reloader: Reloader, poll: LoopPoll, producers: ProducerListener, mesh: MeshTransport,
         store: StoreLink, senders: SenderLink, pipeline: Pipeline, history: EventHistory, health: HealthMonitor,
-        webhooks: Webhooks, eventLog: EventLogInbox, log: Logger, startedAtMilliseconds: Int64
+        webhooks: Webhooks, eventLog: EventLogInbox, credentials: CredentialInventory, log: Logger,
+        startedAtMilliseconds: Int64
     ) {
         self.core = core
         self.reloader = reloader
@@ -53,6 +56,7 @@ struct StatusDocument {
         self.health = health
         self.webhooks = webhooks
         self.eventLog = eventLog
+        self.credentials = credentials
         self.log = log
         self.startedAtMilliseconds = startedAtMilliseconds
     }
@@ -75,6 +79,7 @@ struct StatusDocument {
         let readings = readings(gateway, now: now)
         Metrics.top.writeMembers(readings, &json)
         reloader.configuration.write(settings, level: core.featureLevel, gaps: core.settingsGaps, &json)
+        credentials.report.write(&json)
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         view.write(core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers, &json)
         writeMesh(readings, &json)

@@ -73,7 +73,7 @@ package final class CarillonNode: Sendable {
     package static func start(
         _ settings: Settings, name: String, log: Logger, isRestored: Bool = false, hasBegunAnew: Bool = false,
         readSettings: ReadSettings? = nil, simulator: SimulatorAccess.Control? = nil,
-        whenOver: @escaping WhenOver = { _ in }
+        credentials: NodeCredentials = NodeCredentials(), whenOver: @escaping WhenOver = { _ in }
     ) throws(Fault) -> CarillonNode {
         guard let node = settings.node(name) else {
             let known = settings.nodes.map(\.name).joined(separator: ", ")
@@ -91,7 +91,7 @@ package final class CarillonNode: Sendable {
         try DataMigration.runAtStart(settings, node, log: log)
         let store = try Store.open(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
-        let transport = try ProducerTransport(settings, node, log: log)
+        let transport = try ProducerTransport(settings, node, credentials, log: log)
         var coreSettings = NodeCoreSettings(settings, node)
         coreSettings.isRestored = isRestored
         coreSettings.ceilings += apns.fcm.ceilings
@@ -114,14 +114,15 @@ package final class CarillonNode: Sendable {
                     authenticator?.reloadSoon()
                     return readSettings?() ?? .success(LoadedSettings(settings: settings))
                 }, nodeName: name, log: log.with("core"), audit: transport.audit, port: transport.port,
-                web: web.map { WebEnd($0) }, mesh: mesh, allowList: transport.allowList, identity: transport.identity,
+                web: web.map { WebEnd($0) }, mesh: mesh, allowList: transport.allowList, credentials: credentials,
+                identity: transport.identity,
                 book: transport.book, members: transport.members, store: store, apns: apns, rules: rules, core: core,
                 mailboxes: mailboxes, webhooks: webhooks, hasBegunAnew: hasBegunAnew, whenOver: whenOver))
         store.start { batch, failure in mailboxes.commits.post(.transaction(upTo: batch, failure: failure)) }
         apns.start { reports in mailboxes.reports.post(reports) }
         webhooks.start()
-        loop.start()
         web?.use(phoneKeys)
+        loop.start()
         web?.start()
         logStart(of: node, named: name, endpoint: endpoint, log: log)
         return CarillonNode(

@@ -14,6 +14,7 @@ struct ProducerTransport {
 
     let context: MessagingContext
     let allowList: AllowList?
+    let credentials: NodeCredentials
     let authenticator: Authenticator?
     let port: ProducerPort
     /// The audit log, to which both the ZAP handler and the core write.
@@ -28,12 +29,12 @@ struct ProducerTransport {
 
     var endpoint: String { port.endpoint }
 
-    init(_ settings: Settings, _ node: NodeSettings, log: Logger) throws(Fault) {
+    init(_ settings: Settings, _ node: NodeSettings, _ credentials: NodeCredentials, log: Logger) throws(Fault) {
         // In a cluster, the mesh's control plane gets a ZeroMQ I/O thread of its own, so that its messages never wait
         // behind other traffic.
         context = node.hasMesh ? MessagingContext(ioThreads: 2, socketsMax: 4096) : MessagingContext()
         let audit = AuditLog(log)
-        self.audit = audit
+        (self.audit, self.credentials) = (audit, credentials)
         let book = Lock(ProducerBook(settings.producers))
         self.book = book
         var options = SocketOptions()
@@ -49,20 +50,18 @@ struct ProducerTransport {
             return
         }
         let certificate = try Certificate.readOwn(settings.secretKeyFile(of: node))
-        let list = try AllowList([
-            .producer: settings.keys.directory(of: .producer), .admin: settings.keys.directory(of: .admin),
-            .reader: settings.keys.directory(of: .reader),
-        ])
-        let producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
+        let list = try AllowList(Self.callerDirectories(settings.keys), extra: credentials.nextKeys)
+        var producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
             certificate, connection in
             let name = Certificate.name(ofUserID: certificate.userID)
             return book.withLock {
                 $0.allowsCaller(connection, of: name, as: certificate.userID, now: Clock.bootMilliseconds())
             }
         }
+        producers.objection = credentials.objection
         var domains = [producers]
         if node.hasMesh {
-            let nodes = try AllowList([.node: settings.keys.directory(of: .node)])
+            let nodes = try AllowList([.node: settings.keys.directory(of: .node)], extra: credentials.nextKeys)
             domains.append(
                 Authenticator.Domain(MeshSettings.Security.domain, nodes, roles: [.node]) {
                     [members] certificate, connection in
@@ -92,6 +91,13 @@ struct ProducerTransport {
         try PortRetry(log).open { () throws(Fault) in
             try ProducerPort(context: context, endpoint: node.producers, security: security, options: options)
         }
+    }
+
+    private static func callerDirectories(_ keys: KeySettings) -> [Certificate.Role: String] {
+        [
+            .producer: keys.directory(of: .producer), .admin: keys.directory(of: .admin),
+            .reader: keys.directory(of: .reader),
+        ]
     }
 
     private static func meshSecurity(

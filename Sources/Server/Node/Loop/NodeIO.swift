@@ -41,6 +41,7 @@ final class NodeIO: PipelineIO {
     private let audit: AuditLog
     private var refusals: RefusalLog
     private var readiness: Readiness
+    private var credentials: CredentialPoll
     private var memory: MemoryMeter = MemoryMeter()
     private var reloads: [Reload] = []
 
@@ -52,6 +53,7 @@ final class NodeIO: PipelineIO {
         (core, web, audit, webhooks) = (parts.core, parts.web, parts.audit, parts.webhooks)
         let hasProbes: Bool = settings.node(parts.nodeName)?.probes.isEmpty == false
         readiness = Readiness(name: parts.nodeName, waits: hasProbes && !settings.isClusterOfOne)
+        credentials = CredentialPoll(parts, writer: handle.reloads)
         poll = LoopPoll(wakeup: parts.thread.wakeup, port: parts.port, mesh: parts.mesh)
         producers = ProducerListener(
             port: parts.port, web: web, allowList: parts.allowList, book: parts.book, core: core, log: log,
@@ -70,7 +72,8 @@ final class NodeIO: PipelineIO {
         let status = StatusDocument(
             core: core, reloader: reloader, poll: poll, producers: producers, mesh: mesh, store: store,
             senders: senders, pipeline: pipeline, history: history, health: health, webhooks: webhooks,
-            eventLog: audit.eventLog, log: log, startedAtMilliseconds: startedAt)
+            eventLog: audit.eventLog, credentials: CredentialInventory(parts), log: log,
+            startedAtMilliseconds: startedAt)
         let keys = KeysDocument(port: parts.port, book: parts.book, ownKey: parts.identity?.own, allowLists: allowLists)
         documents = Documents(
             core: core, reloader: reloader, history: history, status: status, keys: keys, fcm: apns.fcm, web: web)
@@ -93,6 +96,7 @@ final class NodeIO: PipelineIO {
 
     func prepareTurn(now: Moment) {
         memory.measure(for: core, now: now)
+        for (request, peer) in credentials.check(now: now) { mesh.send(.forward(request), to: peer, now: now) }
         for (request, peer) in readiness.check(core, now: now) { mesh.send(.forward(request), to: peer, now: now) }
     }
 
@@ -161,6 +165,8 @@ final class NodeIO: PipelineIO {
                     readiness.take(response, from: header.sender, generation: core.generation)
                 } else if case .forwarded(let response) = message, response.request == PeerLogPoll.request {
                     eventLog.receive(response, from: header.sender)
+                } else if case .forwarded(let response) = message, response.request == CredentialPoll.request {
+                    credentials.receive(response, from: header.sender, now: now)
                 } else {
                     pipeline.receive(message, header, now: now)
                 }

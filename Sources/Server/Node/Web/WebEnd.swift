@@ -106,6 +106,8 @@ final class WebEnd {
 
     func use(_ keys: PhoneKeys) { service.use(keys) }
 
+    var phoneCredentials: [CallerCredential]? { service.phoneCredentials }
+
     /// The connection and response counts of the HTTP API and the phone listener, as far as the node has them.
     var readings: [ListenerReading] {
         [("api", service.apiCounts), ("phones", service.phoneCounts)].compactMap { name, counts in

@@ -49,6 +49,7 @@ extension ProducerTransport {
         guard let places = WebSettings(settings, node) else { return nil }
         var listener = ListenerNode(settings, rules, thread: thread, book: book, audit: audit, log: log)
         listener.simulator = SimulatorAccess(settings, rules, control: simulator)
+        listener.credentials = credentials.gate
         listener.phoneRefused = { [audit] in audit.refused($0) }
         listener.requestRefused = { [audit] in audit.eventLog.add($0, of: $1, by: $2) }
         return try closingOnFault { () throws(Fault) in

@@ -1,0 +1,54 @@
+package import Codes
+internal import Loops
+
+/// A caller's token or key, without its secret.
+package struct CallerCredential: Sendable, Hashable {
+    /// The caller's role, or `app` for a key of phones.
+    package let role: String
+    package let name: String
+    package let digest: CredentialDigest
+
+    package init(role: String, name: String, digest: CredentialDigest) {
+        (self.role, self.name, self.digest) = (role, name, digest)
+    }
+}
+
+/// The SHA-256 hash of a token, a secret or a public key.
+package struct CredentialDigest: Sendable, Hashable {
+    package let bytes: [UInt8]
+
+    package init(of text: String) { bytes = AccessToken.hash(text) }
+    init(bytes: [UInt8]) { self.bytes = bytes }
+}
+
+/// Where a node departs from its key files: it accepts the second values of a rotation, and holds back credentials
+/// that its peers have not confirmed.
+///
+/// Threads: any.
+package final class CredentialGate: Sendable {
+    package enum Hold: Sendable {
+        case unconfirmed
+        case revoked
+
+        /// `unknown` is the listener's code for a credential that it does not have.
+        package func code(unknown: Code) -> Code { self == .unconfirmed ? .credentialUnconfirmed : unknown }
+    }
+
+    let nextTokens: [CallerCredential]
+    /// Each applies to the apps that have the secret with this digest.
+    let nextPhoneKeys: [CredentialDigest: [PhoneKey]]
+    /// The tokens that the web loop has loaded; nil if it checks none.
+    let loadedTokens: Lock<[CallerCredential]?> = Lock(nil)
+    private let holds: Lock<[CredentialDigest: Hold]> = Lock([:])
+
+    package init(nextTokens: [CallerCredential] = [], nextPhoneKeys: [CredentialDigest: [PhoneKey]] = [:]) {
+        (self.nextTokens, self.nextPhoneKeys) = (nextTokens, nextPhoneKeys)
+    }
+
+    package var tokens: [CallerCredential]? { loadedTokens.withLock { $0 } }
+
+    package subscript(digest: CredentialDigest) -> Hold? {
+        get { holds.withLock { $0[digest] } }
+        set { holds.withLock { $0[digest] = newValue } }
+    }
+}

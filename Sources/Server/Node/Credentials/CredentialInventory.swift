@@ -1,0 +1,45 @@
+internal import CarillonCluster
+internal import CarillonOverview
+internal import CarillonWeb
+internal import Messaging
+internal import Wire
+
+/// Lists the callers' credentials that this node accepts. Admins are left out, because each host may have its own.
+///
+/// Threads: the core's.
+struct CredentialInventory {
+    private let core: NodeCore
+    private let gate: CredentialGate
+    private let allowList: AllowList?
+    private let web: WebEnd?
+
+    init(_ parts: borrowing CoreLoop.Parts) {
+        (core, gate, allowList, web) = (parts.core, parts.credentials.gate, parts.allowList, parts.web)
+    }
+
+    /// Empty until the node belongs to a cluster.
+    var report: CredentialReport {
+        guard core.bootstrapConfig != nil else { return CredentialReport([:]) }
+        let keys: [CallerCredential]? = allowList?.snapshot.all.map {
+            CallerCredential(role: $0.role.rawValue, name: $0.name, digest: $0.digest)
+        }
+        let lists: [CredentialReport.Kind: [CallerCredential]?] = [
+            .token: gate.tokens, .curveKey: keys, .phoneKey: web?.phoneCredentials,
+        ]
+        return CredentialReport(lists.compactMapValues { $0?.compactMap(entry) })
+    }
+
+    /// The hash is keyed with the cluster's seed, which no document shows, so a reader cannot test guesses against it.
+    func mark(of digest: CredentialDigest) -> String? {
+        guard let seed = core.bootstrapConfig?.shardSeed else { return nil }
+        return String(SipHash.hash(digest.bytes[...], seed: (seed[0], seed[1])), radix: 36)
+    }
+
+    private func entry(_ credential: CallerCredential) -> CredentialReport.Entry? {
+        let hold: CredentialGate.Hold? = gate[credential.digest]
+        guard credential.role != Certificate.Role.admin.rawValue, hold != .revoked else { return nil }
+        return mark(of: credential.digest).map {
+            CredentialReport.Entry(owner: "\(credential.role).\(credential.name)", mark: $0, isUnconfirmed: hold != nil)
+        }
+    }
+}

@@ -1,0 +1,51 @@
+import CarillonOverview
+import Codes
+import LiveActivity
+import Testing
+
+@testable import CarillonNode
+
+@Suite struct CredentialComparisonTests {
+    /// Each letter is a token's mark, and a capital is unconfirmed. Nil is a node of 0.7.
+    private func report(_ marks: String?) -> CredentialReport {
+        let entries: [CredentialReport.Entry]? = marks.map { letters in
+            letters.map { .init(owner: "producer.server", mark: $0.lowercased(), isUnconfirmed: $0.isUppercase) }
+        }
+        return CredentialReport(entries.map { [.token: $0] } ?? [:])
+    }
+
+    private func status(_ marks: String?) throws -> JSONValue {
+        var json: JSONWriter = JSONWriter()
+        json.beginObject()
+        report(marks).write(&json)
+        json.endObject()
+        return try NodeResponse.read(json.bytes).get()
+    }
+
+    private func warnings(_ nodes: String?...) throws -> [String] {
+        let responses: [NodeResponse] = try nodes.enumerated().map {
+            NodeResponse(name: "n\($0 + 1)", result: .success(try status($1)))
+        }
+        return ClusterHealth(responses).warnings
+    }
+
+    @Test func thePeersDecideOnADerivedCredential() throws {
+        let rows: [(peers: [String?], isEveryMember: Bool, verdict: CredentialVerdict)] = [
+            (["a", "ab"], true, .confirmed), (["a", "A"], false, .confirmed), (["b", ""], true, .revoked),
+            (["b", "A"], true, .revoked), (["b", nil], true, .revoked), (["a", "b"], true, .open), ([], false, .open),
+            (["A"], false, .open), (["A", "A"], true, .confirmed), ([nil], false, .confirmed),
+        ]
+        for row in rows {
+            let reports: [CredentialReport] = try row.peers.map { CredentialReport(status: try status($0)) }
+            #expect(
+                CredentialVerdict(of: "a", .token, reports: reports, isEveryMember: row.isEveryMember) == row.verdict,
+                "\(row)")
+        }
+    }
+
+    @Test func aDifferenceIsAWarningThatNamesTheNodes() throws {
+        #expect(try warnings("ab", "bA", nil) == [])
+        #expect(try warnings("a", "a", "") == ["the HTTP token of [producer.server] is missing on n3"])
+        #expect(try warnings("ab", "a", "a") == ["the HTTP token of [producer.server] differs between n1 and n2, n3"])
+    }
+}
