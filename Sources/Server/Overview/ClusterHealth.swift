@@ -71,6 +71,7 @@ public struct ClusterHealth: Sendable {
         subjects = Set(conditions.map(Self.subject))
         checkNextLoss(responses)
         adviseOnSilence(responses)
+        conditions = conditions.map(Founders(responses).explaining).deferringToSetupMistakes
     }
 
     /// What to do about a silent node depends on how many others there are, and whether they run.
@@ -266,6 +267,8 @@ public struct ClusterHealth: Sendable {
 
     private mutating func leaveOutConsequences(_ silent: [String]) {
         let links = conditions.filter { Self.betweenTwo.contains($0.code) }.flatMap { Self.ends(of: $0) }
+        let misplaced: [String] = conditions.filter { [.addressWrong, .volumeForeign].contains($0.code) }.map(\.about)
+        conditions.removeAll { $0.code == .nodeForgotten && misplaced.contains($0.about) }
         let causes = conditions.filter { Self.causes.contains($0.code) }.map(\.about) + links
         conditions.removeAll { condition in
             guard Self.consequences.contains(condition.code) else { return false }

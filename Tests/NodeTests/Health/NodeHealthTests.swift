@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCluster
+import CarillonConfiguration
 import CarillonCoreTypes
 import CarillonStorage
 import Codes
@@ -47,6 +48,10 @@ import Wire
         (.clusterUnmade, "n1", facts { $0.awaitedVoters = ["n1", "n2"] }),
         (.nodeDoubled, "n2", facts { $0.duplicates = [("n2", "tcp://a:1", "tcp://b:1")] }),
         (.nodeDoubled, "n1", facts { ($0.duplicateOf, $0.hasCoordinator) = ("n1 runs at tcp://a:1 too", false) }),
+        (.secretWeak, "X", facts { $0.setup.weakSecrets = [WeakSecret(origin: "X", flaw: .path)] }),
+        (.addressWrong, "n1", facts { $0.setup.wrongOwnAddress = "tcp://a:1" }),
+        (.volumeForeign, "n3", facts { $0.setup.foreignPeers = ["n3"] }),
+        (.clockUnset, "n1", facts { $0.setup.isClockUnset = true }),
         (.secretsDiffer, "n2", facts { $0.refusingSeeds = ["n2"] }),
         (.namesUnknown, "n1", facts { ($0.unknownNames, $0.hasCoordinator) = (["n2", "n3"], false) }),
         (.nodeSilent, "n3", facts { $0.members[2].isHeard = false }),

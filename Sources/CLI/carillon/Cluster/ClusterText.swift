@@ -161,7 +161,14 @@ struct ClusterText {
             .number("REPLICAS"), .number("BEHIND"), .number("UNSENT"), .number("LEASE", wide: true), .text("UP"),
             .text("CONFIGURATION", wide: true),
         ])
-        for response in responses { table.append(row(response)) }
+        let founders: Founders = Founders(responses)
+        for response in responses {
+            let isWaiting: Bool = founders.waiting.contains(response.name)
+            table.append(isWaiting ? [.init(response.name), .init("waiting", .yellow)] : row(response))
+        }
+        for name in founders.missing.subtracting(responses.map(\.name)).sorted() {
+            table.append([.init(name), .init("missing", .red)])
+        }
         return table
     }
 

@@ -91,7 +91,8 @@ enum DoctorCommand {
     private static func configuration(_ program: Program) -> (Settings?, [Diagnosis]) {
         let (settings, faults, warnings): (Settings?, [Fault], [Fault]) =
             switch program.load() {
-            case .success(let loaded): (loaded.settings, AppSchemas.faults(loaded.settings), loaded.warnings)
+            case .success(let loaded):
+                (loaded.settings, AppSchemas.faults(loaded.settings), loaded.warnings + loaded.settings.setupWarnings)
             case .failure(let problems): (nil, problems.faults, problems.warnings)
             }
         var found = faults.map { Diagnosis(.configuration, .failed, $0) }
@@ -142,7 +143,8 @@ enum DoctorCommand {
             let health = ClusterHealth(responses)
             let names = responses.map(\.name).joined(separator: ", ")
             let problems = health.conditions.map {
-                Diagnosis(.cluster, $0.code.isUnhealthy ? .failed : .warning, Fault($0.code, $0.text))
+                Diagnosis(
+                    .cluster, $0.code.isUnhealthy ? .failed : .warning, Fault($0.code, $0.text), remedy: $0.remedy)
             }
             return (health.isHealthy ? [Diagnosis(.cluster, .ok, "Healthy: \(names)")] : []) + problems
         } catch {

@@ -73,6 +73,7 @@ enum KeysCommands {
             throw Fault(.badCertificateName, role == .node ? "the node role cannot have an HTTP token" : "'\(name)'")
         }
         let days = Int64(invocation.integer("days") ?? 365)
+        if Clock.isUnset() { program.console.warn(Fault(.clockUnset)) }
         let end = Clock.wallMilliseconds() + days * 86_400_000
         let token = try AccessToken.make(name: name, directory: directory, expiresAtMilliseconds: end)
         let table = Table([.text("NAME"), .text("ROLE"), .text("FILE"), .text("TOKEN")])

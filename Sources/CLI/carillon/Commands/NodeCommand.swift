@@ -143,6 +143,10 @@ enum NodeCommand {
         var settings = try program.settings()
         let name = try name(invocation, settings)
         try program.requireClusterVariables(settings, node: name)
+        for warning in settings.setupWarnings { program.console.warn(warning) }
+        for secret in settings.furtherSecrets where !invocation.flag("container") && !isTrial {
+            program.console.warn(Fault(variable: secret.variable, "takes effect only with --container"))
+        }
         if isTrial { return check(program, settings, name, isRestored: invocation.flag("restored")) }
         if invocation.flag("restored"), let node = settings.node(name) { try NodeCheck.requireBackup(of: node) }
         if let node = settings.node(name) { try awaitAddresses(of: node, program.console) }

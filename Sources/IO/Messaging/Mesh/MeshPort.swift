@@ -42,6 +42,7 @@ public final class MeshPort {
         public let bytes: [UInt8]
         /// The name in the sender's certificate. Empty without encryption, or if all nodes share one certificate.
         public let name: String
+        fileprivate let connection: UInt64
     }
 
     final class Peer {
@@ -205,6 +206,9 @@ public final class MeshPort {
     /// read, including dropped ones; fewer than `budget` means that none is left.
     public func receiveData(budget: Int, _ body: (Message) -> Void) -> Int { receive(.data, budget: budget, body) }
 
+    /// The IP address from which a control message came; nil if its connection has closed.
+    package func source(of message: Message) -> String? { control.connections.peer(of: message.connection)?.host }
+
     private func receive(_ plane: MeshPlane, budget: Int, _ body: (Message) -> Void) -> Int {
         let inlet = self[plane]
         if senders.refresh() { looksAt = 0 }
@@ -227,7 +231,7 @@ public final class MeshPort {
         inlet.statistics.received += 1
         inlet.statistics.receivedBytes += UInt64(bytes.count)
         peers[name]?.isHeard = true
-        body(Message(bytes: bytes, name: name))
+        body(Message(bytes: bytes, name: name, connection: inlet.buffer.connection))
     }
 
     /// Joins the frames of a message. Most messages have only one.

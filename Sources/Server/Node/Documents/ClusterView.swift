@@ -7,6 +7,7 @@ import CarillonPrimitives
 internal import CarillonReplication
 internal import Codes
 internal import LiveActivity
+internal import Loops
 internal import Wire
 
 /// The cluster as this node sees it: the sections `cluster`, `members` and `shards` of the status document.
@@ -96,6 +97,7 @@ struct ClusterView {
         var facts = NodeFacts(name: nodeName)
         facts.isRemoved = core.isRemoved
         if core.cluster == nil { facts.awaitedVoters = founders }
+        facts.setup = SetupFacts(weakSecrets: settings.weakSecrets, isClockUnset: Clock.isUnset())
         facts.hasCoordinator = core.coordinatorID != nil
         facts.hasLease = core.leaseUntil > now.bootMilliseconds
         facts.members = members(core).map { row in
@@ -195,6 +197,12 @@ struct ClusterView {
         json.beginArray()
         for enrolled in core.state.present.prefix(Self.enrolledShown) { json.string(enrolled.member.name) }
         json.endArray()
+        if core.cluster == nil {
+            json.name("founders")
+            json.beginArray()
+            for name in founders { json.string(name) }
+            json.endArray()
+        }
         rebalance.write(&json)
         json.member("is_single", settings.isClusterOfOne)
         let left = max(0, core.leaseUntil > now.bootMilliseconds ? core.leaseUntil - now.bootMilliseconds : 0)

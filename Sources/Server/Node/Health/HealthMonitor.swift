@@ -112,7 +112,7 @@ final class HealthMonitor {
         mesh.addFacts(to: &facts, now: now)
         facts.refoundedMilliseconds = refoundedAt.map { now.bootMilliseconds - $0 }
         noteRefusal(in: &facts, now: now)
-        return NodeHealth.conditions(facts).map(Remedies(facts).added)
+        return NodeHealth.conditions(facts).map(Remedies(facts).added).deferringToSetupMistakes
     }
 
     func fillings(_ gateway: Gateway) -> [Filling] {

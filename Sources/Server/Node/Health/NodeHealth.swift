@@ -63,14 +63,7 @@ struct NodeHealth {
     /// Rules for a node that belongs to no cluster.
     static let outside: [Rule] = [
         Rule(.nodeRemoved, if: \.isRemoved) { "\($0) was started after its removal from the cluster" },
-        Rule(.clusterUnmade) { facts in
-            guard !facts.isRemoved else { return [] }
-            if let refusal = facts.refusal {
-                return [(facts.name, "\(facts.name) cannot join the cluster: \(refusal)")]
-            }
-            let names = facts.awaitedVoters.joined(separator: ", ")
-            return [(facts.name, "\(facts.name) has not joined a cluster yet: waiting for all of \(names) to connect")]
-        },
+        weakSecret, wrongAddress, unsetClock, unjoined,
         unknownNames,
         otherSecret,
         fewDescriptors,
@@ -78,12 +71,7 @@ struct NodeHealth {
 
     /// The health rules for a node that belongs to a cluster.
     static let rules: [Rule] = [
-        Rule(.nodeDoubled) { facts in
-            facts.duplicates.map { duplicate in
-                let both = "one is active at \(duplicate.goesOn), the other is waiting at \(duplicate.waits)"
-                return (duplicate.name, "two processes are running as \(duplicate.name): \(both)")
-            }
-        },
+        weakSecret, wrongAddress, foreignVolume, unsetClock, doubledName,
         unknownNames,
         otherSecret,
         Rule(.nodeSilent) { facts in

@@ -34,6 +34,7 @@ final class MeshTransport {
     private(set) var peers = MeshPeers()
     private var pingTimes = PingTimes()
     private var secrets: SecretWatch?
+    private var setup: SetupWatch?
     private var meshSweepAt: Int64 = 0
     /// The number of messages from other nodes that could not be decoded.
     private(set) var undecodable: UInt64 = 0
@@ -47,6 +48,7 @@ final class MeshTransport {
         self.log = log
         hasSharedKey = !settings.keys.sharedNodeKey.isEmpty
         secrets = mesh.flatMap { SecretWatch($0, settings, log: log) }
+        setup = mesh.map { SetupWatch(core, $0) }
         (isInsecure, meshMinor) = (settings.cluster.insecure, settings.cluster.meshProtocol.minor)
     }
 
@@ -79,6 +81,7 @@ final class MeshTransport {
                     return noteImpostor(message.name, header, now: now)
                 }
                 peers.heard(header, from: core.knownName(of: header.sender))
+                setup?.received(control, header, in: message, now: now.bootMilliseconds)
                 let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
                 core.handle(.control(control, header), now: now)
                 if core.counters.leaps != leaps { noteLeap(name(of: header, message), now: now) }
@@ -159,6 +162,7 @@ final class MeshTransport {
             guard connect(member, now: now) else { return }
             (name, addressee) = (member.name, member)
             notePing(message, to: member.id)
+            setup?.sent(message, to: member, now: now.bootMilliseconds)
         case .seed("", let control):
             connect(control, control: control, data: nil, now: now)
             let frame = MeshFrame.encode(message, core.header(to: nil, minor: meshMinor))
@@ -264,6 +268,7 @@ final class MeshTransport {
             mesh.disconnect(name)
         }
         if hasSharedKey { redialAbsent(mesh, now: now) }
+        setup?.sweep(now: now.bootMilliseconds)
         secrets?.look { mesh.isReachable($0, .control) }
         for name in peers.takeSilentDuplicates(now: now.bootMilliseconds) { mesh.disconnect(name) }
         outbox.keep { core.member($0) != nil }
@@ -286,6 +291,7 @@ final class MeshTransport {
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         facts.unknownNames = mesh?.unknownNames(now: now.bootMilliseconds) ?? []
+        setup?.addFacts(to: &facts.setup, now: now.bootMilliseconds)
         facts.refusingSeeds = secrets?.refusingSeeds ?? []
     }
 

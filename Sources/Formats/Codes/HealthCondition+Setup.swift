@@ -1,0 +1,23 @@
+/// A mistake in the setup looks like lost nodes, but the remedies for those would discard data.
+extension [HealthCondition] {
+    /// The conditions, with the advice to correct the mistake wherever one may explain them.
+    package var deferringToSetupMistakes: [HealthCondition] {
+        let causes: [Code] = [.addressWrong, .volumeForeign, .secretsDiffer]
+        let mistakes: [HealthCondition] = filter { causes.contains($0.code) }
+        guard !mistakes.isEmpty else { return self }
+        let isCutOff: Bool = contains { [.coordinatorMissing, .quorumLost, .clusterUnmade].contains($0.code) }
+        return map { condition in
+            let cause: HealthCondition? =
+                switch condition.code {
+                case .coordinatorMissing, .quorumLost, .clusterUnmade, .shardsStuck: mistakes.first
+                case .nodeSilent, .nodeForgotten, .nodeUnasked:
+                    mistakes.first { $0.about == condition.about } ?? (isCutOff ? mistakes.first : nil)
+                default: nil
+                }
+            guard let cause else { return condition }
+            var advised: HealthCondition = condition
+            advised.remedy = "Correct the setup first: see the warning about \(cause.about) (\(cause.code.slug))."
+            return advised
+        }
+    }
+}
