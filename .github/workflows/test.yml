@@ -76,6 +76,8 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - run: PYTHONPATH=Tests python3 Tests/System/Deploy/container.py docker
+      - name: Run start.sh --nodes 3 and Compose on the image that was just built
+        run: ENGINE=docker PYTHONPATH=Tests python3 Tests/System/Deploy/clusters.py OneMachine
 
   xcode:
     runs-on: macos-26

@@ -1,6 +1,7 @@
-"""The clusters of Docs/Hosting.md in real containers: one on each host, and Compose.
+"""The clusters of Docs/Hosting.md in real containers: one on each host, start.sh and Compose.
 
     Deploy/containers.sh --run python3 Tests/System/Deploy/clusters.py
+    ENGINE=docker PYTHONPATH=Tests python3 Tests/System/Deploy/clusters.py OneMachine
 
 Each host is a network namespace with its own container network, so ports are published as on a real one.
 """
@@ -35,11 +36,11 @@ def run(*command, check=True, variables=None, stdin=""):
 
 
 class Container:
-    def __init__(self, name, port=7781, network=None):
-        self.name, self.port, self.network = name, port, network or f"/proc/{os.getpid()}/ns/net"
+    def __init__(self, name, port=7781, network=""):
+        self.name, self.port, self.network = name, port, network
 
     def on_host(self, *command):
-        return run("nsenter", f"--net={self.network}", *command)
+        return run("nsenter", f"--net={self.network}", *command) if self.network else run(*command)
 
     def engine(self, *arguments, check=True, **variables):
         return run(ENGINE, *arguments, check=check, variables=variables | {"HOST_NETWORK": self.network})
@@ -160,11 +161,27 @@ class Clusters(unittest.TestCase):
             self.assertEqual([host.is_open(port) for port in (7781, 7771, 7791)], [False] * 3)
             self.assertNotRegex(host.engine("logs", host.name, check=False), f"{secret}|{token}|matches no setting")
 
-    def test_compose_keeps_a_card_current(self):
-        compose = [os.environ["COMPOSE"], "--podman-path", ENGINE, "--in-pod", "false", "--profile", "more"]
-        self.addCleanup(run, *compose, "down", "--volumes", "--timeout", "0")
-        run(*compose[:-2], "up", "-d", "--no-build")
-        n1, n2, n4 = Container("carillon"), Container("carillon-n2", 7782), Container("carillon-n4", 7784)
+
+class OneMachine(unittest.TestCase):
+    """These need no root, and run on Docker too."""
+
+    def setUp(self):
+        self.assertEqual(self.listed("ps", "--all") + self.listed("volume", "ls"), [], "the test would delete these")
+
+    def listed(self, *command):
+        return run(ENGINE, *command, "--quiet", "--filter", "name=carillon").split()
+
+    def remove_all(self):
+        run(ENGINE, "rm", "--force", *self.listed("ps", "--all"), check=False)
+        run(ENGINE, "volume", "rm", *self.listed("volume", "ls"), check=False)
+
+    def test_start_sh_keeps_a_card_current(self):
+        self.addCleanup(self.remove_all)
+        run(ROOT / "Deploy/start.sh", "--engine", ENGINE, "--image", IMAGE, "--nodes", "3")
+        self.survive_a_kill()
+
+    def survive_a_kill(self):
+        n1, n2 = Container("carillon"), Container("carillon-n2", 7782)
         n1.settle(3)
         token = n1.read("token")
         n1.engine("kill", n1.name)
@@ -173,10 +190,20 @@ class Clusters(unittest.TestCase):
             n2.score(token, goals)
             n2.shows(goals)
         n1.engine("start", n1.name)
+
+    def test_compose_keeps_a_card_current(self):
+        run(ENGINE, "tag", IMAGE, re.search(r"image: (localhost/\S+)", (ROOT / "compose.yaml").read_text())[1])
+        podman = os.environ.get("COMPOSE")
+        compose = [podman, "--podman-path", ENGINE, "--in-pod", "false"] if podman else [ENGINE, "compose"]
+        compose += ["--profile", "more"]
+        self.addCleanup(run, *compose, "down", "--volumes", "--timeout", "0")
+        run(*compose[:-2], "up", "-d", "--no-build")
+        self.survive_a_kill()
+        n1, n4 = Container("carillon"), Container("carillon-n4", 7784)
         run(*compose, "up", "-d", "--no-build", "--no-deps", "n4")
         n4.settle(4)
         n1.carillon("node drain n4")
-        n4.score(token, 2)
+        n4.score(n1.read("token"), 2)
         n1.shows(2)
         self.assertIn("drained", n4.call("/console/cluster", n1.read("console-password")))
 
