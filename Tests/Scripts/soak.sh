@@ -8,7 +8,7 @@
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards; in a quarter, the backend polls
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
-#                 retention, earlier releases' guides, generated requests and clients, Kubernetes, packaging
+#                 retention, earlier releases' guides, generated requests and clients, Kubernetes, chores, packaging
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
@@ -32,6 +32,7 @@ if [ "$*" = --scenarios ]; then
     # These say why they were skipped.
     Deploy/kubernetes.sh all || [ $? -eq 77 ]
     Deploy/containers.sh --all || [ $? -eq 77 ]
+    PYTHONPATH=Sources/Clients/Python Deploy/containers.sh --run python3 Tests/System/Deploy/chores.py || [ $? -eq 77 ]
     Tests/Scripts/package.sh || [ $? -eq 77 ]
     exit
 fi
