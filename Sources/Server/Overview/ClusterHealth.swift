@@ -220,6 +220,7 @@ public struct ClusterHealth: Sendable {
         let sections = Self.configurations("sections", responses)
         var differences = Set(sections.flatMap(\.marks.keys)).sorted().compactMap { section in
             Self.difference(in: "[\(section)]", sections.map { ($0.name, $0.marks[section] ?? "") })
+                .map { $0 + Self.differingSettings(of: section, responses) }
         }
         // A node of another version may not report a setting, so each is compared only among the nodes that do.
         let values = Self.configurations("values", responses)
@@ -237,6 +238,13 @@ public struct ClusterHealth: Sendable {
             return now - since < Self.changeMilliseconds
         }
         add(HealthCondition(isNew ? .configurationsChange : .configurationsDiffer, about: "", first + more))
+    }
+
+    /// The settings of a section that the nodes know to differ, as in " in bundle_id"; empty if they name none.
+    private static func differingSettings(of section: String, _ responses: [NodeResponse]) -> String {
+        let names: [String] = responses.flatMap { $0.document?["configuration"]?["differing"]?.array ?? [] }
+            .compactMap(\.string).filter { $0.hasPrefix(section + ".") }.map { String($0.dropFirst(section.count + 1)) }
+        return names.isEmpty ? "" : " in " + Set(names).sorted().joined(separator: " and ")
     }
 
     /// The hashes or values under `configuration.<member>` in the status of each node that reports them.
