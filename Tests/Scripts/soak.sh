@@ -32,7 +32,7 @@ if [ "$*" = --scenarios ]; then
     # These say why they were skipped.
     Deploy/kubernetes.sh all || [ $? -eq 77 ]
     Deploy/containers.sh --all || [ $? -eq 77 ]
-    PYTHONPATH=Sources/Clients/Python Deploy/containers.sh --run python3 Tests/System/Deploy/chores.py || [ $? -eq 77 ]
+    Tests/Scripts/chores.sh || [ $? -eq 77 ]
     Tests/Scripts/package.sh || [ $? -eq 77 ]
     exit
 fi

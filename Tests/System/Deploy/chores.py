@@ -1,6 +1,6 @@
 """A year of an operator's chores, from the manual, on three hosts under traffic. Prints a table of them.
 
-    PYTHONPATH=Sources/Clients/Python Deploy/containers.sh --run python3 Tests/System/Deploy/chores.py
+    Tests/Scripts/chores.sh [WORD...]
 
 It also runs with ENGINE=docker, beside an engine in a network namespace without a way out. No call may fail, and after
 each chore every card must show its latest state. Callers pause during the two disasters, as the manual asks. Arguments
@@ -58,14 +58,14 @@ class Installation(ExitStack):
         self.revoked_tokens: list[str] = []
         self.ca_file = ""
 
-    def read_credentials(self, options: str = "") -> None:
-        lines = self.operator.admin("n1", f"keys export --env {options}").splitlines()
+    def read_credentials(self) -> None:
+        lines = self.operator.admin("n1", "keys export --env").splitlines()
         self.credentials |= dict(line.removeprefix("CARILLON_").split("=", 1) for line in lines)
 
-    def deploy_backends(self, export_options: str = "") -> None:
+    def deploy_backends(self) -> None:
         """Gives the backends the current addresses and credentials."""
         urls, access = [f"http://{address}:7781" for address in self.nodes.values()], self.folder / "producer.json"
-        access.write_text(self.operator.look("n1", f"keys export server {export_options}"))
+        access.write_text(self.operator.look("n1", "keys export server"))
         backends = {
             "http": ("cricket", urls, self.credentials["PRODUCER_TOKEN"]),
             "zeromq": ("cricket", ZeroMQ.from_file(access), None),
@@ -159,16 +159,17 @@ class Chores(Installation):
         self.operator.roll(**{f"{name}_NEXT": value for name, value in new.items()})
         self.revoked_tokens += [self.credentials["PRODUCER_TOKEN"], self.credentials["CONSOLE_PASSWORD"]]
         self.credentials |= new
-        self.deploy_backends("--next")
+        self.deploy_backends()
         self.operator.roll(**new, **{f"{name}_NEXT": "" for name in new})
 
     def rotate_secret(self) -> None:
         old, new = self.operator.variables["SECRET"], secrets.token_hex(32)
         self.operator.roll(SECRET_NEXT=new)
-        self.revoked_tokens.append(self.credentials["PRODUCER_TOKEN"])
-        self.read_credentials("--next")
-        self.deploy_backends("--next")
+        self.deploy_backends()
         self.operator.roll(SECRET=new, SECRET_NEXT=old)
+        self.revoked_tokens.append(self.credentials["PRODUCER_TOKEN"])
+        self.read_credentials()
+        self.deploy_backends()
         self.operator.roll(SECRET_NEXT="")
 
     def turn_on_tls(self) -> None:
