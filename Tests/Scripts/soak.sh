@@ -21,6 +21,7 @@ if [ "$*" = --scenarios ]; then
     Tests/Scripts/sabotage.sh drop-last reorder double-ring
     need_python
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
+    CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Setup
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} PYTHONPATH="Sources/Clients/Python:$PYTHONPATH" \
         python3 -m unittest discover -s Tests/System/Credentials
     Tests/Scripts/libraries.sh -p 'bench_*.py'
