@@ -4,5 +4,5 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 need_python
-pip install --quiet --disable-pip-version-check httpx # for the Python client
+pip install --quiet --disable-pip-version-check httpx sniffio # for the Python client
 PYTHONPATH=$PWD/Sources/Clients/Python exec Deploy/containers.sh --run python3 Tests/System/Deploy/chores.py "$@"

@@ -145,7 +145,8 @@ class Chores(Installation):
         self.operator.look("n1", "rebalance --wait")
 
     def change_apples_key(self) -> None:
-        file = Path(self.apple.control("add-key", key="SIMKEY0002", team="SIMTEAM001")["key_file"]).name
+        key = self.apple.control("add-key", key="SIMKEY0002", team="SIMTEAM001", scope="classic")
+        file = Path(key["key_file"]).name
         self.operator.roll(APP_CRICKET_KEY_ID="SIMKEY0002", APP_CRICKET_KEY_FILE=f"{Apple.KEYS}/{file}")
 
     def add_app(self) -> None:
