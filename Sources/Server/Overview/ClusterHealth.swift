@@ -242,8 +242,10 @@ public struct ClusterHealth: Sendable {
 
     /// The settings of a section that the nodes know to differ, as in " in bundle_id"; empty if they name none.
     private static func differingSettings(of section: String, _ responses: [NodeResponse]) -> String {
-        let names: [String] = responses.flatMap { $0.document?["configuration"]?["differing"]?.array ?? [] }
-            .compactMap(\.string).filter { $0.hasPrefix(section + ".") }.map { String($0.dropFirst(section.count + 1)) }
+        let prefix: String = section + "."
+        let listed: [JSONValue] = responses.flatMap { $0.document?["configuration"]?["differing"]?.array ?? [] }
+        let settings: [String] = listed.compactMap(\.string).filter { $0.hasPrefix(prefix) }
+        let names: [String] = settings.map { String($0.dropFirst(prefix.count)) }
         return names.isEmpty ? "" : " in " + Set(names).sorted().joined(separator: " and ")
     }
 
