@@ -198,7 +198,7 @@ extension Coordinator {
         if situation.present.contains(where: { !situation.isAlive($0.member.id) }) {
             for entry in situation.state.placement.entries { holders.formUnion(entry.replicas) }
         }
-        return situation.present.filter(\.takesShards).compactMap { member in
+        let all: [PlacementPlan.Candidate] = situation.present.filter(\.takesShards).compactMap { member in
             let node = member.member.id
             let isSettled = watch.isSettled(node, now: now)
             let holds =
@@ -210,5 +210,8 @@ extension Coordinator {
                 id: node, weight: member.weight, zone: member.member.zone,
                 mayOwn: situation.mayOwn(node) && isSettled)
         }
+        // A single replica is its shard's owner.
+        guard settings.replicas == 1, all.contains(where: \.mayOwn) else { return all }
+        return all.filter { !situation.has($0.id, .outlier) }
     }
 }

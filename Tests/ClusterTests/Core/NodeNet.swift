@@ -57,6 +57,7 @@ struct NodeNet {
     var leases: [String: Int64] = [:]
     /// The outline with which each node starts next.
     var outlines: [String: SettingsOutline] = [:]
+    var replicas = 3
     /// The send budgets of those nodes that have one in this test.
     var budgets: [String: UnlockedSendBudget] = [:]
     /// How far the wall clocks of nodes were set, in milliseconds.
@@ -120,6 +121,7 @@ struct NodeNet {
         if let keysInTransitMax { settings.keysInTransitMax = keysInTransitMax }
         settings.markMilliseconds = markMilliseconds
         settings.adoptedTokensPerTurn = 8
+        settings.coordinator.replicas = replicas
         if let outline = outlines[name] { settings.outline = outline }
         settings.coordinator.placedOnly = placedOnly
         if let lease = leaseMilliseconds[name] { settings.coordinator.leaseMilliseconds = lease }

@@ -90,4 +90,22 @@ import Wire
         net.give(others[1], .reach(.lost(since: net.now.bootMilliseconds)))
         #expect(net.until(30_000) { served($0, by: name) == Self.shards.count })
     }
+
+    @Test func aMemberThatIsDownAndWasNeverHeardHasNoSay() {
+        var net = cluster([Self.usual, Self.usual, Self.usual])
+        net.start("n4")
+        #expect(net.until(10_000) { $0.maySend("n4") })
+        net.kill("n4")
+        net.outlines["n3"] = Self.noApp
+        for name in Self.names { net.start(name) }
+        #expect(net.until(60_000) { isServed($0) && served($0, by: "n3") == 0 && $0.maySend("n3") })
+    }
+
+    @Test func aSingleReplicaIsNotPlacedOnIt() {
+        var net = NodeNet([], voters: Self.names, placedOnly: Self.shards)
+        (net.replicas, net.outlines) = (1, ["n1": Self.usual, "n2": Self.usual, "n3": Self.noApp])
+        for name in Self.names { net.start(name) }
+        #expect(net.until(30_000) { isServed($0) })
+        #expect(served(net, by: "n3") == 0)
+    }
 }

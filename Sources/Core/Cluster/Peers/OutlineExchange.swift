@@ -8,6 +8,9 @@ import Wire
 final class OutlineExchange {
     private struct Verdict {
         let stateIndex: UInt64
+        /// The members without an outline, and those of them that are down and so have no say.
+        let unknown: [NodeID]
+        let absent: [NodeID]
         let outliers: [NodeID: [String]]
         let ownGaps: [String]
     }
@@ -58,11 +61,19 @@ final class OutlineExchange {
 
     private func isKnown(_ node: NodeID) -> Bool { log.isPresent(node) || membership.row(node) != nil }
 
+    private func isDown(_ node: NodeID) -> Bool { ![.alive, .suspect].contains(membership.row(node)?.state) }
+
     private var verdict: Verdict {
-        if let cached, cached.stateIndex == log.stateIndex { return cached }
+        if let cached, cached.stateIndex == log.stateIndex, cached.absent == cached.unknown.filter(isDown) {
+            return cached
+        }
         let members: [NodeID] = log.state.present.map(\.member.id)
+        let unknown: [NodeID] = members.filter { !table.knows($0) }
+        let absent: [NodeID] = unknown.filter(isDown)
         let verdict: Verdict = Verdict(
-            stateIndex: log.stateIndex, outliers: table.outliers(among: members), ownGaps: table.ownGaps(to: members))
+            stateIndex: log.stateIndex, unknown: unknown, absent: absent,
+            outliers: table.outliers(among: members.filter { !absent.contains($0) }),
+            ownGaps: table.ownGaps(to: members))
         cached = verdict
         return verdict
     }

@@ -34,6 +34,8 @@ struct OutlineTable {
         return peer.generation == header.generation && peer.digest == header.outlineDigest
     }
 
+    func knows(_ node: NodeID) -> Bool { node == me || peers[node] != nil }
+
     mutating func record(_ outline: SettingsOutline, of node: NodeID, generation: UInt64) {
         guard var peer = peers[node], peer.generation == generation else {
             peers[node] = Peer(
