@@ -147,6 +147,7 @@ enum NodeCommand {
         for secret in settings.furtherSecrets where !invocation.flag("container") && !isTrial {
             program.console.warn(Fault(variable: secret.variable, "takes effect only with --container"))
         }
+        if isTrial, invocation.flag("container") { FurtherCredentials.omitUnwritten(from: &settings) }
         if isTrial { return check(program, settings, name, isRestored: invocation.flag("restored")) }
         if invocation.flag("restored"), let node = settings.node(name) { try NodeCheck.requireBackup(of: node) }
         if let node = settings.node(name) { try awaitAddresses(of: node, program.console) }

@@ -45,7 +45,7 @@ struct ContainerVolume {
         let next: ClusterSecret? = try NextCredentials(settings, variables).secret
         let isNew: Bool = former == nil || access(settings.keys.directory(of: .node), F_OK) != 0
         let isGrowing: Bool = secret != nil && !belongsToCluster
-        guard !isTrial else { return !isNew && !isGrowing && cluster == nil && further.areStored(in: place) }
+        guard !isTrial else { return !isNew && !isGrowing && cluster == nil }
         try further.revokeFormer(in: place)
         if next != nil, !isNew { try VolumeCredentials(place, settings.keys).detachRevoked() }
         try writeKeys(settings, given: given, secret: secret, isNew: isNew)

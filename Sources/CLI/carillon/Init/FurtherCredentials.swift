@@ -25,7 +25,13 @@ struct FurtherCredentials {
         }
     }
 
-    func areStored(in place: InitPlace) -> Bool { given.keys.allSatisfy { VolumeFile(place.path($0.file)).exists } }
+    /// For a trial: leaves out the phone secrets that only a start writes.
+    static func omitUnwritten(from settings: inout Settings) {
+        let place: InitPlace = InitPlace(configuration: settings.file)
+        for secret in settings.furtherSecrets where !VolumeFile(place.path(secret.file)).exists {
+            for index in settings.apps.indices { settings.apps[index].phoneKeys.removeAll { $0 == secret.phoneKey } }
+        }
+    }
 
     /// Revokes those of an earlier start whose variable or section is gone. Call it before `given` is stored.
     func revokeFormer(in place: InitPlace) throws(Fault) {

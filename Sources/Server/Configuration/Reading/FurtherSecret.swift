@@ -1,3 +1,5 @@
+internal import Codes
+
 /// A credential that a variable, or its `_FILE`, may give for a section of the extra configuration.
 package struct FurtherSecret: Sendable, Hashable {
     package enum Kind: Sendable, CaseIterable {
@@ -16,16 +18,28 @@ package struct FurtherSecret: Sendable, Hashable {
     package let kind: Kind
     /// The name of its section.
     package let owner: String
+    /// The paths that its `_FILE` variables give, by variable.
+    private(set) var sourceFiles: [String: String] = [:]
 
     package var variable: String { Variables.name(of: key) }
     /// Where a container stores it, below the directory of the configuration.
     package var file: String { "data/further/\(key)" }
+    /// A phone secret's entry in `phone_keys`.
+    package var phoneKey: String { "HS256=\(file)" }
     /// The variables that can give it.
     var variables: [String] { [variable, variable + "_FILE"] }
     /// Those that give its second value during a rotation.
     var nextVariables: [String] { [variable + "_NEXT", variable + "_NEXT_FILE"] }
 
     private var key: String { "\(kind.setting.section).\(owner).\(kind.setting.key)" }
+
+    func withSourceFiles(in environment: [String: String]) -> FurtherSecret {
+        var secret: FurtherSecret = self
+        for name in [variable + "_FILE", variable + "_NEXT_FILE"] {
+            secret.sourceFiles[name] = environment[name].map { Quotes.removed(from: $0).filter { !$0.isNewline } }
+        }
+        return secret
+    }
 
     /// Sections of the main file have none, so a variable that an earlier release ignored grants no access.
     static func all(of extra: ExtraConfiguration) -> [FurtherSecret] {
@@ -40,7 +54,7 @@ extension Settings {
     mutating func add(given secrets: [FurtherSecret]) {
         furtherSecrets = secrets
         for secret in secrets where secret.kind == .phoneSecret {
-            if let index = appIndex(secret.owner) { apps[index].phoneKeys.append("HS256=\(secret.file)") }
+            if let index = appIndex(secret.owner) { apps[index].phoneKeys.append(secret.phoneKey) }
         }
     }
 }

@@ -79,6 +79,8 @@ public struct SettingsChange: Sendable, Hashable {
         keys += differences("limits", old.limits, new.limits)
         keys += differences("storage", old.storage, new.storage)
         keys += differences("log", old.log, new.log)
+        // A container stores and revokes these only when it starts.
+        keys += Set(old.furtherSecrets).symmetricDifference(new.furtherSecrets).map(\.variable).sorted()
         return keys
     }
 

@@ -17,7 +17,7 @@ public struct StartFiles: Sendable {
 
     private var files: [File]
 
-    /// Records the hashes of the files that a node reads only at startup: CA files, its secret key and webhook secrets.
+    /// Records the hashes of the files that a node reads only at startup: CA files, its secret key and other secrets.
     public init(_ settings: Settings, node name: String) {
         var wanted: [(key: String, paths: [String])] = []
         let environments = Set(
@@ -34,6 +34,11 @@ public struct StartFiles: Sendable {
         }
         for webhook in settings.webhooks where webhook.secret == nil {
             wanted.append(("webhook.\(webhook.name).secret_file", [webhook.secretFile]))
+        }
+        for secret in settings.furtherSecrets {
+            for (variable, path) in secret.sourceFiles.sorted(by: { $0.key < $1.key }) {
+                wanted.append((variable, [path]))
+            }
         }
         files = wanted.map { File(key: $0.key, paths: $0.paths, hash: File.hash($0.paths)) }
     }
