@@ -33,7 +33,8 @@ import Testing
         let rows: [(peers: [String?], isEveryMember: Bool, verdict: CredentialVerdict)] = [
             (["a", "ab"], true, .confirmed), (["a", "A"], false, .confirmed), (["b", ""], true, .revoked),
             (["b", "A"], true, .revoked), (["b", nil], true, .revoked), (["a", "b"], true, .open), ([], false, .open),
-            (["A"], false, .open), (["A", "A"], true, .confirmed), ([nil], false, .confirmed),
+            (["A"], false, .open), (["A", "A"], true, .confirmed), ([nil], false, .provisional),
+            ([nil, nil], true, .provisional), (["A", nil], true, .provisional), (["a", nil], false, .confirmed),
         ]
         for row in rows {
             let reports: [CredentialReport] = try row.peers.map { CredentialReport(status: try status($0)) }

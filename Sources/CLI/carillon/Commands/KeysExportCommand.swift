@@ -34,12 +34,15 @@ enum KeysExportCommand {
         }
         let settings: Settings = try program.settings()
         let text: String =
-            invocation.flag("env") ? try variables(settings, invocation) : try access(program, settings, invocation)
+            invocation.flag("env")
+            ? try variables(program, settings, invocation) : try access(program, settings, invocation)
         try PrivateOutput("-").write(Array(text.utf8))
         return .success
     }
 
-    private static func variables(_ settings: Settings, _ invocation: Invocation) throws(Fault) -> String {
+    private static func variables(_ program: Program, _ settings: Settings, _ invocation: Invocation) throws(Fault)
+        -> String
+    {
         try invocation.refuse(["host"], because: "does not apply with --env")
         guard invocation.argument("NAME") == nil else { throw Fault(.tooManyArguments, "--env takes no name") }
         let stored: VolumeCredentials = VolumeCredentials(InitPlace(configuration: settings.file), settings.keys)
@@ -47,6 +50,8 @@ enum KeysExportCommand {
         for credential in Credential.all {
             if let value = try stored.value(of: credential) { text += "\(credential.variable)=\(value)\n" }
         }
+        let unconfirmed: String = try stored.unconfirmed().map(\.variable).joined(separator: ", ")
+        if !unconfirmed.isEmpty { program.console.say("warning: no other node has confirmed \(unconfirmed) yet.") }
         guard text.isEmpty else { return text }
         throw Fault(.inputUnreadable, "only a container or carillon init stores credentials", at: NewCluster.tokenFile)
     }
@@ -110,11 +115,12 @@ enum KeysExportCommand {
     }
 
     private static func key(of name: String, _ program: Program, _ settings: Settings) throws(Fault) -> Certificate {
-        if let next = try NextCredentials(settings, ContainerVariables(program.environment)).key(of: name) {
-            return next
-        }
         let files: CertificateFiles = CertificateFiles(settings, .producer, name)
-        guard !files.exists else { return try Certificate.readOwn(files.secretPath) }
+        if files.exists {
+            let next: NextCredentials = try NextCredentials(settings, ContainerVariables(program.environment))
+            if let key = try next.key(of: name) { return key }
+            return try Certificate.readOwn(files.secretPath)
+        }
         guard settings.isClusterOfOne else {
             throw Fault(
                 .certificateMissing, "\(name) has no key; a new one must be copied to every node", at: files.publicPath)

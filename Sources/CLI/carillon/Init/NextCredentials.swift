@@ -55,7 +55,8 @@ struct NextCredentials {
         }
         return NodeCredentials(
             gate: CredentialGate(nextTokens: tokens, nextPhoneKeys: phoneKeys), nextKeys: certificates,
-            unconfirmed: try volume.unconfirmed().map(question))
+            unconfirmed: try volume.unconfirmed().map(question) + volume.derived().map(questionOnNext).compactMap { $0 }
+        )
     }
 
     /// Those of the variables, and those of the next secret for the credentials that follow the secret.
@@ -69,10 +70,27 @@ struct NextCredentials {
     private func question(about credential: Credential) throws(Fault) -> NodeCredentials.Unconfirmed {
         let text: String = try volume.storedText(of: credential) ?? ""
         return NodeCredentials.Unconfirmed(
-            variable: credential.variable, kind: credential.reportedKind, digest: try credential.digest(text),
-            next: try secret.map(credential.derived).map(credential.digest)
+            advice: "The other nodes refuse the derived \(credential.variable). Set it to the value in use.",
+            kind: credential.reportedKind, digest: try credential.digest(text)
         ) { [volume] isConfirmed throws(Fault) in
             try volume.settle(credential, derivedAs: text, isConfirmed: isConfirmed)
+        }
+    }
+
+    /// A new volume may be given a second secret that the cluster has dropped. So every start asks about its
+    /// credentials, until the peers confirm them or the secret is another.
+    private func questionOnNext(of credential: Credential) throws(Fault) -> NodeCredentials.Unconfirmed? {
+        guard let secret else { return nil }
+        let marker: VolumeFile = volume.marker(.nextUnconfirmed, of: credential)
+        let fingerprint: String = try secret.digits(for: "fingerprint")
+        if volume.marker(.unconfirmed, of: credential).exists { try marker.store(fingerprint, mode: 0o600) }
+        guard try marker.read() == fingerprint else { return nil }
+        return NodeCredentials.Unconfirmed(
+            advice: "The other nodes refuse the \(credential.variable) that CARILLON_SECRET_NEXT derives. "
+                + "If the rotation is over, unset that secret.",
+            kind: credential.reportedKind, digest: try credential.digest(credential.derived(from: secret))
+        ) { isConfirmed throws(Fault) in
+            if isConfirmed { try marker.remove() }
         }
     }
 }

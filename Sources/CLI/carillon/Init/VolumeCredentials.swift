@@ -7,6 +7,15 @@ internal import Messaging
 /// The credentials on a container's volume. A variable comes first, then what the volume has of its own, and then the
 /// cluster secret.
 struct VolumeCredentials {
+    /// The ending of a file beside a credential's own.
+    enum Marker: String {
+        case unconfirmed
+        /// Identifies the second secret whose value the peers have not confirmed.
+        case nextUnconfirmed = "next-unconfirmed"
+        /// Holds the random placeholder that replaced a value which the peers refused.
+        case revoked
+    }
+
     /// Lists the credentials that follow the cluster secret. Only the volume of a cluster's node has it.
     static let recordFile: String = "data/derived-credentials"
     /// A token lasts as long as its variable, because a platform may offer no other way to renew it. This is 2100.
@@ -19,6 +28,19 @@ struct VolumeCredentials {
 
     /// The value that the node accepts, as far as the volume has it.
     func value(of credential: Credential) throws(Fault) -> String? {
+        let text: String? = try acceptedText(of: credential)
+        let stored: String? = try storedText(of: credential)
+        guard try isPlaceholder(text ?? stored, for: credential) else { return text }
+        let detail: String = "is revoked; run the container with the \(credential.variable) of the other nodes"
+        throw Fault(.inputUnreadable, detail, at: credential.file)
+    }
+
+    private func isPlaceholder(_ text: String?, for credential: Credential) throws(Fault) -> Bool {
+        guard let text else { return false }
+        return try marker(.revoked, of: credential).read() == text
+    }
+
+    private func acceptedText(of credential: Credential) throws(Fault) -> String? {
         switch credential.kind {
         case .phoneSecret: return try storedText(of: credential)
         case .producerKey:
@@ -41,7 +63,7 @@ struct VolumeCredentials {
         if let secret {
             let derived: [Credential] = try recordDerived(among: own)
             own.removeAll(where: derived.contains)
-            notes = try derive(derived, from: secret, hasNewKeys: hasNewKeys) + Self.notes(onKept: own)
+            notes = try derive(derived, from: secret, hasNewKeys: hasNewKeys) + self.notes(onKept: own)
         }
         for (credential, text) in given { try store(text, as: credential, until: Self.lastingTokenEnd) }
         for credential in own where hasNewKeys {
@@ -58,7 +80,7 @@ struct VolumeCredentials {
     }
 
     /// Those that an empty volume has derived, and on which the peers have given no verdict yet.
-    func unconfirmed() throws(Fault) -> [Credential] { try derived().filter { marker(of: $0).exists } }
+    func unconfirmed() throws(Fault) -> [Credential] { try derived().filter { marker(.unconfirmed, of: $0).exists } }
 
     /// Stores the peers' verdict. Files that the operator has supplied in the meantime stay.
     func settle(_ credential: Credential, derivedAs text: String, isConfirmed: Bool) throws(Fault) {
@@ -67,11 +89,12 @@ struct VolumeCredentials {
             if try storedText(of: credential) == text {
                 // Without this file, the next start would derive the credential again.
                 let unknown: Substring = InitPlace.newSecret().prefix(40)
+                try marker(.revoked, of: credential).store(String(unknown), mode: 0o600)
                 try VolumeFile(place.path(credential.file)).store(unknown + "\n", mode: 0o600)
             }
             try store(derived: derived().filter { $0 != credential })
         }
-        try marker(of: credential).remove()
+        try marker(.unconfirmed, of: credential).remove()
     }
 
     /// Stops deriving what the operator has revoked or replaced in the key directory. A rotation of the secret would
@@ -96,8 +119,8 @@ struct VolumeCredentials {
         }
     }
 
-    private func marker(of credential: Credential) -> VolumeFile {
-        VolumeFile(place.path(credential.file + ".unconfirmed"))
+    func marker(_ marker: Marker, of credential: Credential) -> VolumeFile {
+        VolumeFile(place.path("\(credential.file).\(marker.rawValue)"))
     }
 
     private var record: VolumeFile { VolumeFile(place.path(Self.recordFile)) }
@@ -144,7 +167,7 @@ struct VolumeCredentials {
             )
             // An unchanged one is left alone, so that a restart does not undo its revocation or rotation.
             guard former != text || hasNewKeys else { continue }
-            if former == nil, hasNewKeys { try marker(of: credential).store("", mode: 0o644) }
+            if former == nil, hasNewKeys { try marker(.unconfirmed, of: credential).store("", mode: 0o644) }
             try store(text, as: credential, until: Self.lastingTokenEnd)
             guard let former, former != text else { continue }
             notes.append(
@@ -153,7 +176,11 @@ struct VolumeCredentials {
         return notes
     }
 
-    private static func notes(onKept credentials: [Credential]) -> [String] {
+    private func notes(onKept own: [Credential]) throws(Fault) -> [String] {
+        var credentials: [Credential] = []
+        for credential in own where try !isPlaceholder(storedText(of: credential), for: credential) {
+            credentials.append(credential)
+        }
         guard !credentials.isEmpty else { return [] }
         return [
             "This volume keeps its own \(credentials.map(\.variable).joined(separator: ", ")). Every node needs the "

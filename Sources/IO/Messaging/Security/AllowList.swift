@@ -41,10 +41,10 @@ public final class AllowList: Sendable {
 
         package var all: [Certificate] { Array(byKey.values) }
 
-        /// Adds a certificate that has no file, unless its key is taken or its name has another role.
+        /// Adds a certificate that has no file, if its key is free and its owner has one. Deleting that revokes both.
         fileprivate mutating func add(extra certificate: Certificate) {
             guard byKey[certificate.publicKey.bytes] == nil,
-                certificates(of: certificate.name).allSatisfy({ $0.role == certificate.role })
+                certificates(of: certificate.name).contains(where: { $0.role == certificate.role })
             else { return }
             extraByName[certificate.name, default: []].append(certificate)
             byKey[certificate.publicKey.bytes] = certificate

@@ -56,7 +56,11 @@ struct TokenDirectory {
                 faults.append(error)
             }
         }
-        for token in gate.nextTokens {
+        // Deleting a caller's files also revokes its second token.
+        let next: [CallerCredential] = gate.nextTokens.filter { token in
+            contents.keys.contains { $0.name == token.name && $0.role == token.role }
+        }
+        for token in next {
             table.add(
                 TokenFile(hash: token.digest.bytes, expiresAtMilliseconds: .max), name: token.name, role: token.role)
         }
@@ -64,7 +68,7 @@ struct TokenDirectory {
         let loaded: [CallerCredential] = contents.map { file, content in
             CallerCredential(role: file.role, name: file.name, digest: CredentialDigest(bytes: content.hash))
         }
-        gate.loadedTokens.withLock { [gate] in $0 = loaded + gate.nextTokens }
+        gate.loadedTokens.withLock { $0 = loaded + next }
         return faults
     }
 

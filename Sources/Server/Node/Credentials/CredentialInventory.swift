@@ -9,12 +9,12 @@ internal import Wire
 /// Threads: the core's.
 struct CredentialInventory {
     private let core: NodeCore
-    private let gate: CredentialGate
+    private let credentials: NodeCredentials
     private let allowList: AllowList?
     private let web: WebEnd?
 
     init(_ parts: borrowing CoreLoop.Parts) {
-        (core, gate, allowList, web) = (parts.core, parts.credentials.gate, parts.allowList, parts.web)
+        (core, credentials, allowList, web) = (parts.core, parts.credentials, parts.allowList, parts.web)
     }
 
     /// Empty until the node belongs to a cluster.
@@ -24,7 +24,7 @@ struct CredentialInventory {
             CallerCredential(role: $0.role.rawValue, name: $0.name, digest: $0.digest)
         }
         let lists: [CredentialReport.Kind: [CallerCredential]?] = [
-            .token: gate.tokens, .curveKey: keys, .phoneKey: web?.phoneCredentials,
+            .token: credentials.gate.tokens, .curveKey: keys, .phoneKey: web?.phoneCredentials,
         ]
         return CredentialReport(lists.compactMapValues { $0?.compactMap(entry) })
     }
@@ -36,10 +36,12 @@ struct CredentialInventory {
     }
 
     private func entry(_ credential: CallerCredential) -> CredentialReport.Entry? {
-        let hold: CredentialGate.Hold? = gate[credential.digest]
+        let hold: CredentialGate.Hold? = credentials.gate[credential.digest]
         guard credential.role != Certificate.Role.admin.rawValue, hold != .revoked else { return nil }
+        let isUnconfirmed: Bool = credentials.unconfirmed.contains { $0.digest == credential.digest }
         return mark(of: credential.digest).map {
-            CredentialReport.Entry(owner: "\(credential.role).\(credential.name)", mark: $0, isUnconfirmed: hold != nil)
+            CredentialReport.Entry(
+                owner: "\(credential.role).\(credential.name)", mark: $0, isUnconfirmed: isUnconfirmed)
         }
     }
 }

@@ -72,7 +72,8 @@ struct CredentialPoll {
     private func decide(now: Moment) {
         for credential in credentials.unconfirmed {
             let verdict: CredentialVerdict = isFounder ? .confirmed : verdict(on: credential, now: now)
-            if verdict != .open { settle(credential, isConfirmed: verdict == .confirmed) }
+            credentials.apply(verdict, to: credential.digest)
+            if verdict.isFinal { record(credential, isConfirmed: verdict == .confirmed) }
         }
     }
 
@@ -87,12 +88,8 @@ struct CredentialPoll {
             isEveryMember: knowsMembers && core.state.present.allSatisfy { live.contains($0.member.name) })
     }
 
-    private func settle(_ credential: NodeCredentials.Unconfirmed, isConfirmed: Bool) {
-        credentials.set(isConfirmed ? nil : .revoked, on: credential)
-        if !isConfirmed {
-            let text: String = "The other nodes refuse the derived \(credential.variable). Set it to the value in use."
-            log.warning("derived credential revoked", ["text": .string(text)])
-        }
+    private func record(_ credential: NodeCredentials.Unconfirmed, isConfirmed: Bool) {
+        if !isConfirmed { log.warning("derived credential revoked", ["text": .string(credential.advice)]) }
         Task.detached(executorPreference: writer) { [log] in
             do throws(Fault) { try credential.record(isConfirmed) } catch {
                 log.warning("credential must be confirmed again after a restart", ["error": .text(error)])

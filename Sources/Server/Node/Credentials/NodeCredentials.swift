@@ -1,25 +1,25 @@
 package import CarillonOverview
 package import CarillonWeb
 package import Codes
+internal import Loops
 package import Messaging
 
 /// What a container's node knows about credentials besides its key files. It outlasts restarts within the process.
-package struct NodeCredentials: Sendable {
+package final class NodeCredentials: Sendable {
     /// A credential that an empty volume has derived from the cluster secret, and that may have been revoked before.
     package struct Unconfirmed: Sendable {
-        let variable: String
+        /// What to log if the peers refuse it.
+        let advice: String
         let kind: CredentialReport.Kind
         let digest: CredentialDigest
-        /// Its counterpart from the next secret, which shares its verdict.
-        let next: CredentialDigest?
         /// Stores the verdict on the volume.
         let record: @Sendable (_ isConfirmed: Bool) throws(Fault) -> Void
 
         package init(
-            variable: String, kind: CredentialReport.Kind, digest: CredentialDigest, next: CredentialDigest?,
+            advice: String, kind: CredentialReport.Kind, digest: CredentialDigest,
             record: @escaping @Sendable (Bool) throws(Fault) -> Void
         ) {
-            (self.variable, self.kind, self.digest, self.next) = (variable, kind, digest, next)
+            (self.advice, self.kind, self.digest) = (advice, kind, digest)
             self.record = record
         }
     }
@@ -27,19 +27,22 @@ package struct NodeCredentials: Sendable {
     let gate: CredentialGate
     /// The second CURVE keys of producers and nodes.
     let nextKeys: [Certificate]
-    private let derived: [Unconfirmed]
+    private let pending: Lock<[Unconfirmed]>
 
     package init(gate: CredentialGate = CredentialGate(), nextKeys: [Certificate] = [], unconfirmed: [Unconfirmed] = [])
     {
-        (self.gate, self.nextKeys, derived) = (gate, nextKeys, unconfirmed)
-        for credential in unconfirmed { set(.unconfirmed, on: credential) }
+        (self.gate, self.nextKeys) = (gate, nextKeys)
+        pending = Lock(unconfirmed)
+        for credential in unconfirmed { gate[credential.digest] = .unconfirmed }
     }
 
-    var unconfirmed: [Unconfirmed] { derived.filter { gate[$0.digest] == .unconfirmed } }
+    /// Includes those that are accepted provisionally.
+    var unconfirmed: [Unconfirmed] { pending.withLock { $0 } }
 
-    func set(_ hold: CredentialGate.Hold?, on credential: Unconfirmed) {
-        gate[credential.digest] = hold
-        if let next = credential.next { gate[next] = hold }
+    func apply(_ verdict: CredentialVerdict, to digest: CredentialDigest) {
+        guard verdict != .open else { return }
+        gate[digest] = verdict == .revoked ? .revoked : nil
+        if verdict.isFinal { pending.withLock { $0.removeAll { $0.digest == digest } } }
     }
 
     func objection(to certificate: Certificate) -> Code? { gate[certificate.digest]?.code(unknown: .keyUnknown) }
