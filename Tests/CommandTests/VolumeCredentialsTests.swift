@@ -76,6 +76,19 @@ import Testing
         }
     }
 
+    @Test(arguments: Credential.all)
+    func aRefusedCredentialIsNotExportedUntilItIsGiven(credential: Credential) throws {
+        try start("a", isNew: true)
+        try volume.settle(credential, derivedAs: credential.derived(from: secret("a")), isConfirmed: false)
+        for hasNewKeys in [false, true] {
+            #expect(try start("a", isNew: hasNewKeys).isEmpty)
+            #expect(throws: Fault.self) { try volume.value(of: credential) }
+        }
+        let text: String = try credential.derived(from: secret("b"))
+        try start("a", given: [credential: text])
+        #expect(try volume.value(of: credential) == text)
+    }
+
     @Test func aSuppliedFileOutlastsAVerdictAndARotationOfTheSecret() throws {
         try start("a", isNew: true)
         let files: [VolumeFile] = ["producer/server", "reader/eyes"].map {

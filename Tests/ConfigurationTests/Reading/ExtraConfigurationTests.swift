@@ -33,6 +33,15 @@ struct ExtraConfigurationTests {
         #expect(faults(base, [extra: rides, extra + "_FILE": "x"]).map(\.code) == [.conflictingSettings])
     }
 
+    @Test func removingACredentialsSectionNeedsARestart() throws {
+        let name: String = "CARILLON_READER_WALL_TOKEN"
+        let old: Settings = try load(base, [extra: "[reader.wall]", name: "x"]).settings
+        let new: Settings = try load(base, [name: "x"]).settings
+        let change: SettingsChange = SettingsChange(from: old, to: new, node: "n1")
+        #expect(change.waiting == [name])
+        #expect(SettingsChange(from: change.settings, to: old, node: "n1").waiting.isEmpty)
+    }
+
     @Test func aBrokenOneStillLetsCommandsFindTheNodes() {
         let problems: SettingsProblems? = #expect(throws: SettingsProblems.self) { try load(base, [extra: "["]) }
         #expect(problems?.readable?.nodes.count == 1)

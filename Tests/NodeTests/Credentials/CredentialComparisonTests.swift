@@ -1,4 +1,5 @@
 import CarillonOverview
+import CarillonWeb
 import Codes
 import LiveActivity
 import Testing
@@ -42,6 +43,19 @@ import Testing
                 CredentialVerdict(of: "a", .token, reports: reports, isEveryMember: row.isEveryMember) == row.verdict,
                 "\(row)")
         }
+    }
+
+    @Test func aProvisionalCredentialWorksUntilAPeerRefusesIt() {
+        let digest: CredentialDigest = CredentialDigest(of: "a")
+        let credentials: NodeCredentials = NodeCredentials(unconfirmed: [
+            NodeCredentials.Unconfirmed(advice: "", kind: .token, digest: digest) { _ in }
+        ])
+        for verdict in [CredentialVerdict.provisional, .open] {
+            credentials.apply(verdict, to: digest)
+            #expect(credentials.gate[digest] == nil && credentials.unconfirmed.count == 1)
+        }
+        credentials.apply(.revoked, to: digest)
+        #expect(credentials.gate[digest] == .revoked && credentials.unconfirmed.isEmpty)
     }
 
     @Test func aDifferenceIsAWarningThatNamesTheNodes() throws {

@@ -24,7 +24,8 @@ def accepts_key(member, access):
 
 class RevocationTests(unittest.TestCase):
     def setUp(self):
-        self.members = self.enterContext(three_members(CARILLON_SECRET=secrets.token_hex(32)))
+        self.secret = secrets.token_hex(32)
+        self.members = self.enterContext(three_members(CARILLON_SECRET=self.secret))
         self.derived = self.members[0].credentials()
         self.access = json.loads(self.members[0].run("keys export"))
 
@@ -79,6 +80,42 @@ class RevocationTests(unittest.TestCase):
             self.assertFalse(accepts_key(n3, self.access))
             n1.wait_until_healthy()
         self.assertEqual(n3.log("n3").count("derived credential revoked"), 3)
+
+    def test_a_new_disk_with_a_secret_that_was_dropped(self):
+        n1, _, n3 = self.members
+        self._switch_secret(second="")
+        n3.lose_disk()
+        n3.set(CARILLON_SECRET_NEXT=self.secret)
+        both = (self.derived, n1.credentials())
+        for _ in ("first start", "restart"):
+            n3.halt(kill=False)
+            n3.boot()
+            n3.wait_until_ready()
+            wait_for("the verdicts", lambda: [n3.statuses(each) for each in both] == [[401] * 3, [200] * 3])
+
+    def test_deleted_files_revoke_the_second_values_too(self):
+        n1, _, n3 = self.members
+        self._switch_secret(second=self.secret)
+        n3.lose_disk()
+        n3.boot()
+        n3.wait_until_ready()
+        n1.wait_until_healthy()
+        nodes = json.loads(n1.run("keys export"))["nodes"]
+        access = self.access | {"nodes": [node for node in nodes if node not in self.access["nodes"]]}
+        self.assertEqual(n3.statuses(self.derived), [200, 200, 200])
+        self.assertTrue(accepts_key(n3, access))
+        for name in ("server.token", "server.key"):
+            (n3.directory / "data/keys/producer" / name).unlink()
+        wait_for("the revocation", lambda: n3.call(TOKEN, self.derived[TOKEN]) == 401 and not accepts_key(n3, access))
+
+    def _switch_secret(self, second):
+        new = secrets.token_hex(32)
+        for member in self.members:
+            member.halt()
+            member.set(CARILLON_SECRET=new, CARILLON_SECRET_NEXT=second)
+        for member in self.members:
+            member.boot()
+        self.members[0].wait_until_healthy()
 
 
 if __name__ == "__main__":

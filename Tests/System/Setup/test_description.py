@@ -39,6 +39,15 @@ def post(member: Member, path: str, token: str, body: Any, listener: str = "HTTP
 
 
 class DescriptionTests(unittest.TestCase):
+    def test_a_check_with_a_new_credential_still_checks_the_node(self) -> None:
+        n1, _, _ = self.enterContext(three_members(CARILLON_SECRET=secrets.token_hex(32)))
+        n1.set(CARILLON_EXTRA_CONFIG=EXTRA, CARILLON_APP_RIDE_PHONE_SECRET=secrets.token_hex(32))
+        check = "node --container --check --format json"
+        self.assertEqual(json.loads(n1.run(check)), {"node": "n1", "can_start": True})
+        n1.set(CARILLON_APP_RIDE_SCHEMA_FILE="missing.json")
+        self.assertIn('"can_start": false', n1.run(check, statuses=tuple(range(1, 100))))
+        self.assertFalse((n1.directory / "data/further").exists())
+
     def test_a_second_app_survives_a_lost_disk(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         token, password, phone_secret = (secrets.token_hex(32) for _ in range(3))
@@ -64,7 +73,10 @@ class DescriptionTests(unittest.TestCase):
         self.assertEqual(sum("trip-" in line for line in n1.run("export").splitlines()), 30)
 
         (folder / "extra.toml").write_text(EXTRA.replace('[""]', '["trip-"]').replace("[reader.wall]", ""))
-        n1.run("reload")
+        (folder / "token").write_text(secrets.token_hex(32))
+        report = n1.run("reload")
+        for waiting in ("CARILLON_READER_WALL_TOKEN", "CARILLON_PRODUCER_RIDES_TOKEN_FILE"):
+            self.assertIn(waiting, report)
         self.assertEqual(post(n2, "ride/activities/other/events", token, EVENT), 403)
         n2.halt()
         n2.boot()
