@@ -1,6 +1,6 @@
 package import CarillonOverview
 package import CarillonWeb
-package import Codes
+internal import Codes
 internal import Loops
 package import Messaging
 
