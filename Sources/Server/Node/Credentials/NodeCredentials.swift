@@ -1,6 +1,6 @@
 package import CarillonOverview
 package import CarillonWeb
-internal import Codes
+package import Codes
 internal import Loops
 package import Messaging
 
@@ -8,16 +8,19 @@ package import Messaging
 package final class NodeCredentials: Sendable {
     /// A credential that an empty volume has derived from the cluster secret, and that may have been revoked before.
     package struct Unconfirmed: Sendable {
+        /// The compiler does not count the error type of a closure as a use of its import.
+        package typealias Failure = Fault
+
         /// What to log if the peers refuse it.
         let advice: String
         let kind: CredentialReport.Kind
         let digest: CredentialDigest
         /// Stores the verdict on the volume.
-        let record: @Sendable (_ isConfirmed: Bool) throws(Fault) -> Void
+        let record: @Sendable (_ isConfirmed: Bool) throws(Failure) -> Void
 
         package init(
             advice: String, kind: CredentialReport.Kind, digest: CredentialDigest,
-            record: @escaping @Sendable (Bool) throws(Fault) -> Void
+            record: @escaping @Sendable (Bool) throws(Failure) -> Void
         ) {
             (self.advice, self.kind, self.digest) = (advice, kind, digest)
             self.record = record
