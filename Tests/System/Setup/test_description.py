@@ -42,7 +42,7 @@ class DescriptionTests(unittest.TestCase):
     def test_a_check_with_a_new_credential_still_checks_the_node(self) -> None:
         n1, _, _ = self.enterContext(three_members(CARILLON_SECRET=secrets.token_hex(32)))
         n1.set(CARILLON_EXTRA_CONFIG=EXTRA, CARILLON_APP_RIDE_PHONE_SECRET=secrets.token_hex(32))
-        check = "node --container --check --format json"
+        check = "node --container --check --output json"
         self.assertEqual(json.loads(n1.run(check)), {"node": "n1", "can_start": True})
         n1.set(CARILLON_APP_RIDE_SCHEMA_FILE="missing.json")
         self.assertIn('"can_start": false', n1.run(check, statuses=tuple(range(1, 100))))

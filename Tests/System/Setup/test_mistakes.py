@@ -1,6 +1,5 @@
 """Mistakes in a cluster's setup are named, and no recovery is advised for them."""
 
-import re
 import secrets
 import subprocess
 import time
@@ -30,11 +29,14 @@ class MistakeTests(unittest.TestCase):
             member.boot()
 
     def reports(self, member: Member, pattern: str) -> str:
-        def status() -> str:
-            text = member.run("status", statuses=(0, 5))
-            return text if re.search(pattern, text) else ""
+        text = ""
 
-        text = wait_for(pattern, status, pause=1)
+        def is_reported() -> bool:
+            nonlocal text
+            text = member.run("status", statuses=(0, 5))
+            return pattern in text
+
+        wait_for(pattern, is_reported, pause=1)
         self.assertNotRegex(text, "[Rr]ecover|node remove")
         return text
 
@@ -102,7 +104,7 @@ class MistakeTests(unittest.TestCase):
         valid = self.variables | {"CARILLON_CONFIG": "cluster.toml", "CARILLON_NAME": "n1", "CARILLON_PEERS": peers}
         for name, value, cause in [
             ("NAME", "n1 ", "ends with a space"), ("PEERS", peers + " # all", "includes a comment"),
-            ("APP", 'ride"', "stray quote"), ("PRODUCER_KEY", " " + secrets.token_hex(20), "begins with a space"),
+            ("APP", 'ride"', "stray quote"), ("PHONE_SECRET", " " + secrets.token_hex(20), "begins with a space"),
             ("OUTPUT", "json ", "ends with a space"), ("APP_CRICKET_ENVIRONMENT", "simulator ", "ends with a space"),
         ]:
             result = subprocess.run(
