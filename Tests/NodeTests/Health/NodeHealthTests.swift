@@ -196,6 +196,12 @@ import Wire
         #expect(found.last?.text == "n1 has no [app.shop] section, but stores its 1 unsent event, 2 keys, 1 channel")
     }
 
+    @Test(arguments: [false, true]) func aNewClusterNeedsNoRecovery(isNew: Bool) {
+        let facts: NodeFacts = Self.facts { ($0.hasCoordinator, $0.setup.awaitsFirstElection) = (false, isNew) }
+        let found: [HealthCondition] = NodeHealth.conditions(facts).map(Remedies(facts).added)
+        #expect(found.map { $0.advice.contains("recover") } == [!isNew])
+    }
+
     @Test func withheldEventsNameNodeProducerAndTimeLeft() {
         let text =
             "n1 is holding events for 2 keys: no [producer.scores] section authorizes them; the first fails in 540 s"

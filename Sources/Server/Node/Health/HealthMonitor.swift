@@ -40,6 +40,7 @@ final class HealthMonitor {
     /// When this node bootstrapped a new cluster with a CURVE key file more than a day old, which suggests a lost disk.
     /// In milliseconds since boot; nil if that has not happened.
     private var refoundedAt: Int64?
+    private var hasFounded: Bool = false
 
     init(
         core: NodeCore, reloader: Reloader, producers: ProducerListener, mesh: MeshTransport, store: Store,
@@ -110,6 +111,7 @@ final class HealthMonitor {
             (group.shards.count, group.missing)
         }
         mesh.addFacts(to: &facts, now: now)
+        facts.setup.awaitsFirstElection = hasFounded && core.stateIndex == 0
         facts.refoundedMilliseconds = refoundedAt.map { now.bootMilliseconds - $0 }
         noteRefusal(in: &facts, now: now)
         return NodeHealth.conditions(facts).map(Remedies(facts).added).deferringToSetupMistakes
@@ -135,6 +137,7 @@ final class HealthMonitor {
     /// Called when this node bootstraps a cluster. Sets `refoundedAt` if its CURVE key file is more than a day old,
     /// because an earlier cluster may then exist whose disks are not mounted.
     func noteFounding() {
+        hasFounded = true
         guard let node = settings.node(reloader.nodeName), !settings.cluster.insecure else { return }
         var status = stat()
         guard stat(settings.secretKeyFile(of: node), &status) == 0 else { return }

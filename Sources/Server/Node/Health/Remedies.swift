@@ -20,6 +20,9 @@ struct Remedies {
     private func remedy(for condition: HealthCondition) -> String? {
         let action: String = condition.code.action
         switch condition.code {
+        case .coordinatorMissing where facts.setup.awaitsFirstElection,
+            .nodeSilent where facts.setup.awaitsFirstElection:
+            return "The cluster is new. Check that each node runs, and at the address that is listed for its name."
         case .nodeSilent:
             let members: Set<String> = Set(facts.members.map(\.name))
             let silent: Set<String> = members.subtracting(facts.members.filter(\.isHeard).map(\.name))

@@ -12,6 +12,8 @@ struct SetupFacts {
 
     var weakSecrets: [WeakSecret] = []
     var isClockUnset: Bool = false
+    /// Whether this process has created the cluster, which has had no coordinator yet and so holds no data.
+    var awaitsFirstElection: Bool = false
     /// Running peers that have never answered at their address.
     var misaddressed: [Address] = []
     /// This node's control endpoint, if its peers evidently cannot reach it there.
