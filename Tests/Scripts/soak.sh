@@ -21,9 +21,11 @@ if [ "$*" = --scenarios ]; then
     Tests/Scripts/sabotage.sh drop-last reorder double-ring
     need_python
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
+    source Tests/System/Clients/tools.sh
+    need_environment credentials httpx pyzmq standardwebhooks
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Setup
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} PYTHONPATH="Sources/Clients/Python:$PYTHONPATH" \
-        python3 -m unittest discover -s Tests/System/Credentials
+        .build/libraries/credentials/bin/python -m unittest discover -s Tests/System/Credentials
     Tests/Scripts/libraries.sh -p 'bench_*.py'
     CARILLON_ROUNDS=120 Tests/Scripts/libraries.sh -p test_pytest_plugin.py
     Tests/Scripts/released-guides.sh

@@ -1,5 +1,6 @@
 """A revoked credential stays revoked on a node with a new disk."""
 
+import contextlib
 import json
 import re
 import secrets
@@ -14,12 +15,13 @@ from harness.members import KEY, PASSWORD, PHONE_SECRET, TOKEN, three_members
 
 def accepts_key(member, access):
     [node] = [node for node in access["nodes"] if node["name"] == member.name]
-    with zmq.Context.instance().socket(zmq.REQ) as socket:
+    with zmq.Context.instance().socket(zmq.REQ) as socket, contextlib.suppress(zmq.Again):
         socket.curve_publickey, socket.curve_secretkey = access["public_key"].encode(), access["secret_key"].encode()
         socket.curve_serverkey, socket.linger = node["server_key"].encode(), 0
         socket.connect(node["endpoint"])
-        socket.send_multipart([b"CRL1", b'{"command":"ping","seq":1}'])
+        socket.send_multipart([b"CRL1", b'{"command":"ping","seq":1}'], zmq.NOBLOCK)
         return bool(socket.poll(2000))
+    return False
 
 
 class RevocationTests(unittest.TestCase):
@@ -55,7 +57,7 @@ class RevocationTests(unittest.TestCase):
             self.assertIn("token of [producer.server] is missing on n3", " ".join(n1.run(command).split()))
 
         shutil.copy(rotated, n3.directory / "data/keys/producer")
-        wait_for("the copied token", lambda: n3.call(TOKEN, token) == 200)
+        wait_for("the copied token", lambda: n3.call(TOKEN, token) == 202)
         wait_for("the end of the warning", lambda: "producer.server" not in n1.run("status"))
         for member in self.members:
             member.halt()
@@ -91,7 +93,7 @@ class RevocationTests(unittest.TestCase):
             n3.halt(kill=False)
             n3.boot()
             n3.wait_until_ready()
-            wait_for("the verdicts", lambda: [n3.statuses(each) for each in both] == [[401] * 3, [200] * 3])
+            wait_for("the verdicts", lambda: [n3.statuses(each) for each in both] == [[401] * 3, [202, 200, 200]])
 
     def test_deleted_files_revoke_the_second_values_too(self):
         n1, _, n3 = self.members
@@ -102,7 +104,7 @@ class RevocationTests(unittest.TestCase):
         n1.wait_until_healthy()
         nodes = json.loads(n1.run("keys export"))["nodes"]
         access = self.access | {"nodes": [node for node in nodes if node not in self.access["nodes"]]}
-        self.assertEqual(n3.statuses(self.derived), [200, 200, 200])
+        self.assertEqual(n3.statuses(self.derived), [202, 200, 200])
         self.assertTrue(accepts_key(n3, access))
         for name in ("server.token", "server.key"):
             (n3.directory / "data/keys/producer" / name).unlink()

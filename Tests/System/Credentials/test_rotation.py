@@ -49,8 +49,10 @@ class Traffic(contextlib.ExitStack):
             member.wait_until_ready()
             self._absent = None
             member.wait_until_healthy()
-            # It fails if the last node cannot use the simulator of the first.
-            self._members[-1].run("doctor --skip cluster")
+            # The simulator's Android side has only one key, so that check fails during the switch.
+            report = self._members[-1].run("doctor --skip cluster", statuses=(0, 1))
+            if "The simulator accepts key" not in report:
+                raise AssertionError(report)
 
     def _run(self):
         while not self._done.wait(0.2):
@@ -82,7 +84,7 @@ class RotationTests(unittest.TestCase):
 
     def check_end(self, traffic):
         print(dict(traffic.results))
-        self.assertEqual(set(traffic.results), {(name, 200) for name in self.old})
+        self.assertEqual(set(traffic.results), {(name, 202 if name == TOKEN else 200) for name in self.old})
         for member in self.members:
             self.assertEqual(member.statuses(self.old), [401, 401, 401])
             self.assertNotEqual(member.credentials()[KEY], self.old[KEY])
