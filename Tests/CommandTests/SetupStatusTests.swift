@@ -16,7 +16,7 @@ struct SetupStatusTests {
         let own: JSONValue = SampleResponses.status(of: "n1").with("cluster", "troubles", value: .array(troubles))
             .with("cluster", "coordinator", value: .null).with("members", value: [])
         let health: ClusterHealth = ClusterHealth(
-            SampleResponses.status { name, _ in name == "n1" ? own : JSONValue?.none })
+            SampleResponses.status { name, _ in name == "n1" ? own : Optional.none })
         #expect(!health.isHealthy && !mistake.isUnhealthy)
         #expect(health.conditions.contains { $0.advice.lowercased().contains("recover") } == (mistake == .secretWeak))
     }
@@ -26,12 +26,12 @@ struct SetupStatusTests {
             "cluster": ["founders": ["n1", "n2", "n3"]], "members": .array(["n1", "n2"].map(SampleResponses.member)),
         ]
         let found: [HealthCondition] = ClusterHealth(
-            SampleResponses.status { name, _ in name == "n1" ? own : JSONValue?.none }
+            SampleResponses.status { name, _ in name == "n1" ? own : Optional.none }
         )
         .conditions
         #expect(found.map(\.code) == [.clusterUnmade, .nodeSilent] && found.map(\.about) == ["n2", "n3"])
         #expect(found.last?.advice == "Start it. The other nodes are waiting for it.")
-        #expect(Founders(SampleResponses.status { $0 == "n1" ? $1 : JSONValue?.none }).waiting.isEmpty)
+        #expect(Founders(SampleResponses.status { $0 == "n1" ? $1 : Optional.none }).waiting.isEmpty)
     }
 
     @Test func whatIsCreatedIn1970OutlastsSettingTheClock() {
