@@ -25,6 +25,7 @@ class Member(Processes):
     def __init__(self, name: str, ports: Iterator[int]) -> None:
         super().__init__(BINARY)
         self.name: str = name
+        self.last_body: bytes = b""
         listeners = ("PRODUCERS", "CONTROL", "DATA", "HTTP", "PHONES", "PROBES")
         self.ports: dict[str, int] = {listener: next(ports) for listener in listeners}
         self.set(CARILLON_CONFIG="cluster.toml", CARILLON_NAME=name, CARILLON_THIS_NODE_ADVERTISE_AS="")
@@ -76,7 +77,7 @@ class Member(Processes):
             method, path = line.split()
             connection.request(method, path, body and json.dumps(body), headers)
             with connection.getresponse() as response:
-                response.read()
+                self.last_body = response.read()
                 return response.status
 
 

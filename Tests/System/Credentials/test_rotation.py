@@ -2,8 +2,10 @@
 
 import collections
 import contextlib
+import re
 import secrets
 import threading
+import time
 import unittest
 
 from carillon import Carillon, CarillonError
@@ -12,11 +14,11 @@ from harness.members import KEY, OVER_HTTP, PASSWORD, PHONE_SECRET, TOKEN, three
 
 
 class Traffic(contextlib.ExitStack):
-    """A backend, phones and a console behind a load balancer, none of which retries, and a ZeroMQ producer."""
+    """A backend, phones and a console behind a load balancer, and a ZeroMQ producer."""
 
     def __init__(self, members):
         super().__init__()
-        self.results = collections.Counter()
+        self.results, self.retries = collections.Counter(), collections.Counter()
         self._members, self._absent = members, None
         self._credentials = members[0].credentials()
         self._turn, self._done = threading.Lock(), threading.Event()
@@ -65,9 +67,17 @@ class Traffic(contextlib.ExitStack):
     def _call_everyone(self):
         for member in self._members:
             if member is not self._absent:
-                self.results.update(zip(OVER_HTTP, member.statuses(self._credentials), strict=True))
+                self.results.update((name, self._call(member, name)) for name in OVER_HTTP)
         self._producer.update(f"z{secrets.randbelow(30)}", {"n": 1})
         self.results[KEY, 200] += 1
+
+    def _call(self, member, name):
+        """Retries as the client libraries do, because any restart moves shards."""
+        deadline = time.monotonic() + 30
+        while (status := member.call(name, self._credentials[name])) in (503, 504) and time.monotonic() < deadline:
+            self.retries.update(set(re.findall(r"CRL-\w+", member.last_body.decode())))
+            time.sleep(0.5)
+        return status
 
 
 class RotationTests(unittest.TestCase):
@@ -83,7 +93,8 @@ class RotationTests(unittest.TestCase):
                 self.assertFalse(any(value.encode() in content for value in [*values, "matches no setting"]), path)
 
     def check_end(self, traffic):
-        print(dict(traffic.results))
+        print(dict(traffic.results), "retries:", dict(traffic.retries))
+        self.assertNotIn("CRL-W220", traffic.retries, "a credential was held back")
         self.assertEqual(set(traffic.results), {(name, 202 if name == TOKEN else 200) for name in self.old})
         for member in self.members:
             self.assertEqual(member.statuses(self.old), [401, 401, 401])
