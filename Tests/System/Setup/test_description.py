@@ -41,6 +41,7 @@ def post(member: Member, path: str, token: str, body: Any, listener: str = "HTTP
 class DescriptionTests(unittest.TestCase):
     def test_a_check_with_a_new_credential_still_checks_the_node(self) -> None:
         n1, _, _ = self.enterContext(three_members(CARILLON_SECRET=secrets.token_hex(32)))
+        self.addCleanup(n1.halt, kill=False)
         n1.set(CARILLON_EXTRA_CONFIG=EXTRA, CARILLON_APP_RIDE_PHONE_SECRET=secrets.token_hex(32))
         check = "node --container --check --output json"
         self.assertEqual(json.loads(n1.run(check)), {"node": "n1", "can_start": True})
