@@ -99,7 +99,7 @@ class RotationTests(unittest.TestCase):
         for member in self.members:
             self.assertEqual(member.statuses(self.old), [401, 401, 401])
             self.assertNotEqual(member.credentials()[KEY], self.old[KEY])
-        self.assertNotIn("credentials-differ", self.members[0].run("status --format json"))
+        self.assertNotIn("Finish the rotation", self.members[0].run("status --exit-when-healthy"))
 
     def test_the_callers_credentials_take_two_rolls(self):
         new = {name: secrets.token_hex(20) for name in (TOKEN, KEY, PASSWORD, PHONE_SECRET)}
