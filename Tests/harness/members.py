@@ -7,6 +7,7 @@ import secrets
 import shutil
 import time
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from .backend import sign
@@ -31,6 +32,7 @@ class Member(Processes):
         self.set(CARILLON_CONFIG="cluster.toml", CARILLON_NAME=name, CARILLON_THIS_NODE_ADVERTISE_AS="")
         for listener, port in self.ports.items():
             self.override(f"THIS_NODE_{listener}", f"tcp://127.0.0.1:{port}")
+        self.callback(wait_for, "the end of the node's simulator", lambda: not self._is_in_use())
 
     def boot(self) -> None:
         self._spawn(self.name, ["node", "--container"])
@@ -62,6 +64,13 @@ class Member(Processes):
 
     def statuses(self, credentials: dict[str, str]) -> list[int]:
         return [self.call(variable, credentials[variable]) for variable in OVER_HTTP]
+
+    def _is_in_use(self) -> bool:
+        for process in Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                if self.directory.samefile(process / "cwd"):
+                    return True
+        return False
 
     def _readiness(self) -> int | None:
         if not self.pids:
