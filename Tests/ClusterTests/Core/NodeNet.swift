@@ -364,7 +364,8 @@ struct NodeNet {
         var header = MeshHeader(
             cluster: node.core.bootstrapConfig?.cluster ?? .none, sender: record.id, generation: record.generation,
             target: member?.id ?? .none, targetGeneration: member?.incarnation.generation ?? 0)
-        if olderMinors[name] == nil { header.outlineDigest = node.core.header(to: member).outlineDigest }
+        let areBothCurrent = olderMinors[name] == nil && olderMinors[member?.name ?? ""] == nil
+        if areBothCurrent { header.outlineDigest = node.core.header(to: member).outlineDigest }
         return header
     }
 

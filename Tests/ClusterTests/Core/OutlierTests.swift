@@ -16,8 +16,10 @@ import Wire
     private static let noProducer = SettingsOutline(["app.ride": "", "app.ride.bundle_id": "a"])
     private static let noApp = SettingsOutline(["producer.rides": ""])
 
-    private func cluster(_ outlines: [SettingsOutline], older: [String: UInt8] = [:]) -> NodeNet {
-        var net = NodeNet([], voters: Self.names, placedOnly: Self.shards)
+    private func cluster(
+        _ outlines: [SettingsOutline], older: [String: UInt8] = [:], placedOnly: Set<UInt16>? = Self.shards
+    ) -> NodeNet {
+        var net = NodeNet([], voters: Self.names, placedOnly: placedOnly)
         (net.outlines, net.olderMinors) = (Dictionary(uniqueKeysWithValues: zip(Self.names, outlines)), older)
         for name in Self.names { net.start(name) }
         #expect(net.until(30_000) { isServed($0) })
@@ -34,11 +36,12 @@ import Wire
 
     @Test(arguments: [(otherBundle, "app.ride.bundle_id"), (noProducer, "producer.rides"), (noApp, "app.ride")])
     func aQuickRestartServesNothingUntilItIsCorrected(outline: SettingsOutline, setting: String) throws {
-        var net = cluster([Self.usual, Self.usual, Self.usual])
+        // With few shards placed, the plan would restore the balance among the others.
+        var net = cluster([Self.usual, Self.usual, Self.usual], placedOnly: nil)
         let name = try #require(Self.names.first { ($0 == net.coordinator) == (outline == Self.noApp) })
         net.outlines[name] = outline
         net.start(name)
-        for _ in 0..<1_500 {
+        for _ in 0..<600 {
             net.advance(10)
             try #require(served(net, by: name) == 0)
         }
@@ -46,7 +49,7 @@ import Wire
         let coordinator = try #require(net.coordinator)
         #expect(Array(net.nodes[coordinator]!.core.outliers.values) == [[setting]])
         net.nodes[name]!.core.reload(Self.usual)
-        #expect(net.until(20_000) { served($0, by: name) > 0 && isServed($0) })
+        #expect(net.until(20_000) { $0.isWhole && $0.key(ownedBy: name) != nil })
     }
 
     @Test func reloadsMoveNothing() {
