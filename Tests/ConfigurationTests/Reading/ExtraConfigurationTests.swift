@@ -54,6 +54,7 @@ struct ExtraConfigurationTests {
         let ignored: LoadedSettings = try load(base + rides, variables)
         #expect(try ignored.settings == load(base + rides).settings)
         #expect(ignored.warnings.map(\.code) == [.unknownVariable, .unknownVariable])
+        #expect(ignored.warnings[1].detail.hasSuffix("section in CARILLON_EXTRA_CONFIG"))
         variables[extra] = rides + "[app.cricket]"
         let settings: Settings = try load(base, variables).settings
         #expect(settings.furtherSecrets.map(\.kind) == [.producerToken, .phoneSecret])

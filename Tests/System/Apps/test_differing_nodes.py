@@ -15,7 +15,7 @@ class DifferingNodeTests(unittest.TestCase):
         usual = cluster.directory / "cluster.toml"
         text = usual.read_text()
         (cluster.directory / "without.toml").write_text(text)
-        usual.write_text(text + re.search(r"\[app.cricket].*?\.p8\"\n", text, re.S)[0].replace("cricket", "ride"))
+        usual.write_text(text + re.search(r"\[app.cricket].*?\.p8\"\n", text, re.DOTALL)[0].replace("cricket", "ride"))
         cluster.start()
         self.put_all(1)
 

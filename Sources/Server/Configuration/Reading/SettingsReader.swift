@@ -240,7 +240,14 @@ struct SettingsReader {
         let known = others.union(variables.keys).sorted()
         for name in environment.keys.sorted()
         where name.hasPrefix(Variables.prefix) && variables[name] == nil && !others.contains(name) {
-            let guess = Suggestion.phrase(for: name, among: known)
+            // The nearest name would be that of another caller's credential.
+            let words: [Substring] = name.split(separator: "_")
+            let isOfCaller: Bool = name.hasPrefix("CARILLON_PRODUCER_") || name.hasPrefix("CARILLON_READER_")
+            let isCredential: Bool = isOfCaller && words.dropFirst(3).contains { $0 == "TOKEN" || $0 == "KEY" }
+            let guess: String =
+                isCredential
+                ? "; it needs its caller's section in CARILLON_EXTRA_CONFIG"
+                : Suggestion.phrase(for: name, among: known)
             warnings.append(
                 Fault(.unknownVariable, "matches no setting\(guess)", at: "environment variable \(name)"))
         }
