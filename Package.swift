@@ -64,8 +64,8 @@ let server: [Target] = folder(
     "Server",
     module("Telemetry", ["Loops", "Primitives"]),
     module("Configuration", ["Loops", "Primitives", "CToml"]),
-    module("Overview", ["LiveActivity"]),
-    module("Pages", ["API", "Overview"], embeds: ["console.css", "console.js", "icon.svg"]),
+    module("Overview", ["API"]),
+    module("Pages", ["Overview"], embeds: ["console.css", "console.js", "icon.svg"]),
     module("Migration", ["Cluster", "Storage"]),
     module("Node", ["APNs", "Configuration", "HTTPClient", "Messaging", "Migration", "Pipeline", "Web"]))
 

@@ -1,7 +1,7 @@
 package import Wire
 
 /// How often something happened in an hour, or since an hour. `cause` has only the fields that it is counted by.
-package struct LogCount: LogRecord {
+package struct LogCount: TypedReport, Hashable {
     package static let hourMilliseconds: Int64 = 3_600_000
     /// How long the event log keeps anything.
     package static let keepMilliseconds: Int64 = 7 * 24 * hourMilliseconds
@@ -20,10 +20,10 @@ package struct LogCount: LogRecord {
 
     package static func hour(of time: Int64) -> Int64 { time - time % hourMilliseconds }
 
-    package mutating func code(_ fields: inout LogRecordCoder) {
-        fields.field("hour_ms", &hour)
+    package mutating func code(_ fields: inout ReportCoder) {
+        fields.clamped("hour_ms", &hour)
         cause.code(&fields)
-        fields.field("count", &count)
+        fields.clamped("count", &count)
     }
 }
 

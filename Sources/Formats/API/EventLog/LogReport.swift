@@ -3,9 +3,9 @@ package import LiveActivity
 package import Wire
 
 /// The response to a `LogQuery`, from one node or merged from all.
-package struct LogReport: LogRecord {
+package struct LogReport: TypedReport, Hashable {
     /// A node whose log is in the report.
-    package struct Source: LogRecord {
+    package struct Source: TypedReport, Hashable {
         package var name: String = ""
         /// Whether the log would survive a restart.
         package var isOnDisk: Bool = false
@@ -13,15 +13,15 @@ package struct LogReport: LogRecord {
 
         package init() {}
 
-        package mutating func code(_ fields: inout LogRecordCoder) {
-            fields.field("name", &name)
+        package mutating func code(_ fields: inout ReportCoder) {
+            fields.field("name", &name, omitting: "")
             fields.field("is_on_disk", &isOnDisk)
-            fields.field("last_number", &lastNumber)
+            fields.clamped("last_number", &lastNumber)
         }
     }
 
     /// A node whose log is not in the report.
-    package struct Gap: LogRecord {
+    package struct Gap: TypedReport, Hashable {
         package var name: String = ""
         /// The slug of the error.
         package var reason: String = ""
@@ -36,9 +36,9 @@ package struct LogReport: LogRecord {
             }
         }
 
-        package mutating func code(_ fields: inout LogRecordCoder) {
-            fields.field("name", &name)
-            fields.field("reason", &reason)
+        package mutating func code(_ fields: inout ReportCoder) {
+            fields.field("name", &name, omitting: "")
+            fields.field("reason", &reason, omitting: "")
         }
     }
 
@@ -84,13 +84,13 @@ package struct LogReport: LogRecord {
         isTruncated = isTruncated || part.isTruncated
     }
 
-    package mutating func code(_ fields: inout LogRecordCoder) {
+    package mutating func code(_ fields: inout ReportCoder) {
         fields.field("entries", &entries)
         fields.field("is_truncated", &isTruncated)
         fields.field("hours", &hours)
         fields.field("totals", &totals)
         fields.field("nodes", &nodes)
         fields.field("missing", &missing)
-        fields.field("cursor", &cursor)
+        fields.field("cursor", &cursor, omitting: "")
     }
 }

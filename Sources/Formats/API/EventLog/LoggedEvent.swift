@@ -2,7 +2,7 @@ internal import Codes
 package import Wire
 
 /// What entries of the event log have in common when they count as similar. It names no activity and no user.
-package struct LogCause: LogRecord {
+package struct LogCause: TypedReport, Hashable {
     /// Refusals that a correct backend or app provokes. A phone learns from the last one that its JWT has expired.
     private static let routine: Set<String> = [Code.superseded.slug, Code.ended.slug, Code.phoneTokenInvalid.slug]
 
@@ -24,18 +24,18 @@ package struct LogCause: LogRecord {
     /// The reason with its detail, as in `bad-field (priority)`.
     package var fullReason: String { detail.isEmpty ? reason : "\(reason) (\(detail))" }
 
-    package mutating func code(_ fields: inout LogRecordCoder) {
+    package mutating func code(_ fields: inout ReportCoder) {
         fields.field("kind", &kind)
-        fields.field("producer", &producer)
-        fields.field("app", &app)
-        fields.field("request", &request)
-        fields.field("reason", &reason)
-        fields.field("detail", &detail)
+        fields.field("producer", &producer, omitting: "")
+        fields.field("app", &app, omitting: "")
+        fields.field("request", &request, omitting: "")
+        fields.field("reason", &reason, omitting: "")
+        fields.field("detail", &detail, omitting: "")
     }
 }
 
 /// An entry of the event log: one occurrence, which also stands for similar ones that were only counted.
-package struct LoggedEvent: LogRecord {
+package struct LoggedEvent: TypedReport, Hashable {
     /// When it happened, in milliseconds since 1970.
     package var time: Int64 = 0
     package var node: String = ""
@@ -69,16 +69,16 @@ package struct LoggedEvent: LogRecord {
 
     package mutating func removeNames() { (activity, channel, user, about) = ("", "", "", "") }
 
-    package mutating func code(_ fields: inout LogRecordCoder) {
-        fields.field("at_ms", &time)
-        fields.field("node", &node)
-        fields.field("number", &number)
+    package mutating func code(_ fields: inout ReportCoder) {
+        fields.clamped("at_ms", &time)
+        fields.field("node", &node, omitting: "")
+        fields.clamped("number", &number)
         cause.code(&fields)
-        fields.field("count", &count)
-        fields.field("activity", &activity)
-        fields.field("channel", &channel)
-        fields.field("user", &user)
-        fields.field("about", &about)
+        fields.clamped("count", &count)
+        fields.field("activity", &activity, omitting: "")
+        fields.field("channel", &channel, omitting: "")
+        fields.field("user", &user, omitting: "")
+        fields.field("about", &about, omitting: "")
     }
 }
 
@@ -93,3 +93,5 @@ extension [LoggedEvent] {
         return groups.values.sorted { ($0.count, $0.time, $0.number) > ($1.count, $1.time, $1.number) }
     }
 }
+
+extension LogQuery.Kind: ReportValue {}

@@ -58,7 +58,7 @@ struct EventLogFile {
 
     private static func line(_ chunk: LogChunk) -> [UInt8] {
         var json: JSONWriter = JSONWriter()
-        json.value(chunk.json)
+        chunk.write(to: &json)
         return json.bytes + [UInt8(ascii: "\n")]
     }
 

@@ -29,7 +29,7 @@ extension LogBook {
         var room: Int = Self.entryBytesMax
         for var entry in found.suffix(query.limit).reversed() where room > 0 {
             entry.node = node
-            room -= entry.json.line.utf8.count
+            room -= entry.bytes.count
             report.entries.append(entry)
         }
         report.entries.reverse()
