@@ -26,6 +26,16 @@ package final class Registrar {
         init(limit: Fault) { (fault, isLimit) = (limit, true) }
     }
 
+    /// A token that its activity's instance does not have yet.
+    private struct NewToken {
+        let input: RegisterInput
+        let instance: UInt32
+        /// Which of the device's cards it is for.
+        let role: CardSuccession.Role
+        /// Whether it may be older than the device's current token, and so must not replace that.
+        let mayBeLate: Bool
+    }
+
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer
@@ -101,93 +111,123 @@ package final class Registrar {
         context.buffer.respondAfterWrites(shard, origin, .devices(response))
     }
 
+    /// Serves one registration. The order of the checks decides which refusal a caller sees.
     private func admit(_ input: RegisterInput) throws(Refusal) -> Reply {
         let input: RegisterInput = try withStorableEnvironment(input)
-        let key = input.key.base
-        let destination = input.destination
-        guard key.kind == .activity, destination.kind == .token, Int(destination.app) < context.settings.apps.count,
-            (1...TokenRow.addressBytesMax).contains(destination.address.count),
-            input.deviceName.isShort
-        else { throw Refusal(.badField, "not a valid update token of an activity") }
-        guard let instance = instance(for: input, events.keys.states[key]) else {
-            if let keyState = events.keys.states[key] { endIfReplaced(input, keyState) }
-            throw instanceRefusal(input, events.keys.states[key])
+        try checkFields(of: input)
+        // Nil for a new activity. The steps below may remove its tokens, but never the activity itself.
+        let keyState: KeyState? = events.keys.states[input.key.base]
+        guard let instance = instance(for: input, keyState) else {
+            if let keyState { endIfReplaced(input, keyState) }
+            throw instanceRefusal(input, keyState)
         }
         if let detail = confusion(in: input) { throw Refusal(.badField, detail, at: "token") }
-        if signOuts.hasWork, let known = events.tokens.active[destination] { signOuts.stopIfSignedOut(known) }
-        if input.producer.isOfPhones { try checkPhone(input, instance: instance, events.keys.states[key]) }
-        let isUnowned: Bool = phones.namesUnownedToken(input)
-        if let known = events.tokens.active[destination], known.keyState == events.keys.states[key],
-            known.instance == instance
-        {
-            registerAgain(known, as: input, isOwn: !isUnowned)
-            return registered(false, known.keyState, instance)
+        // Apply a pending sign-out first, so that a token which it covers is not renewed as a known one.
+        if signOuts.hasWork, let known = events.tokens.active[input.destination] { signOuts.stopIfSignedOut(known) }
+        if input.producer.isOfPhones { try checkPhone(input, instance: instance, keyState) }
+        if let keyState, let reply = admitIfKnown(input, instance: instance, keyState) { return reply }
+        return try admitNew(newToken(input, instance: instance, keyState), keyState)
+    }
+
+    private func checkFields(of input: RegisterInput) throws(Refusal) {
+        let token: Destination = input.destination
+        let isUpdateToken: Bool = token.kind == .token && (1...TokenRow.addressBytesMax).contains(token.address.count)
+        let isOfKnownApp: Bool = Int(token.app) < context.settings.apps.count
+        guard input.key.kind == .activity, isUpdateToken, isOfKnownApp, input.deviceName.isShort else {
+            throw Refusal(.badField, "not a valid update token of an activity")
         }
-        if isUnowned || events.signOutEnds.isReplacing(destination), let keyState = events.keys.states[key] {
+    }
+
+    /// Serves a registration that adds no token, and so meets no limit. Returns nil if the token is to be added.
+    private func admitIfKnown(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState) -> Reply? {
+        let isUnowned: Bool = phones.namesUnownedToken(input)
+        if let known = events.tokens.active[input.destination], known.keyState == keyState, known.instance == instance {
+            registerAgain(known, as: input, isOwn: !isUnowned)
             return registered(false, keyState, instance)
         }
-        let (role, mayBeLate): (CardSuccession.Role, Bool) = standing(of: input, in: instance)
-        try checkLimits(input, instance: instance, events.keys.states[key], mayBeLate: mayBeLate)
-        guard !belongsToOtherProducer(destination, for: input.producer) else {
+        // A phone may not move a token that is not its own, and a replaced card that is being ended must not return.
+        let isIgnored: Bool = isUnowned || events.signOutEnds.isReplacing(input.destination)
+        return isIgnored ? registered(false, keyState, instance) : nil
+    }
+
+    /// Adds a token, and creates its activity if `existing` is nil. That comes after all checks, so that a refusal
+    /// leaves no empty activity behind.
+    private func admitNew(_ token: NewToken, _ existing: KeyState?) throws(Refusal) -> Reply {
+        try checkLimits(token, existing)
+        guard !belongsToOtherProducer(token.input.destination, for: token.input.producer) else {
             throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
         }
-        if let keyState = events.keys.states[key] { retention.evictOldInstances(keyState, for: instance) }
-        guard
-            events.tokens.hasRoom(for: destination, events.keys.states[key], instance, by: input.producer)
-                || role == .successor && events.tokens.replaces(input, events.keys.states[key], instance)
-        else { throw roomRefusal(input, instance) }
-        let known: KeyState? = events.keys.states[key]
-        guard let keyState = known ?? events.keys.makeKeyState(key, app: destination.app, by: input.producer) else {
-            throw Refusal(limit: context.outbox.keyLimit)
-        }
-        if known == nil { phones.noteCreation(by: input) }
-        add(input, to: keyState, instance: instance, mayBeLate: mayBeLate, role: role)
+        try makeRoom(for: token, existing)
+        assert(events.keys.states[token.input.key.base] == existing, "a check has created or removed the activity")
+        let keyState: KeyState = if let existing { existing } else { try createActivity(for: token.input) }
+        add(token, to: keyState)
         splits.noteToken(of: keyState)
-        keyState.recordIfLate(tokenOf: instance, now: now)
-        if instance > keyState.instance {
+        keyState.recordIfLate(tokenOf: token.instance, now: now)
+        let awaitsFirstEvent: Bool = token.instance > keyState.instance
+        if awaitsFirstEvent {
             events.timers.watch(keyState)
             events.keys.splits.noteChange(of: keyState)
         }
-        return registered(true, keyState, instance)
+        return registered(true, keyState, token.instance)
     }
 
-    /// Which card a new token is for, and whether it may be older than the device's current token and so must not
-    /// replace that.
-    private func standing(of input: RegisterInput, in instance: UInt32) -> (role: CardSuccession.Role, mayBeLate: Bool)
-    {
-        guard let keyState = events.keys.states[input.key] else { return (.ordinary, false) }
+    /// Evicts the tokens of old instances, and refuses if the activity or the node is still full.
+    private func makeRoom(for token: NewToken, _ keyState: KeyState?) throws(Refusal) {
+        let (input, instance): (RegisterInput, UInt32) = (token.input, token.instance)
+        if let keyState { retention.evictOldInstances(keyState, for: instance) }
+        if events.tokens.hasRoom(for: input.destination, keyState, instance, by: input.producer) { return }
+        // A renewed card's token takes the place of its predecessor's.
+        if token.role == .successor, events.tokens.replaces(input, keyState, instance) { return }
+        throw roomRefusal(input, instance, keyState)
+    }
+
+    private func createActivity(for input: RegisterInput) throws(Refusal) -> KeyState {
+        guard let keyState = events.keys.makeKeyState(input.key.base, app: input.destination.app, by: input.producer)
+        else { throw Refusal(limit: context.outbox.keyLimit) }
+        phones.noteCreation(by: input)
+        return keyState
+    }
+
+    /// Finds out how a new token relates to the device's current one. It changes nothing.
+    private func newToken(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?) -> NewToken {
+        guard let keyState else { return NewToken(input: input, instance: instance, role: .ordinary, mayBeLate: false) }
         let role: CardSuccession.Role = cards.succession.role(of: input, in: keyState, instance: instance)
         let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
         // A `generation` proves that a token is the successor's. Without one, that is only assumed.
-        guard role != .successor || input.generation == nil, events.tokens.isGivenUp(input.destination, by: owner)
-        else { return (role, events.tokens.mayBeLate(input, keyState, instance)) }
-        return (role == .outdated ? .outdated : .givenUp, true)
+        let isProvenSuccessor: Bool = role == .successor && input.generation != nil
+        if !isProvenSuccessor, events.tokens.isGivenUp(input.destination, by: owner) {
+            return NewToken(
+                input: input, instance: instance, role: role == .outdated ? role : .givenUp, mayBeLate: true)
+        }
+        let mayBeLate: Bool = events.tokens.mayBeLate(input, keyState, instance)
+        return NewToken(input: input, instance: instance, role: role, mayBeLate: mayBeLate)
     }
 
-    /// Checks the caller's limits and the node's memory limit.
-    private func checkLimits(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?, mayBeLate: Bool)
-        throws(Refusal)
-    {
+    /// Checks the caller's limits and the node's memory limit. It changes nothing.
+    private func checkLimits(_ token: NewToken, _ keyState: KeyState?) throws(Refusal) {
+        let input: RegisterInput = token.input
+        var replacesToken: Bool { events.tokens.replaces(input, keyState, token.instance) }
         if let fault = phones.refusal(toAdd: input, to: keyState) { throw Refusal(fault) }
-        if keyState == nil,
-            let fault = events.keys.refusalToBegin(input.producer, input.keysMax, app: input.destination.app)
-        {
-            guard input.producer.isOfPhones, !context.settings.followsMemory(.keys) else { throw Refusal(fault) }
-            let detail: String = "phones have created \(input.keysMax) activities on a node, half of `limits.keys`"
-            throw Refusal(.producerLimit, detail, at: fault.place)
+        if keyState == nil { try checkActivityLimit(input) }
+        if let fault = context.memoryRoom.refusal, keyState == nil || !replacesToken { throw Refusal(fault) }
+        guard events.tokens.isFull(for: input.producer, app: input.destination.app, most: input.tokensMax) else {
+            return
         }
-        if let fault = context.memoryRoom.refusal, keyState == nil || !events.tokens.replaces(input, keyState, instance)
-        {
-            throw Refusal(fault)
+        // A producer at its limit may still exchange one token for another.
+        if !token.mayBeLate, replacesToken { return }
+        let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
+        let fault: Fault = Fault(.producerLimit, detail, at: "update_tokens")
+        throw Refusal(context.settings.refusal(at: .producerTokens, of: input.producer, fixed: fault))
+    }
+
+    /// Checks that the caller may create another activity.
+    private func checkActivityLimit(_ input: RegisterInput) throws(Refusal) {
+        guard let fault = events.keys.refusalToBegin(input.producer, input.keysMax, app: input.destination.app) else {
+            return
         }
-        guard
-            !events.tokens.isFull(for: input.producer, app: input.destination.app, most: input.tokensMax)
-                || !mayBeLate && events.tokens.replaces(input, keyState, instance)
-        else {
-            let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
-            let fault: Fault = Fault(.producerLimit, detail, at: "update_tokens")
-            throw Refusal(context.settings.refusal(at: .producerTokens, of: input.producer, fixed: fault))
-        }
+        guard input.producer.isOfPhones, !context.settings.followsMemory(.keys) else { throw Refusal(fault) }
+        let detail: String = "phones have created \(input.keysMax) activities on a node, half of `limits.keys`"
+        throw Refusal(.producerLimit, detail, at: fault.place)
     }
 
     private func withStorableEnvironment(_ input: RegisterInput) throws(Refusal) -> RegisterInput {
@@ -200,9 +240,8 @@ package final class Registrar {
         return input
     }
 
-    private func add(
-        _ input: RegisterInput, to keyState: KeyState, instance: UInt32, mayBeLate: Bool, role: CardSuccession.Role
-    ) {
+    private func add(_ new: NewToken, to keyState: KeyState) {
+        let (input, instance, role): (RegisterInput, UInt32, CardSuccession.Role) = (new.input, new.instance, new.role)
         let destination = input.destination
         let environment: Destination.Environment? =
             destination.environment ?? events.tokens.environment(of: destination)
@@ -225,7 +264,7 @@ package final class Registrar {
             events.tokens.remove(old.destination)
             events.signOutEnds.begin(for: old)
         }
-        if !mayBeLate, role != .outdated { replaceToken(of: owner) }
+        if !new.mayBeLate, role != .outdated { replaceToken(of: owner) }
         keyState.noteToken(of: instance)
         var row = TokenRow(
             activity: keyState.rowKey, instance: instance,
@@ -309,10 +348,8 @@ package final class Registrar {
         events.settler.welcome(token)
     }
 
-    private func roomRefusal(_ input: RegisterInput, _ instance: UInt32) -> Refusal {
-        if events.keys.states[input.key]?.wholeTokenCount(of: instance) ?? 0
-            >= context.settings.tokensPerActivityMax
-        {
+    private func roomRefusal(_ input: RegisterInput, _ instance: UInt32, _ keyState: KeyState?) -> Refusal {
+        if keyState?.wholeTokenCount(of: instance) ?? 0 >= context.settings.tokensPerActivityMax {
             let limit = "\(context.settings.tokensPerActivityMax) tokens"
             return Refusal(limit: .limit(of: "activity \(input.key.name)", limit, setting: "tokens_per_activity"))
         }
@@ -351,12 +388,13 @@ package final class Registrar {
         let token: Destination = input.destination
         guard keyState.hasReplacedEarlierRuns, input.generation != nil, let instance = input.instance,
             instance < keyState.instance, events.tokens.active[token] == nil, events.tokens.quarantine[token] == nil,
-            !events.signOutEnds.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil,
-            (try? checkLimits(input, instance: instance, keyState, mayBeLate: true)) != nil
+            !events.signOutEnds.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil
         else { return }
+        let late: NewToken = NewToken(input: input, instance: instance, role: .outdated, mayBeLate: true)
+        guard (try? checkLimits(late, keyState)) != nil else { return }
         retention.evictOldInstances(keyState, for: instance)
         guard events.tokens.hasRoom(for: token, keyState, instance) else { return }
-        add(input, to: keyState, instance: instance, mayBeLate: true, role: .outdated)
+        add(late, to: keyState)
     }
 
     private func instanceRefusal(_ input: RegisterInput, _ keyState: KeyState?) -> Refusal {
