@@ -3,21 +3,38 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// How full the tables of starts are, for the app that has the most.
+/// Reports how close this node is to its three limits on starts, for the status and the metrics. Nothing here refuses
+/// a start, but each report must count what its limit counts, or a refusal would come without a warning.
+///
+/// A limit that follows the free memory is lowest for the app that holds the most already. The reports therefore pass
+/// that app's share as `own`, and so show the first ceiling that any app will reach.
 extension CardLayer {
-    package var fillings: [Filling] {
-        [
-            context.filling(
-                .topicStarts, count: records.topicCount, own: records.topicCounts.largest,
-                most: context.settings.topicStartsMax),
-            largeActivities.filling(.activityStarts, most: Self.keptStartsMax) { records[$0]?.requests.count ?? 0 },
-        ]
+    /// The limits that apply to all producers together.
+    package var fillings: [Filling] { [topicStartUsage, keptStartUsage] }
+
+    /// A producer's use of its quota of `most` starts. `StartLimits.hasReached` applies that quota to two counts
+    /// separately, so the higher one is reported.
+    package func filling(of producer: [UInt8], most: Int) -> Filling {
+        let sentInLastHour: Int = limits.history.count(of: StartTime.number(of: producer))
+        let storedRecords: Int = records.countsByCreator[producer]
+        // The hourly count is not kept by app, so all of it may belong to one.
+        let largestAppShare: Int = max(sentInLastHour, records.countsByApp.largest)
+        return context.filling(
+            .producerStarts, of: producer, count: max(sentInLastHour, storedRecords), own: largestAppShare, most: most)
     }
 
-    package func filling(of producer: [UInt8], most: Int) -> Filling {
-        let sent: Int = limits.history.count(of: StartTime.number(of: producer))
+    /// The records of topic starts on this node: one for each device and activity.
+    private var topicStartUsage: Filling {
+        let largestAppShare: Int = records.topicCounts.largest
         return context.filling(
-            .producerStarts, of: producer, count: max(sent, records.countsByCreator[producer]),
-            own: max(sent, records.countsByApp.largest), most: most)
+            .topicStarts, count: records.topicCount, own: largestAppShare, most: context.settings.topicStartsMax)
+    }
+
+    /// The published starts of the running activity that keeps the most. Only activities that have passed half of the
+    /// limit are tracked, so this is 0 until one has.
+    private var keptStartUsage: Filling {
+        largeActivities.filling(.activityStarts, most: Self.keptStartsMax) { activity in
+            records[activity]?.requests.count ?? 0
+        }
     }
 }
