@@ -63,7 +63,7 @@ import Wire
     }
 
     @Test func aWorkingCardDoesNotGiveWayToItsRenewal() {
-        let row = Table(usual: old) { $0.givesWay(1, .phoneFull) }
+        let row = Table(usual: old) { $0.givesWay(1, .wait(.phoneFull)) }
         row("with a token", false)
         row("without one", true) { $0.seen.tokenSince = nil }
         let channel = Table(

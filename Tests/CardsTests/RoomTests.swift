@@ -175,6 +175,9 @@ import Wire
         row("over the hourly limit", nil) { $0.wanted.isLimited = true }
         row("the successor was a renewal", nil) { ($0.wanted.policy, $0.wanted.dueAt) = (.renewing, now - 6 * hour) }
         row("the repeat has to pause", nil) { ($0.card.generation, $0.card.repeats) = (5, 3) }
+        let paused = dropped.with { ($0.card.generation, $0.card.repeats) = (5, 3) }
+        row("its pause ends in 16 s", .replaced) { $0 = paused.with { $0.card.sentAt = now - 884 * second } }
+        row("its pause ends in 17 s", nil) { $0 = paused.with { $0.card.sentAt = now - 883 * second } }
     }
 
     @Test func aMissingCardKeepsItsPlaceInTheLine() {

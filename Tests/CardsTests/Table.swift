@@ -45,7 +45,8 @@ extension CardRules {
     static let withoutCard = CardRules(
         wanted: Wanted(
             policy: .identifying, lateStartMilliseconds: minute, dueAt: CardsTests.now - second,
-            startToken: Wanted.StartToken(registeredAt: CardsTests.now - 100 * hour)),
+            startToken: Wanted.StartToken(registeredAt: CardsTests.now - 100 * hour), hasSignedOut: false,
+            mayStartAgain: true),
         sent: CardRecord(), seen: Seen(), now: CardsTests.now)
 
     /// APNs has accepted the phone's first start an hour ago, and nothing has been heard since.

@@ -13,7 +13,9 @@ extension CardRules {
             return .wait(.phoneFull)
         }
         if seen.hasToken, sent.phase.mayHaveCard {
-            return wanted.mayStartAgain ? .record(.endedForSuccessor, reason) : .wait(reason, until: retryTime)
+            assert(wanted.mayStartAgain != nil, "a full phone's next start was not looked up")
+            guard wanted.mayStartAgain == true else { return .wait(reason, until: retryTime) }
+            return .record(.endedForSuccessor, reason)
         }
         guard card.isRetired else {
             let hasMissedEnd: Bool = phone.presence.isMissing
@@ -25,11 +27,11 @@ extension CardRules {
     }
 
     /// Whether the app is to remove its running card of this generation, to make room for the successor.
-    func givesWay(_ generation: UInt16, _ reason: CardReason) -> Bool {
-        guard wanted.stage == .running, wanted.mayStartAgain, seen.runningGenerations.contains(generation) else {
-            return false
-        }
-        return successorLacksRoom(reason) && !isOnlyDueForRenewal(generation)
+    func givesWay(_ generation: UInt16, _ decision: CardDecision) -> Bool {
+        guard wanted.stage == .running, seen.runningGenerations.contains(generation) else { return false }
+        // Keep the card if it is known to get no successor.
+        if wanted.mayStartAgain == false { return false }
+        return successorLacksRoom(decision) && !isOnlyDueForRenewal(generation)
     }
 
     /// Whether the card of this generation gets its updates as it should, so that only its age calls for a successor.
@@ -47,13 +49,20 @@ extension CardRules {
         return old.sentAt <= latestOrigin
     }
 
-    /// Whether the phone is full, so that the card's next generation cannot start until the old card is removed. It
-    /// looks ahead to the next repeat, because the app checks its cards right after each list, when the repeat of a
-    /// dropped start is not due yet.
-    private func successorLacksRoom(_ reason: CardReason) -> Bool {
-        guard reason == .startLost, seen.room == .full else { return reason == .phoneFull }
-        var atNextRepeat: CardRules = self
-        atNextRepeat.now += Tolerance.startArrival + Tolerance.timerStep
-        return atNextRepeat.decideApartFromEnd().reason == .phoneFull
+    /// Whether the phone is full, so that the card's next generation cannot start until the old card is removed. A
+    /// start that is about to be due counts too, because the app checks its cards right after each list, when the
+    /// repeat of a dropped start is not due yet.
+    private func successorLacksRoom(_ decision: CardDecision) -> Bool {
+        guard decision.reason == .startLost, seen.room == .full else { return decision.reason == .phoneFull }
+        return isAboutToStart(decision) && start(.repeated, .startLost).reason == .phoneFull
+    }
+
+    /// Whether the decision waits for a repeat or a renewal, and no longer than a quick repeat can take.
+    private func isAboutToStart(_ decision: CardDecision) -> Bool {
+        guard case .wait(until: let time?) = decision.action, let card = sent.card else { return false }
+        guard time <= now + Tolerance.startArrival + Tolerance.timerStep else { return false }
+        let phone: PhoneState = phone
+        // Without a repeat, the wait is for a renewal, which needs a sign of the card.
+        return decideRepeat(of: card, on: phone) != nil || phone.hasSignOfCard
     }
 }

@@ -59,7 +59,8 @@ extension CardRules {
     /// here, because the end's own push handles that. `isForeign` means that the card was pushed for another user of
     /// the phone.
     func decideRemoval(ofCard generation: UInt16, isForeign: Bool) -> CardReason? {
-        let reason: CardReason = decideApartFromEnd().reason
+        let decision: CardDecision = decideApartFromEnd()
+        let reason: CardReason = decision.reason
         if isRevoked { return reason }
         let isStartedByApp: Bool = generation == 0
         if isStartedByApp { return nil }
@@ -72,7 +73,7 @@ extension CardRules {
         }
         if wasSentToOtherUser || isForeign, wanted.stage == .scheduled { return reason }
         if reason == .dismissed || reason == .endedByApp { return reason }
-        return givesWay(generation, reason) || isSuperseded(generation) ? .replaced : nil
+        return givesWay(generation, decision) || isSuperseded(generation) ? .replaced : nil
     }
 
     /// Whether a card has a successor that gets the updates, or is retired without waiting for one.

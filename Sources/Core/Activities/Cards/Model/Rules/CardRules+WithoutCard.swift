@@ -82,7 +82,8 @@ extension CardRules {
         guard let registeredAt = wanted.startToken?.registeredAt else { return false }
         guard let card = sent.card else { return true }
         guard registeredAt >= card.sentAt else { return false }
-        if wanted.hasSignedOut || max(registeredAt, seen.reportedAt) >= sent.since { return true }
+        assert(wanted.hasSignedOut != nil, "the sign-out of a device without a card was not looked up")
+        if wanted.hasSignedOut == true || max(registeredAt, seen.reportedAt) >= sent.since { return true }
         // A record of 0.5 can be dated after the user's return, so a later start takes the registry at its word.
         return wanted.dueAt >= sent.since && !card.notes.contains(.tokenLeft)
     }

@@ -36,7 +36,8 @@ struct CardRules {
     var revocation: CardPhase.Revocation? {
         if case .revoked(let scope) = sent.phase { return scope }
         guard wanted.isUserRevoked else { return nil }
-        let wasAway: Bool = sent.phase == .signedOut || wanted.hasSignedOut
+        // A sign-out counts only once it has taken the card away, and it is looked up from then on.
+        let wasAway: Bool = sent.phase == .signedOut || wanted.hasSignedOut == true
         return switch sent.card?.fate {
         case nil: .user
         case .restarted: nil
@@ -66,7 +67,8 @@ struct CardRules {
         if let fault = token.fault, !wanted.mayTryToken { return .refused(reason: fault.name) }
         if let limit = wanted.reachedLimit { return .refused(reason: limit.rawValue) }
         if seen.room == .full, !seen.listsRunningCard { return .phoneFull }
-        return wanted.isLimited ? .limited : nil
+        // An unknown limit is no obstacle yet, because choosing a start is what gets it looked up.
+        return wanted.isLimited == true ? .limited : nil
     }
 
     var retryTime: Int64? {

@@ -64,17 +64,11 @@ struct Wanted {
     var choosesChannel: Bool = false
     /// Whether a producer has ended the cards of the device's user.
     var isUserRevoked: Bool = false
-    /// Whether the device has signed out since its latest start. It is looked up only for a phone without a card.
-    var hasSignedOut: Bool = false
     var isMuted: Bool = false
     var activitiesEnabled: Bool?
     var startToken: StartToken?
     /// Whether a start token that APNs has refused may be tried again.
     var mayTryToken: Bool = false
-    /// Whether the device has reached its hourly limit. It is computed only if it is full or may need a start.
-    var isLimited: Bool = false
-    /// Whether the start may be sent again with the activity's state. It is computed only for a full phone.
-    var mayStartAgain: Bool = true
     /// Whether an update or an end has followed the start.
     var hasUpdate: Bool = false
     /// The limit on tokens that the start would exceed by adding a subscriber, as on Android.
@@ -82,6 +76,18 @@ struct Wanted {
     /// Whether the device's last start failed because its node had no Firebase service account, or one of another
     /// project, and this node may have the right one.
     var hasGainedKey: Bool = false
+
+    // These three are costly, so `FactCollector` looks them up only where they matter. Nil means that it has not, and
+    // each rule that reads one must say what follows from that.
+
+    /// Whether the device has signed out since its latest start. Known if it has had a start and has no card now.
+    var hasSignedOut: Bool?
+    /// Whether the device has reached its hourly limit. Known for a full phone that a start includes. For any other,
+    /// `FactCollector.decision` looks it up once the rules have chosen a start, and asks them again if it is true.
+    var isLimited: Bool?
+    /// Whether the start may be sent again with the activity's state. Known for a full phone that a start includes.
+    /// For any other, `StartReconciler` checks it before it sends.
+    var mayStartAgain: Bool?
 
     /// Whether the start has found the device in its audience when it was due.
     var isOriginalMember: Bool { isFirstPass && !joinedDuringSplit }
