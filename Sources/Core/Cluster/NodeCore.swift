@@ -15,7 +15,7 @@ package import Wire
 /// durable together. `takeEffects` says what is to be done. At startup, call `restore` for every stored row and then
 /// `finishRestore`. Docs/Internals/Cluster.md says how the parts work together.
 ///
-/// Invariants:
+/// Invariants, all of them asserted:
 /// - No message goes to a peer before the generation, the number of this run of the process, is durable.
 /// - The node takes no part in consensus or replication, and asks for no lease, until its data directory is confirmed.
 /// - A request for a key is routed to this node only while it owns the shard, has finished the failover, is not handing
@@ -123,6 +123,7 @@ package final class NodeCore {
     /// Handles one input.
     package func handle(_ input: NodeInput, now: Moment) {
         guard case .running(let run) = lifecycle else { return }
+        assert(!run.directory.isOver, "a run that has ended handles an input")
         switch input {
         case .control(_, let header), .replication(_, let header): hearRoom(in: header, now: now)
         default: break
@@ -150,7 +151,15 @@ package final class NodeCore {
     package func endTurn(now: Moment) { if case .running(let run) = lifecycle { run.turns.endTurn(now: now) } }
 
     /// Appends the pending effects to `taken` in order, and clears them.
-    package func takeEffects(into taken: inout [NodeEffect]) { outbox.takeEffects(into: &taken) }
+    package func takeEffects(into taken: inout [NodeEffect]) {
+        assert(
+            outbox.disk.durableBatch > 0 || !outbox.effects.contains(where: \.isMessage),
+            "the generation is not durable")
+        assert(
+            isDirectoryConfirmed || !outbox.effects.contains(where: \.needsConfirmedDirectory),
+            "the data directory is not confirmed")
+        outbox.takeEffects(into: &taken)
+    }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     package var nextDeadline: Int64? {
@@ -178,7 +187,9 @@ package final class NodeCore {
 
     /// Where to send a request about a key.
     package func route(_ key: Key, now: Moment) -> Routing {
-        run?.router.route(key, now: now) ?? RequestRouter.beforeJoining
+        let way: Routing = run?.router.route(key, now: now) ?? RequestRouter.beforeJoining
+        assert(way != .here || mayServe(shard(of: key), now: now), "a key is routed to a node that may not serve it")
+        return way
     }
 
     /// Where to send a query for a key's status. Unlike other requests, it cannot wait for the key's shard to be
@@ -189,7 +200,9 @@ package final class NodeCore {
 
     /// Where to send a request about a shard.
     package func route(shard: UInt16, now: Moment) -> Routing {
-        run?.router.routeRequest(shard: shard, now: now) ?? RequestRouter.beforeJoining
+        let way: Routing = run?.router.routeRequest(shard: shard, now: now) ?? RequestRouter.beforeJoining
+        assert(way != .here || mayServe(shard, now: now), "a shard is routed to a node that may not serve it")
+        return way
     }
 
     /// Where to ask for a page of an export. Unlike other requests it needs no working disks.

@@ -324,9 +324,17 @@ extension Gateway {
         let (serial, peer) = home(of: call.caller)
         var request = pending(sequence, kind, call)
         request.deadline = deadline
+        assert(holdsCredit(request), "a session's request is routed without credit")
         let origin = requests.add(request, session: serial, receipts: receipts)
         if receipts, let peer { receiptRoutes.add(origin, peer) }
         return origin
+    }
+
+    /// Whether the request's session, if it still has one, counts an unanswered request of its kind.
+    private func holdsCredit(_ request: PendingRequest) -> Bool {
+        guard case .session(let serial) = request.caller, let credit = sessions[serial]?.credit else { return true }
+        if case .publish = request.kind { return credit.unanswered > 0 }
+        return credit.unansweredRequests > 0
     }
 
     /// Where a caller's receipts go: the serial of a session on this node (0 for none), or the forwarding node.

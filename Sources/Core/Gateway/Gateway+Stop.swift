@@ -5,7 +5,7 @@ import Wire
 /// How the gateway treats callers while the node shuts down.
 extension Gateway {
     /// The stages of an orderly stop.
-    package enum Stage: Sendable {
+    package enum Stage: Comparable, Sendable {
         /// The node has not been told to stop.
         case serving
         /// The node hands its shards to others. It still takes events, and routes them to their new owners.

@@ -19,6 +19,9 @@ import Wire
 ///   it gets its response.
 /// - A caller's rights are checked on its own node, and again on each node to which its request is forwarded.
 /// - `stage` only advances.
+///
+/// All but the rights are asserted where the state changes. A reload can change those while a request waits, so
+/// `DeviceRightsTests` and `ActivityRequestTests` check them instead.
 package struct Gateway {
     /// The node counts as paused if two calls of `noteTime` are further apart than this. It is less than producers wait
     /// before they try another node.
@@ -65,7 +68,9 @@ package struct Gateway {
     /// The messages, refusals and forwards that were counted since the gateway was created.
     package internal(set) var counters = GatewayCounters()
     /// The stage of the node's shutdown.
-    package internal(set) var stage = Stage.serving
+    package internal(set) var stage = Stage.serving {
+        willSet { assert(newValue >= stage, "the shutdown goes back from \(stage) to \(newValue)") }
+    }
     /// The shell's high-resolution clock. It is only echoed in `served`, to measure latency, and affects no decision.
     package var nanoseconds: Int64 = 0
 
@@ -85,6 +90,7 @@ package struct Gateway {
 
     /// Moves the pending effects into `list`, replacing its contents. The memory of `list` is reused for later effects.
     package mutating func takeEffects(into list: inout [GatewayEffect]) {
+        assert(forwards.count <= requests.count, "a forwarded request is no longer pending")
         if !list.isEmpty { list.removeAll(keepingCapacity: true) }
         swap(&effects, &list)
     }

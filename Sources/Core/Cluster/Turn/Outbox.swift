@@ -6,7 +6,7 @@ final class Outbox {
     var counters: NodeCounters = NodeCounters()
     private(set) var disk: Disk
     /// The effects that `takeEffects` has not returned yet.
-    private var effects: [NodeEffect] = []
+    private(set) var effects: [NodeEffect] = []
 
     init(_ settings: NodeCoreSettings) {
         disk = Disk(

@@ -209,6 +209,8 @@ final class Lane {
 
     var hasWork: Bool { current != nil || hasWaiting }
     var hasWaiting: Bool { waiting != nil }
+    /// How many of its items are still owed a final report.
+    var unreportedCount: Int { (current?.isWithdrawn == false ? 1 : 0) + (hasWaiting ? 1 : 0) }
     /// Whether its newest item is for a large audience.
     var isBulk: Bool { (waiting ?? current?.shared)?.item.isBulk == true }
     var rank: ReadyLanes.Rank {

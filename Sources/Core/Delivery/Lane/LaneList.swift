@@ -4,6 +4,7 @@ struct LaneList {
     private var last: Lane?
 
     var isEmpty: Bool { first == nil }
+    var all: [Lane] { first.map { Array(sequence(first: $0) { $0.next }) } ?? [] }
 
     mutating func append(_ lane: Lane) {
         (lane.previous, lane.next) = (last, nil)

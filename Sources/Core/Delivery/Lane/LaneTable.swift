@@ -26,6 +26,8 @@ internal import LiveActivity
 /// - A `SendID` holds the lane's slot and a serial that is never reused, so a late result cannot affect another
 ///   request.
 ///
+/// A build with assertions checks the last in `depart`, and the others in `passesAudit`.
+///
 /// ### Use
 /// The shell offers items, calls `dispatch` for each outlet with as many requests as its pool has room for, hands
 /// over every response and failure, and calls `tick` when `nextDeadline` passes; `takeSends` and `takeReports` say
@@ -62,6 +64,8 @@ public final class LaneTable {
     private var reports: [LaneReport] = []
     /// How many of `reports` are included in `counters`.
     private var countedReports: Int = 0
+    /// The final reports taken so far, and the calls to skip before the next scan. Only `passesAudit` uses them.
+    private var audit: (finalReports: Int, callsToSkip: Int) = (0, 0)
     private var latest = Int64.min
     private let trust: TokenTrust
     private var otherEnvironments: [UInt16: Destination.Environment] = [:]
@@ -90,6 +94,7 @@ public final class LaneTable {
 
     /// Returns the pending reports for the core in order, and clears them.
     package func takeReports() -> [LaneReport] {
+        assert(passesAudit(), "an offered item was lost, or reported twice")
         countedReports = 0
         return exchange(&reports, with: [])
     }
@@ -443,6 +448,7 @@ public final class LaneTable {
     private func depart(_ lane: Lane) -> SendID {
         serial += 1
         let id = serial << Self.slotBits | UInt64(lane.slot)
+        assert(id > lane.flight, "a send ID is used twice")
         counters.sent += 1
         switch lane.fly(id) {
         case true?: counters.replayed += 1
@@ -638,6 +644,7 @@ public final class LaneTable {
     }
 
     private func forget(_ lane: Lane) {
+        assert(lane.isIdle && !lane.hasWork, "a lane with work is forgotten")
         idle.remove(lane)
         index.remove(hash: lane.key.indexHash, position: lane.slot)
         countByApp[Int(lane.destination.app)] -= 1
@@ -645,5 +652,44 @@ public final class LaneTable {
         free.append(Int32(lane.slot))
         // Free the memory that a large audience needed, once the table is empty.
         if count == 0, slots.count > Self.slotsKept { (index, slots, free, positions) = (HashIndex(), [], [], []) }
+    }
+
+    // MARK: Assertions
+
+    /// Asserts that each lane is where its phase says, and returns whether every offered item is reported, withdrawn or
+    /// still held. Call it once for each batch of reports. It scans so rarely that a call costs one lane on average.
+    private func passesAudit() -> Bool {
+        audit.finalReports += reports.count { if case .deferred = $0.outcome { false } else { true } }
+        audit.callsToSkip -= 1
+        guard audit.callsToSkip < 0 else { return true }
+        audit.callsToSkip = slots.count + outlets.count
+        let lanes: [Lane] = slots.compactMap(\.self)
+        assert(lanes.count == count && count <= settings.lanesMax, "the table has too many lanes")
+        assertQueues(of: lanes)
+        assertIdleList(of: lanes)
+        let held: Int = lanes.reduce(0) { $0 + $1.unreportedCount }
+        return counters.offered == audit.finalReports + counters.withdrawn + held
+    }
+
+    private func assertQueues(of lanes: [Lane]) {
+        var expected: [(ready: Int, failing: Int)] = Array(repeating: (0, 0), count: outlets.count)
+        for lane in lanes {
+            let isInHeap: Bool = positions[lane.slot] != SlotHeap.nowhere
+            assert(isInHeap == (lane.rest != nil), "the heap differs from the resting lanes")
+            if case .ready = lane.phase { expected[lane.outlet].ready += 1 }
+            if lane.rest?.isShared == true { expected[lane.outlet].failing += 1 }
+        }
+        for (outlet, expected) in zip(outlets, expected) {
+            assert(outlet.ready.count == expected.ready, "an outlet's queues differ from its ready lanes")
+            assert(outlet.failing.all.count == expected.failing, "an outlet's list differs from its failing lanes")
+        }
+        assert(failingOutlets.all == expected.indices.filter { expected[$0].failing > 0 }, "wrong failing outlets")
+    }
+
+    private func assertIdleList(of lanes: [Lane]) {
+        let listed: [Lane] = idle.all
+        assert(listed.count == lanes.count(where: \.isIdle), "the idle list differs from the idle lanes")
+        assert(listed.allSatisfy { $0.remembersProblem && !$0.hasWork }, "an idle lane has work, or no reason to stay")
+        assert(zip(listed, listed.dropFirst()).allSatisfy { $0.idleSince <= $1.idleSince }, "idle lanes are unsorted")
     }
 }

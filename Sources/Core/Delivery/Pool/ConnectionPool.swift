@@ -24,6 +24,8 @@ internal import CarillonRandomness
 /// - While the `Circuit` breaker has stopped sending, no connection is opened or chosen. During a trial, one is chosen
 ///   only if no open connection has a request in flight.
 ///
+/// `PooledConnection.phase`, `connect` and `choose` assert them.
+///
 /// ### Use
 /// Call `need` with the number of waiting requests, then `choose` and `requestStarted` for each request. A request ends
 /// with one `requestFinished`, or with its connection's `closed`. Call `heard` whenever bytes arrive, and `tick` when
@@ -165,7 +167,14 @@ public final class ConnectionPool {
             let load = at == avoided ? .max : connection.inUse * 2 + (connection.isProven ? 1 : 0)
             if best == nil || load < best!.load { best = (load, at) }
         }
+        assert(best.map { mayBeChosen(connections[$0.at]) } != false, "the chosen connection may take no request")
         return best.map { connections[$0.at].id }
+    }
+
+    private func mayBeChosen(_ connection: PooledConnection) -> Bool {
+        guard connection.isOpen, connection.inUse < connection.allowed(settings), !circuit.isOpen else { return false }
+        if circuit.isTrying, openInUse > 0 { return false }
+        return connection.degradation == nil || !hasHealthy
     }
 
     /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
@@ -417,16 +426,20 @@ public final class ConnectionPool {
                 isChurnReported = true
                 return
             }
-            churn.take(1)
             isChurnReported = false
             connect(now)
         }
     }
 
     private func connect(_ now: Moment) {
+        assert(!isShuttingDown && !circuit.isOpen, "a stopped pool opens a connection")
+        assert(liveCount < settings.connectionsMax, "the pool opens too many connections")
+        assert(churn.holds(1), "the pool opens connections too fast")
+        churn.take(1)
         lastID += 1
         counters.connects += 1
         let id = ConnectionID(rawValue: lastID)
+        assert(connections.allSatisfy { $0.id.rawValue < lastID }, "a connection ID is used twice")
         let timeout = settings.firstConnectTimeoutMilliseconds << Int64(min(misses, 10))
         let deadline = now.bootMilliseconds + min(timeout, settings.connectTimeoutMilliseconds)
         connections.append(PooledConnection(id: id, deadline: deadline, now: now, settings: settings))

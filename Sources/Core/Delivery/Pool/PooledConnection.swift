@@ -9,10 +9,21 @@ struct PooledConnection: Sendable {
         case draining(deadline: Int64)
         /// The pool has emitted `close` and waits for `closed`.
         case closing
+
+        fileprivate var order: Int {
+            switch self {
+            case .connecting: 0
+            case .open: 1
+            case .draining: 2
+            case .closing: 3
+            }
+        }
     }
 
     let id: ConnectionID
-    var phase: Phase
+    var phase: Phase {
+        willSet { assert(newValue.order > phase.order, "a connection goes from \(phase) to \(newValue)") }
+    }
     /// The peer's MAX_CONCURRENT_STREAMS; nil until it is known (RFC 9113 6.5.2: then there is no limit).
     private var peerLimit: Int?
     /// Whether APNs has accepted the provider token here. Until then only one stream is used (Docs/APNs.md 1.3).

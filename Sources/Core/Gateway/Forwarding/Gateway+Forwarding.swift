@@ -92,15 +92,22 @@ extension Gateway {
     package mutating func unsent(_ origins: [UInt64]) {
         for origin in origins where forwards.takeBack(origin) {
             counters.forwardsUnsent += 1
-            if let request = requests.take(origin) {
+            if let request = removeForwarded(origin) {
                 refuse(request, Fault(.shardMoves, "the shard's owner is not connected"))
             }
         }
     }
 
+    /// Removes a request from `requests` that has just left `forwards`.
+    private mutating func removeForwarded(_ origin: UInt64) -> PendingRequest? {
+        let request: PendingRequest? = requests.take(origin)
+        assert(request != nil, "a forwarded request has had a response already")
+        return request
+    }
+
     private mutating func giveUp(_ origin: UInt64, _ detail: String) {
         counters.forwardsUnanswered += 1
-        guard let request = requests.take(origin) else { return }
+        guard let request = removeForwarded(origin) else { return }
         refuse(request, Fault(.noAnswer, detail))
     }
 
@@ -108,7 +115,7 @@ extension Gateway {
     package mutating func take(_ response: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         guard response.isResponse else { return passReceipt(response) }
-        guard forwards.answered(response.request, by: header.sender), let request = requests.take(response.request)
+        guard forwards.answered(response.request, by: header.sender), let request = removeForwarded(response.request)
         else {
             counters.forwardsLate += 1
             return

@@ -148,6 +148,7 @@ struct RequestTable {
     mutating func add(_ request: PendingRequest, session: UInt32, receipts: Bool = false) -> UInt64 {
         lastSerial = (lastSerial &+ 1) & 0x7FFF_FFFF
         let origin = UInt64(session) << 32 | (receipts ? Self.receiptsBit : 0) | UInt64(lastSerial)
+        assert(pending[origin] == nil, "two pending requests have one origin")
         pending.set(request, for: origin)
         searchAt = min(searchAt, request.deadline)
         return origin
