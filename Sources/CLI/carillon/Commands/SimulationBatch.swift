@@ -76,6 +76,8 @@ struct SimulationBatch {
     func show(_ console: Console) {
         console.show(table, json: json)
         if console.format == .json { return }
+        let excused: Int = sum(\.excusedStepsBack)
+        if excused > 0 { console.say("Steps back to a stored broadcast, which I15 excuses: \(excused)") }
         for violation in violations {
             let node = violation.node.map { " n\($0 + 1)" } ?? ""
             console.say(
@@ -122,6 +124,7 @@ struct SimulationBatch {
             .init("importants_owed", .integer(Int64(sum(\.importantsOwed)))),
             .init("expired", .integer(Int64(sum(\.expired)))),
             .init("fallbacks", .integer(Int64(sum(\.fallbacks)))),
+            .init("excused_steps_back", .integer(Int64(sum(\.excusedStepsBack)))),
             .init("limits_met", .integer(Int64(sum(\.limitsMet)))),
             .init("names_forgotten", .integer(Int64(sum(\.keysForgotten)))),
             .init("shards_recovered", .integer(Int64(sum(\.shardsRecovered)))),

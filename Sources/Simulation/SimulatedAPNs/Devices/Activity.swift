@@ -20,6 +20,8 @@ public struct Activity: Sendable {
         public var stateHash: UInt64
         /// Whether the message was a start, an update or an end.
         public var event: EventKind
+        /// Whether it is older than the state that was shown before it.
+        package var isStepBack: Bool
     }
 
     /// Device it is on.
@@ -120,7 +122,7 @@ public struct Activity: Sendable {
             counters.decodeFailures += 1
             return
         }
-        noteOrder(timestamp, verdict.monotone, &counters)
+        let isStepBack: Bool = noteOrder(timestamp, verdict.monotone, &counters)
         if hasState { shown = message }
         timestampSeconds = timestamp
         shownAtMilliseconds = now
@@ -130,22 +132,27 @@ public struct Activity: Sendable {
             lifetime.refresh(staleAt: message.timing.staleAt, now: now)
         }
         counters.shown += 1
-        remember(Showing(timestampSeconds: timestamp, atMilliseconds: now, stateHash: message.stateHash, event: event))
+        remember(
+            Showing(
+                timestampSeconds: timestamp, atMilliseconds: now, stateHash: message.stateHash, event: event,
+                isStepBack: isStepBack))
         guard let alertIdentity = message.alertIdentity else { return }
         lastAlert = message
         showAlert(alertIdentity, &counters)
     }
 
-    private mutating func noteOrder(_ timestamp: Int64, _ value: Double?, _ counters: inout Counters) {
+    /// Counts a step back to an older state, and returns whether this is one.
+    private mutating func noteOrder(_ timestamp: Int64, _ value: Double?, _ counters: inout Counters) -> Bool {
         let timestampFell = timestampSeconds.map { timestamp < $0 } ?? false
         var valueFell = false
         if let value {
             valueFell = monotone.map { value < $0 } ?? false
             monotone = value
         }
-        guard timestampFell || valueFell else { return }
+        guard timestampFell || valueFell else { return false }
         wentBack += 1
         counters.wentBack += 1
+        return true
     }
 
     /// The device lights up for an alert.

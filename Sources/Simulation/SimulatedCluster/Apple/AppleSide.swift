@@ -26,6 +26,8 @@ struct AppleSide: Sendable {
     private static func bundle(_ app: UInt16) -> String { bundles[Int(app)] }
     private static func topic(_ bundle: String) -> String { bundle + ".push-type.liveactivity" }
     private static let schema = "Score"
+    /// How many steps back `excusesStoredBroadcast` excuses in one run. Almost all runs need none.
+    static let excusedStepsMax: Int = 3
 
     private var apns: SimulatedAPNs
     private var lastConnection: UInt64 = 0
@@ -162,13 +164,16 @@ struct AppleSide: Sendable {
     }
 
     /// Whether the latest step back is guarantee 2's first exception, and if so stops counting it. A start can have the
-    /// timestamp of the broadcast before it, which APNs may give to the new card when its phone reconnects.
+    /// timestamp of the broadcast before it, which APNs may give to the new card when its phone reconnects. Only the
+    /// step from the start to that broadcast is excused.
     mutating func excusesStoredBroadcast(among activities: [Int]) -> Bool {
+        guard excused.count < Self.excusedStepsMax else { return false }
         let found: Int? = activities.first { index in
-            guard !excused.contains(index), let report = apns.report(ofActivity: index), report.wentBack == 1,
-                report.channelID != nil, report.history.count > 1, report.history[0].event == .start
+            guard !excused.contains(index), let report = apns.report(ofActivity: index), report.channelID != nil,
+                report.history.count > 1
             else { return false }
-            return report.history[0].timestampSeconds == report.history[1].timestampSeconds
+            let (first, second) = (report.history[0], report.history[1])
+            return first.event == .start && second.isStepBack && second.timestampSeconds == first.timestampSeconds
         }
         return found.map { excused.insert($0).inserted } ?? false
     }

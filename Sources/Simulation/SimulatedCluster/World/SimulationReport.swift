@@ -37,6 +37,8 @@ package struct SimulationReport: Sendable {
     package var overtakes: Int = 0
     /// Turns after which the core rested, so that requests would gather.
     package var spacedTurns: Int = 0
+    /// Cards that went back from their start to the broadcast before it, which I15 excuses.
+    package var excusedStepsBack: Int = 0
     /// Requests that were refused at a limit of names or tokens.
     package var limitsMet = 0
     /// Times that a key in use was forgotten because of its age.

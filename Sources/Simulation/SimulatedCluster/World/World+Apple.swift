@@ -257,9 +257,15 @@ extension World {
     private mutating func afterDelivery(_ node: SimulatedNode?) {
         takeStarted()
         while apple.wentBack > 0 {
-            if apple.excusesStoredBroadcast(among: phones.map(\.activity)) { continue }
+            if apple.excusesStoredBroadcast(among: phones.map(\.activity)) {
+                report.excusedStepsBack += 1
+                continue
+            }
             let culprit = apple.culprit(among: phones.map(\.activity), alerted: false)
-            return fail(.deviceNeverGoesBack, node, "\(describe(activity: culprit)) went back")
+            let isAtCeiling: Bool = report.excusedStepsBack == AppleSide.excusedStepsMax
+            let ceiling: String =
+                isAtCeiling ? " after \(report.excusedStepsBack) excused steps, the most for a run" : ""
+            return fail(.deviceNeverGoesBack, node, "\(describe(activity: culprit)) went back\(ceiling)")
         }
         if apple.alertedTwice > 0 {
             let culprit = apple.culprit(among: phones.map(\.activity), alerted: true)
