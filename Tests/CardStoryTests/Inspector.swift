@@ -146,7 +146,7 @@
         if !wasCutShort, screen.isFull { return referee.count(.waitingCards) }
         // A start that was waiting can take the place before the card's successor.
         if screen.isFull, yielding.contains(match.number) { return referee.count(.lostPlace) }
-        if starts.hasCardRunOut(within: 6 * Time.minute) { return referee.count(.lateStop) }
+        if starts.awaitsPlaceOfOverdueCard { return referee.count(.lateStop) }
         referee.report(.missingCard, of: match, "has \(screen.isFull ? "lost its" : "no") card of \(match.name)")
     }
 

@@ -8,6 +8,7 @@ enum Excuse: String, CaseIterable {
     case rateLimit = "Carillon's limits on starts"
     case allowPrompt = "an unanswered Allow prompt"
     case failover = "a start lost in a crash"
+    case heldRepeat = "a repeat that waited for the hourly limit when its activity moved"
     /// The app did not run between the cause and something else that explains a missing card.
     case unobserved = "a swipe or switch that the app could not observe"
     case asleep = "a start that did not wake the app"
@@ -30,14 +31,14 @@ enum Excuse: String, CaseIterable {
         case .unobserved: 10
         case .asleep: 25
         case .undecided: 30
-        case .earlierUser, .lostPlace, .lateStop, .erasedEnd: 2
+        case .earlierUser, .lostPlace, .lateStop, .erasedEnd, .heldRepeat: 2
         case .idlePhone: 10
         }
     }
 
     fileprivate func covers(_ flaw: Flaw) -> Bool {
         switch self {
-        case .failover: flaw == .missingCard
+        case .failover, .heldRepeat: flaw == .missingCard
         // The start that is lacking may be the one that mutes or unmutes a channel card.
         case .startBudget, .cardLimit, .rateLimit: [.missingCard, .missedAlert, .unwantedAlert].contains(flaw)
         case .unobserved: flaw != .oldState

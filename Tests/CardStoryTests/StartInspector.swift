@@ -51,6 +51,8 @@
     private var arrivals: [Int64] = []
     private var lastFullAt: Int64 = 0
     private var userReturnedAt: Int64?
+    /// Whether the last list was full, and had a card running eight hours after its start was sent.
+    private var listsOverdueCard = false
 
     init(_ timeline: Timeline, _ screen: any Screen, _ person: Person, _ referee: Referee, nodeCount: Int) {
         (self.timeline, self.screen, self.person, self.referee) = (timeline, screen, person, referee)
@@ -94,6 +96,13 @@
             && arrivals.contains { (0...duration).contains(timeline.now - $0 - Handset.lifetime) }
     }
 
+    /// Whether the server still counts a card that has run out, as it does for five minutes after a list that showed
+    /// the card beyond its time.
+    var awaitsPlaceOfOverdueCard: Bool {
+        guard listsOverdueCard, timeline.now <= listedAt + 5 * Time.minute + Person.settlingTime else { return false }
+        return hasCardRunOut(within: 6 * Time.minute)
+    }
+
     /// Whether a start has just left, or a card's age calls for one about now.
     func isStarting(_ match: Match) -> Bool {
         guard let start = latest[match.number] else { return false }
@@ -122,7 +131,10 @@
     }
 
     func noteList(runningCount: Int, arrivedAt: Int64? = nil) {
-        let cards = Set(screen.shownCards.filter { $0.stage == .running }.map(\.id))
+        let running = screen.shownCards.filter { $0.stage == .running }
+        let cards = Set(running.map(\.id))
+        listsOverdueCard =
+            screen.isFull && running.contains { $0.startedAt - $0.delay + Handset.lifetime <= timeline.now }
         (listedAt, listArrivedAt) = (timeline.now, arrivedAt ?? timeline.now)
         // The list may have crossed a start on its way.
         for (match, start) in latest where timeline.now < max(start.at + 4 * Time.second, start.arrivedAt + 500) {
@@ -138,7 +150,7 @@
         latest[match]?.lostCount = 0
         latest[match]?.arrivedAt = timeline.now
         arrivals = arrivals.suffix(30) + [timeline.now]
-        referee.withdraw([.failover, .cardLimit, .startBudget], for: match)
+        referee.withdraw([.failover, .heldRepeat, .cardLimit, .startBudget], for: match)
     }
 
     func noteSettled(reportedAt time: Int64) {
@@ -150,11 +162,13 @@
         }
     }
 
-    /// Only the owner's memory holds a repeat that waits for the hourly limit.
+    /// Only the owner's memory holds a repeat that waits for the hourly limit. A start that has left is repeated
+    /// only after a list that lacks its card.
     func noteNewOwner() {
         guard isLimited else { return }
-        for match in undelivered.union(latest.filter { $0.value.lostCount > 0 }.keys).sorted() {
-            referee.grant(.failover, for: match, until: .firstReport(after: timeline.now))
+        let missed = latest.filter { _, start in start.lostCount > 0 && (listedAt > start.at || start.mayPrecedeList) }
+        for match in undelivered.union(missed.keys).sorted() {
+            referee.grant(.heldRepeat, for: match, until: .firstReport(after: timeline.now))
         }
     }
 
