@@ -84,7 +84,7 @@ let simulation: [Target] = folder(
     module("SimulatedFCM", ["LiveActivity", "Primitives", "Randomness"]),
     module("SimulatedCluster", ["Pipeline", "SimulatedAPNs", "SimulatedFCM"]),
     module("HTTP2Server", ["HTTP2"]),
-    module("APNsSimulator", ["HTTP2Server", "HTTPClient", "SimulatedAPNs", "SimulatedFCM"]),
+    module("APNsSimulator", ["API", "HTTP2Server", "HTTPClient", "SimulatedAPNs", "SimulatedFCM"]),
     module("LocalCluster", ["APNsSimulator", "CarillonClient", "Configuration"]))
 
 // jemalloc replaces malloc (Docs/Decisions/0010). Not in debug builds: sanitizers bring an allocator of their own.

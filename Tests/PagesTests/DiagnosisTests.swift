@@ -119,7 +119,7 @@ import Wire
         let update: JSONValue = ["name": "r", "event": "update", "is_tokenless": true, "start_counts": [:]]
         let nodes = [NodeResponse(name: "n1", result: .success(["names": [update]]))]
         func afterUpdate(instance: JSONValue) -> String {
-            let document: JSONValue = ["events": [["instance": instance, "reason": "no-start-token"]]]
+            let document: JSONValue = ["name": update, "events": [["instance": instance, "reason": "no-start-token"]]]
             return PlainAnswer.why("r", nodes) { _, _, _ in document }.text
         }
         for text in [why(["names": [start]]).text, afterUpdate(instance: 1)] {
@@ -172,7 +172,8 @@ import Wire
     @Test func recentEventsShowContentAlertAndPriority() {
         let aps: JSONValue = ["content-state": ["eta": "<3"], "alert": ["title": "Here", "body": ["loc-key": "DOOR"]]]
         let event: JSONValue = ["id": "e1", "outcome": "superseded", "priority": 10, "payload": ["aps": aps]]
-        let text = RecentEvents(document: ["events": [event]], row: KeyRow(Self.ride, node: ""), now: 0).body.text
+        let page: KeyPageReport = KeyPageReport(json: ["name": Self.ride, "events": [event]])
+        let text = RecentEvents(document: page, row: KeyRow(Self.ride, node: ""), now: 0).body.text
         for part in ["event?id=e1", "priority 10", "eta: <bdi>&lt;3", "Here: DOOR"] { #expect(text.contains(part)) }
     }
 

@@ -326,7 +326,7 @@ import Wire
     @Test func aCardShowsWhatTheTypeDeclares() {
         let payload: JSONValue = ["aps": ["content-state": ["extra": 1, "due": 3_600]]]
         let member: JSONValue = ["name": "due", "is_date": true]
-        let text = LockScreen(payload, declared: [member], now: 0).card("", "").text
+        let text = LockScreen(payload, declared: [KeyPageReport.StateField(json: member)], now: 0).card("", "").text
         #expect(text.contains("01:00:00 UTC") && !text.contains("extra"))
     }
 

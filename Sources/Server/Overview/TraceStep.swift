@@ -1,10 +1,8 @@
+internal import CarillonAPI
 public import LiveActivity
 
 /// One stage that an event has passed.
 public struct TraceStep: Equatable, Sendable {
-    private static let headers: [(name: String, field: String)] = [
-        ("apns-id", "apns_id"), ("apns-request-id", "apns_request_id"), ("apns-unique-id", "apns_unique_id"),
-    ]
     private static let order = ["Ingest", "Route", "Replicate", "Admit", "Dispatch", "Settle"]
 
     /// The stage's capitalized name, such as `Ingest`.
@@ -19,7 +17,8 @@ public struct TraceStep: Equatable, Sendable {
     /// The event's key as `APP/KIND/NAME`; empty if no node knows it. Nodes of release 0.2 do not report keys.
     public private(set) var key: String = ""
     /// The identifying headers of an APNs response, by header name.
-    public private(set) var identifiers: [String: String] = [:]
+    public var identifiers: [String: String] { headers.byHeader }
+    private var headers: TraceReport.Identifiers = TraceReport.Identifiers()
     private var keyHash: String = ""
 
     /// Makes a step.
@@ -30,13 +29,11 @@ public struct TraceStep: Equatable, Sendable {
     /// The steps of all nodes, sorted by time and then by stage. Each time is from that node's own clock.
     public static func all(_ responses: [NodeResponse]) -> [TraceStep] {
         let steps = responses.flatMap { response -> [TraceStep] in
-            let node = response.document?["node"]?.string ?? response.name
-            return (response.document?["stages"]?.array ?? []).map { step in
+            let report: TraceReport = TraceReport(json: response.document ?? .null)
+            return report.steps.map { step in
                 var found = TraceStep(
-                    stage: step["stage"]?.string ?? "", node: node, atMilliseconds: step["at_ms"]?.integer ?? 0,
-                    text: step["text"]?.string ?? "")
-                (found.key, found.keyHash) = (step["key"]?.string ?? "", step["key_hash"]?.string ?? "")
-                for header in headers { found.identifiers[header.name] = step[header.field]?.string }
+                    stage: step.stage, node: report.node ?? response.name, atMilliseconds: step.time, text: step.text)
+                (found.key, found.keyHash, found.headers) = (step.key, step.keyHash, step.identifiers)
                 return found
             }
         }
@@ -61,7 +58,8 @@ public struct TraceStep: Equatable, Sendable {
 
     /// A warning for the user if a node left keys out of its trace because too many share the event ID; otherwise nil.
     public static func omission(_ responses: [NodeResponse]) -> String? {
-        guard responses.contains(where: { ($0.document?["omitted_keys"]?.integer ?? 0) > 0 }) else { return nil }
+        let reports: [TraceReport] = responses.compactMap(\.document).map { TraceReport(json: $0) }
+        guard reports.contains(where: { $0.omittedKeyCount > 0 }) else { return nil }
         return "Too many keys share this event ID, so only the most recent are traced. Use unique event IDs."
     }
 
@@ -77,9 +75,6 @@ public struct TraceStep: Equatable, Sendable {
         ]
         var all = fields.object ?? []
         if !key.isEmpty { all.append(JSONValue.Member("key", .string(key))) }
-        for (name, field) in Self.headers {
-            if let value = identifiers[name] { all.append(JSONValue.Member(field, .string(value))) }
-        }
-        return .object(all)
+        return .object(all + (headers.json.object ?? []))
     }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import CarillonPages
 internal import CarillonTerminal
@@ -34,15 +35,15 @@ enum NamesCommand {
         for first in firsts {
             let others: [String] = firsts.map(\.name).filter { $0 != first.name }
             var response = first
-            var rows: [JSONValue] = first.document?["names"]?.array ?? []
+            var rows: [JSONValue] = page(first).keys
             var place: Int64 = 0
-            while rows.count < limit, let next = response.document?["next"]?.integer, next > place,
+            while rows.count < limit, let next = page(response).next, next > place,
                 let more = circle.ask(.names(holding: text, after: next), except: others).first
             {
                 (response, place) = (more, next)
-                rows += more.document?["names"]?.array ?? []
+                rows += page(more).keys
             }
-            var isWhole = rows.count <= limit && response.document?["next"]?.integer == nil
+            var isWhole = rows.count <= limit && page(response).next == nil
             if !isWhole { program.console.say("\(first.name) may have more than \(limit) names. Raise --limit.") }
             if case .failure(let fault) = response.result {
                 program.console.say("\(first.name): \(fault)")
@@ -59,5 +60,10 @@ enum NamesCommand {
         }
         program.console.show(table, json: .array(nodes))
         return status
+    }
+
+    /// The keys stay JSON, so that `-o json` also prints the fields that only a newer node knows.
+    private static func page(_ response: NodeResponse) -> KeyListReport<JSONValue> {
+        KeyListReport(json: response.document ?? .null)
     }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonAPNsSimulator
 internal import CarillonConfiguration
 internal import CarillonTerminal
@@ -28,10 +29,12 @@ enum SimulatorAppPhones {
         fields.append(.init("topics", .array(invocation.all("topic").map { .string($0) })))
         if let ios = invocation.integer("ios") { fields.append(.init("ios", .count(ios))) }
         let control = try SimulatorControl(path: settings.simulator.controlSocket)
-        var added: [JSONValue] = []
-        for _ in 0..<(invocation.integer("devices") ?? 1) { added.append(try control.send("add-phone", fields)) }
+        var added: [SimulatedPhoneReport] = []
+        for _ in 0..<(invocation.integer("devices") ?? 1) {
+            added.append(SimulatedPhoneReport(json: try control.send("add-phone", fields)))
+        }
         for phone in added { try awaitRegistration(phone, control, within: invocation.milliseconds("within") ?? 0) }
-        SimulatorPhones.show(added.compactMap { $0["device_id"]?.string }, program)
+        SimulatorPhones.show(added.map(\.deviceID), program)
         let hint: String = url == nil ? " The console shows each under Phones." : ""
         program.console.say("\(added.count) registered with \(app.name).\(hint)")
         return .success
@@ -48,17 +51,20 @@ enum SimulatorAppPhones {
         }
     }
 
-    private static func awaitRegistration(_ added: JSONValue, _ control: SimulatorControl, within limit: Int64)
+    private static func awaitRegistration(
+        _ added: SimulatedPhoneReport, _ control: SimulatorControl, within limit: Int64
+    )
         throws(Fault)
     {
         let deadline: Int64 = Clock.bootMilliseconds() + limit
-        var phone: JSONValue = added
-        while phone["pending"]?.integer != 0, Clock.bootMilliseconds() < deadline {
+        var phone: SimulatedPhoneReport = added
+        while phone.pendingCount != 0, Clock.bootMilliseconds() < deadline {
             Waiting.pause(milliseconds: 20)
-            phone = try control.send("phones", [.init("phone", added["phone"] ?? 0)])["phones"]?[0] ?? phone
+            let list: JSONValue = try control.send("phones", [.init("phone", .integer(added.number))])
+            phone = SimulatedPhoneList(json: list).phones.first ?? phone
         }
-        let (name, error): (String, String?) = (phone["device_id"]?.string ?? "", phone["error"]?.string)
-        guard phone["pending"]?.integer == 0 else {
+        let (name, error): (String, String?) = (phone.deviceID, phone.error)
+        guard phone.pendingCount == 0 else {
             throw Fault(.simulatorWait, "not registered yet, and still trying. \(error ?? "")", at: name)
         }
         if let error { throw Fault(.simulatorCommand, error, at: name) }

@@ -1,5 +1,5 @@
 package import Codes
-package import LiveActivity
+internal import LiveActivity
 
 /// A request that the phone listener has refused. It holds no token.
 package struct PhoneRefusal: Sendable {
@@ -28,12 +28,12 @@ package struct PhoneRefusal: Sendable {
         isTemporary = [401, 429, 503].contains(response.status)
     }
 
-    package var json: JSONValue {
-        [
-            "app": .string(sender?.app ?? ""), "user": .string(sender?.user ?? ""), "code": .string(code.id),
-            "device": .string(sender?.device ?? ""), "activity": .string(activity), "detail": .string(detail),
-            "is_temporary": .bool(isTemporary), "at_ms": .integer(atMilliseconds),
-        ]
+    package var report: RefusalReport {
+        var report: RefusalReport = RefusalReport()
+        if let sender { (report.app, report.user, report.deviceID) = (sender.app, sender.user, sender.device) }
+        (report.errorCode, report.detail, report.activity) = (code.id, detail, activity)
+        (report.isTemporary, report.time) = (isTemporary, atMilliseconds)
+        return report
     }
 }
 

@@ -45,6 +45,8 @@ extension TypedReport {
     /// the original document where those matter.
     package var json: JSONValue {
         let written: [UInt8] = bytes
-        return (try? JSONValue(parsing: written.span, limits: .nodeReport)) ?? .null
+        // A content state may use the whole standard depth, and a report nests it further.
+        let limits: JSONLimits = JSONLimits(bytesMax: written.count, depthMax: 64, keysPerObjectMax: written.count)
+        return (try? JSONValue(parsing: written.span, limits: limits)) ?? .null
     }
 }

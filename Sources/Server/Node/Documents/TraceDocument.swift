@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonAPNs
 import CarillonActivityTypes
 internal import CarillonDelivery
@@ -50,19 +51,13 @@ struct TraceDocument {
     }
 
     func bytes(node: String) -> [UInt8] {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("node", node)
-        json.name("stages")
-        json.beginArray()
-        for group in groups.reversed() { write(group, &json) }
-        json.endArray()
-        json.count("omitted_keys", keyCount - groups.count)
-        json.endObject()
-        return json.bytes
+        var report: TraceReport = TraceReport()
+        (report.node, report.omittedKeyCount) = (node, keyCount - groups.count)
+        report.steps = groups.reversed().flatMap(steps)
+        return report.bytes
     }
 
-    private func write(_ group: Group, _ json: inout JSONWriter) {
+    private func steps(of group: Group) -> [TraceReport.Step] {
         typealias Step = (stage: Stage, at: Int64, text: String, fields: [(header: String, value: String)])
         var steps: [Step] = group.notes.map { ($0.stage, $0.atMilliseconds, $0.text.description, []) }
         for response in group.responses {
@@ -71,15 +66,13 @@ struct TraceDocument {
             let step: Step = (.dispatch, response.atMilliseconds, Self.text(response), response.identifiers)
             steps.insert(step, at: later ?? steps.count)
         }
-        for step in steps {
-            json.beginObject()
-            json.member("stage", step.stage.title)
-            json.member("at_ms", step.at)
-            json.member("text", step.text)
-            json.member("key_hash", String(group.notes[0].id.key, radix: 16))
-            if let key = group.key { json.member("key", "\(key.app)/\(key.kind.name)/\(key.name)") }
-            for (header, value) in step.fields { json.member(String(header.map { $0 == "-" ? "_" : $0 }), value) }
-            json.endObject()
+        return steps.map { step in
+            var report: TraceReport.Step = TraceReport.Step()
+            (report.stage, report.time, report.text) = (step.stage.title, step.at, step.text)
+            report.keyHash = String(group.notes[0].id.key, radix: 16)
+            if let key = group.key { report.key = "\(key.app)/\(key.kind.name)/\(key.name)" }
+            for (header, value) in step.fields { report.identifiers.byHeader[header] = value }
+            return report
         }
     }
 

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import LiveActivity
 
 /// What a card should show now. Nodes report it only to callers who may see the app's payloads.
@@ -7,7 +8,7 @@ struct CardContent {
     private let now: Int64
 
     init?(of key: KeyRow, now: Int64) {
-        let bytes: [UInt8] = Array(key.details.text("content_state").utf8)
+        let bytes: [UInt8] = Array((key.details.contentState ?? "").utf8)
         guard !key.wasEndedByAdmin, let state = try? JSONValue(parsing: bytes.span) else { return nil }
         (self.key, self.state, self.now) = (key, state, now)
     }

@@ -1,4 +1,4 @@
-internal import LiveActivity
+internal import CarillonAPI
 
 /// Explains the state of one card on one device for `carillon why`. It words the reason that the activity's owner
 /// reports for the card, and adds what is known of its token and its updates.
@@ -7,30 +7,30 @@ struct CardStatus {
 
     private let key: KeyRow
     private let device: Device
-    private let card: JSONValue
-    private let start: JSONValue?
+    private let card: CardReport
+    private let start: StartReport?
     /// The device's token for this activity, preferring the latest that is not quarantined; nil if there is none.
-    private let token: JSONValue?
+    private let token: TokenReport?
     private let isLeftToApp: Bool
     private let now: Int64
 
     /// `rows` are the search results for this device and activity.
-    init(_ key: KeyRow, on device: Device, rows: [JSONValue], now: Int64) {
-        let tokens: [JSONValue] = rows.compactMap { $0["token"] }
+    init(_ key: KeyRow, on device: Device, rows: [SearchReport.Match], now: Int64) {
+        let tokens: [TokenReport] = rows.compactMap(\.token)
         (self.key, self.device, self.now) = (key.seen(on: device.platform), device, now)
-        card = rows.compactMap { $0["card"] }.first ?? [:]
-        start = rows.compactMap { $0["start"] }.first
-        isLeftToApp = rows.contains { $0["is_left_to_app"]?.bool == true }
-        let usable: [JSONValue] = tokens.filter { $0.text("quarantine").isEmpty }
-        token = usable.max { $0.metric("registered_at_ms") < $1.metric("registered_at_ms") } ?? tokens.first
+        card = rows.compactMap(\.card).first ?? CardReport()
+        start = rows.compactMap(\.start).first
+        isLeftToApp = rows.contains { $0.isLeftToApp }
+        let usable: [TokenReport] = tokens.filter { $0.quarantine.isEmpty }
+        token = usable.max { $0.registeredAt ?? 0 < $1.registeredAt ?? 0 } ?? tokens.first
     }
 
-    private var reason: String { card.text("reason") }
-    private var isOnChannel: Bool { card["is_on_channel"]?.bool == true }
-    private var nextAt: Int64? { card["next_at_ms"]?.integer }
-    private var cancelledAt: Int64? { card["cancelled_at_ms"]?.integer }
-    private var typeMismatch: Finding? { Finding.typeMismatch(card["type_mismatch"], of: key) }
-    private var hasWorkingToken: Bool { token?.text("quarantine") == "" }
+    private var reason: String { card.reason }
+    private var isOnChannel: Bool { card.isOnChannel }
+    private var nextAt: Int64? { card.nextAt }
+    private var cancelledAt: Int64? { card.cancelledAt }
+    private var typeMismatch: Finding? { Finding.typeMismatch(card.typeMismatch, of: key) }
+    private var hasWorkingToken: Bool { token?.quarantine == "" }
 
     /// Nil unless the device has or is getting a card that follows the activity's current run.
     var content: CardContent? {
@@ -38,23 +38,23 @@ struct CardStatus {
             "shown", "renewing", "replacing", "no-update-token", "token-lost", "starting", "awaiting-phone",
         ]
         let isOwn: Bool = token != nil && ["", "not-in-audience", "too-late", "no-start-token"].contains(reason)
-        let isOfOtherRun: Bool = token?["awaits_next_run"]?.bool == true || token?["is_late"]?.bool == true
-        let followsOtherKey: Bool = isOnChannel && key.details["has_automatic_channel"] == nil
+        let isOfOtherRun: Bool = token?.awaitsNextRun == true || token?.isLate == true
+        let followsOtherKey: Bool = isOnChannel && !key.details.hasAutomaticChannel
         guard withCard.contains(reason) || isOwn, !isOfOtherRun, !followsOtherKey else { return nil }
         return CardContent(of: key, now: now)
     }
 
     /// Whether the card is waiting for an update token, or has lost it, so that `refusal` of one explains its state.
-    private func isExplained(by refusal: Refusal) -> Bool {
+    private func isExplained(by refusal: RefusalReport) -> Bool {
         let reasons: [String] = ["no-update-token", "awaiting-phone"] + (refusal.isTemporary ? [] : ["token-lost"])
         return refusal.activity == key.name && (reasons.contains(reason) || isLeftToApp) && !hasWorkingToken
             && !isOnChannel
     }
 
     /// The finding about this card. `isWhole` says that the search has missed no token. `refusals` are the device's.
-    func finding(isWhole: Bool, refusals: [Refusal]) -> Finding {
+    func finding(isWhole: Bool, refusals: [RefusalReport]) -> Finding {
         if removed == nil, failed == nil, rejection == nil, let pause = Finding.pause(of: key) { return pause }
-        if token?["awaits_next_run"]?.bool == true, let waiting = Finding.waitingCard(of: key, now: now) {
+        if token?.awaitsNextRun == true, let waiting = Finding.waitingCard(of: key, now: now) {
             return waiting
         }
         // With a working update token, these reasons mean that the app started the card itself, so they are no problem.
@@ -73,11 +73,12 @@ struct CardStatus {
         if isLeftToApp, token == nil { return Finding.cardLeftToApp(of: key, on: device.platform) }
         // A node of release 0.2, which sends no start counts, does not link a start to its update token.
         guard let token else {
-            return Finding(start: start ?? [:], key: key, lacksToken: isWhole && key.details["start_counts"] != nil)
+            return Finding(
+                start: start ?? StartReport(), key: key, lacksToken: isWhole && key.details.startCounts != nil)
         }
         let found: Finding = Finding(token: token, key: key, app: key.app, now: now)
         return found.isCause
-            ? found : Finding.staleness(of: key, at: key.details["stale_at_ms"]?.integer, now: now) ?? found
+            ? found : Finding.staleness(of: key, at: key.details.staleAt, now: now) ?? found
     }
 
     private var decided: Finding {
@@ -89,9 +90,9 @@ struct CardStatus {
             return failure ?? Finding(isCause: false, fact: Finding.end(of: key))
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
-        if reason == "refused", let limit = Finding.ownLimit(start?.text("reason") ?? "", of: key) { return limit }
+        if reason == "refused", let limit = Finding.ownLimit(start?.reason ?? "", of: key) { return limit }
         // An Android card and its start use the same token, so a dead token also shows as a refused start.
-        let isLost: Bool = reason == "refused" && device.platform == .android && start?.text("state") == "joined"
+        let isLost: Bool = reason == "refused" && device.platform == .android && start?.state == "joined"
         if let found = Finding.androidCard(isLost ? "token-lost" : reason, of: key) { return rejection ?? found }
         return present ?? coming ?? failed ?? removed
             ?? Finding(fact: "The card of \(key.link) has the status \(reason).")
@@ -101,8 +102,8 @@ struct CardStatus {
 
     private var present: Finding? {
         switch reason {
-        case "shown": return subscribed(isListed: !isOnChannel || card["reported_at_ms"] != nil)
-        case "awaiting-phone" where isOnChannel && start?.text("state") == "channel": return subscribed(isListed: false)
+        case "shown": return subscribed(isListed: !isOnChannel || card.reportedAt != nil)
+        case "awaiting-phone" where isOnChannel && start?.state == "channel": return subscribed(isListed: false)
         case "renewing":
             return Finding(
                 isCause: false,
@@ -131,7 +132,7 @@ struct CardStatus {
         let update: Finding = Finding.progress(of: key, now: now)
         let own: String = device.platform == .android ? "FCM" : "update"
         let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
-        let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
+        let muted: String = card.isMuted ? ", with alerts muted" : ""
         let fact: String =
             isListed
             ? "The card is subscribed \(way)\(muted)."
@@ -143,13 +144,13 @@ struct CardStatus {
         if isOnChannel, let found = Finding.lostChannel(of: key) ?? Finding.channelProblem(of: key) { return found }
         // If the producer chose the card's channel, updates go to that channel and not to this activity, so the
         // activity's stale date says nothing about the card.
-        if isOnChannel, key.details["has_automatic_channel"] == nil { return Finding.problem(of: key, isReached: true) }
+        if isOnChannel, !key.details.hasAutomaticChannel { return Finding.problem(of: key, isReached: true) }
         return Finding.problem(of: key, isReached: true)
-            ?? Finding.staleness(of: key, at: card["stale_at_ms"]?.integer, now: now)
+            ?? Finding.staleness(of: key, at: card.staleAt, now: now)
     }
 
     private var rejection: Finding? {
-        Finding.rejection(of: token ?? [:], app: key.app, on: device.platform).map {
+        Finding.rejection(of: token ?? TokenReport(), app: key.app, on: device.platform).map {
             Finding(fact: "The card of \(key.link) gets no updates. \($0.fact)", advice: $0.advice)
         }
     }
@@ -172,8 +173,8 @@ struct CardStatus {
                     fact: "The start of \(key.link) is queued or on its way to \(device.platform.service).",
                     advice: "`carillon budget` shows how many starts are waiting.")
         case "awaiting-phone":
-            let age: String = Format.duration(now - (start?["since_ms"]?.integer ?? now))
-            let sent: String = start?.text("state") == "unknown" ? "APNs may have accepted" : "APNs accepted"
+            let age: String = Format.duration(now - (start?.since ?? now))
+            let sent: String = start?.state == "unknown" ? "APNs may have accepted" : "APNs accepted"
             let silence: String =
                 key.hasUnidentifiedCards ? "" : "It has sent no update token, and may be offline or locked. "
             let waiting: Finding = Finding(
@@ -202,8 +203,8 @@ struct CardStatus {
         case "activities-off": return Self.off(key, on: device.platform)
         case "no-start-token": return tokenless
         case Finding.phoneFull: return Finding.fullPhone(key)
-        case "refused": return Finding.refusal(start?.text("reason") ?? "", of: key)
-        case "limited" where ["joined", "channel"].contains(start?.text("state")):
+        case "refused": return Finding.refusal(start?.reason ?? "", of: key)
+        case "limited" where ["joined", "channel"].contains(start?.state):
             return Finding(
                 fact: """
                     The card of \(key.link) cannot be renewed, restarted, muted or unmuted yet: the device has reached \
@@ -280,12 +281,12 @@ struct CardStatus {
 
     private var unfollowed: Finding {
         let fact: HTML = "The device no longer follows a topic of \(key.link)"
-        let state: String = start?.text("state") ?? ""
+        let state: String = start?.state ?? ""
         if ["sending", "pending", "unknown", "overdue", "joined", "channel"].contains(state) {
             return Finding(isCause: false, fact: "\(fact). Its card still gets updates, but is not renewed.")
         }
         let advice: String = "Following the topic again brings the card back."
-        guard state == "ended", let time = card["topic_ended_at_ms"]?.integer else {
+        guard state == "ended", let topic = card.endedTopic, let time = card.topicEndedAt else {
             return Finding(isCause: false, fact: "\(fact), and has no card of it.", advice: advice)
         }
         let result: HTML =
@@ -295,7 +296,7 @@ struct CardStatus {
         return Finding(
             isCause: false,
             fact: """
-                The device unfollowed \(.topic(card.text("ended_topic"))) \(Format.duration(now - time)) ago, and \
+                The device unfollowed \(.topic(topic)) \(Format.duration(now - time)) ago, and \
                 asked to end its cards. \(result)
                 """, advice: advice)
     }

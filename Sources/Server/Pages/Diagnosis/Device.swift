@@ -1,39 +1,51 @@
-internal import LiveActivity
+internal import CarillonAPI
+internal import Wire
 
-/// One device, parsed from a node's document. Nodes before release 0.4 give only its name.
+/// Judges and words one device. Nodes before release 0.4 give only its name.
 struct Device {
-    let app: String
-    let user: String
-    let name: String
-    let details: JSONValue
+    let details: ProfileReport
     private(set) var platform: Platform
 
-    init(_ document: JSONValue, app: String) {
-        (self.app, user, name, details) = (app, document.text("user"), document.text("device"), document)
-        platform = document.isFCMToken ? .android : Platform(of: document)
+    init(_ details: ProfileReport) { (self.details, platform) = (details, Platform(reported: details.platform)) }
+
+    init(_ holder: RecipientReport, app: String, platform: Platform = .ios) {
+        var details: ProfileReport = ProfileReport()
+        (details.app, details.holder) = (app, holder)
+        (self.details, self.platform) = (details, platform)
+    }
+
+    init(listed entry: DeviceList.Entry, app: String) {
+        var details: ProfileReport = ProfileReport()
+        (details.app, details.holder) = (app, RecipientReport(user: entry.user, device: entry.device))
+        (details.platform, details.osVersion) = (entry.platform, entry.osVersion)
+        self.init(details)
     }
 
     /// Returns a copy whose platform, if unknown, is inferred from the device's search results. They are the only clue
     /// once a device has lost its token.
-    func identified(by rows: [JSONValue]) -> Device {
+    func identified(by rows: [SearchReport.Match]) -> Device {
         guard platform == .either else { return self }
         let signs: [Platform] = rows.compactMap { row in
-            if let token = row["token"] { return token.isFCMToken ? .android : .ios }
-            guard let start = row["start"], start.text("state") != "no-start-token" else { return nil }
-            if ["pending", "overdue", "channel"].contains(start.text("state")) { return .ios }
-            let audience: Platform? = start.text("state") == "joined" ? row["name"].map(Platform.init(of:)) : nil
-            return Platform(ofReason: start.text("reason")) ?? audience
+            if let token = row.token { return token.isFCMToken ? .android : .ios }
+            guard let start = row.start, start.state != "no-start-token" else { return nil }
+            if ["pending", "overdue", "channel"].contains(start.state) { return .ios }
+            let audience: Platform? =
+                start.state == "joined" ? row.key.map { Platform(reported: $0.details.platform) } : nil
+            return Platform(ofReason: start.reason) ?? audience
         }
         var copy: Device = self
         copy.platform = signs.first { $0 != .either } ?? .either
         return copy
     }
 
+    var app: String { details.app }
+    var user: String { details.holder.user }
+    var name: String { details.holder.device }
     var id: [String] { [app, user, name] }
-    var isOff: Bool { details["activities_enabled"]?.bool == false }
-    var lacksStartToken: Bool { details["has_start_token"]?.bool == false }
-    var signedOutAt: Int64? { details["signed_out_at_ms"]?.integer }
-    var osVersion: String { details.text("os_version") }
+    var isOff: Bool { details.activitiesEnabled == false }
+    var lacksStartToken: Bool { details.hasStartToken == false }
+    var signedOutAt: Int64? { details.signedOutAt }
+    var osVersion: String { details.osVersion }
 
     /// Whether the device has reported an iOS version below 17.2, on which a push cannot start a card.
     var predatesPushToStart: Bool {
@@ -56,10 +68,10 @@ struct Device {
     }
 
     func topics(atMost most: Int = 8) -> HTML {
-        let names: [HTML] = (details["topics"]?.array ?? []).map {
-            "\(.topic($0.text("topic")))\($0["muted"]?.bool == true ? " [muted]" : "")"
+        let names: [HTML] = (details.topics ?? []).map {
+            "\(.topic($0.name))\($0.isMuted ? " [muted]" : "")"
         }
-        return names.isEmpty ? "no topic" : Format.list(names, atMost: most, of: details.metric("topic_count"))
+        return names.isEmpty ? "no topic" : Format.list(names, atMost: most, of: details.topicCount)
     }
 
     var title: HTML {
@@ -69,9 +81,9 @@ struct Device {
         } else if platform == .android {
             facts += "; \(platform.name)"
         }
-        if details["muted"]?.bool == true { facts += "; muted" }
-        if details["frequent_updates"]?.bool == false { facts += "; frequent updates off" }
-        if details.metric("topic_count") > 0 { facts += "; follows \(topics())" }
+        if details.isMuted { facts += "; muted" }
+        if details.frequentUpdates == false { facts += "; frequent updates off" }
+        if details.topicCount > 0 { facts += "; follows \(topics())" }
         return "\(link)<small>\(facts)</small>"
     }
 }

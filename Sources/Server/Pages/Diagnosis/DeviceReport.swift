@@ -1,30 +1,30 @@
-internal import LiveActivity
+internal import CarillonAPI
 
 /// The search results of all nodes for one device.
 struct DeviceReport {
     let device: Device
-    private(set) var rows: [JSONValue] = []
-    private(set) var refusals: [Refusal] = []
+    private(set) var rows: [SearchReport.Match] = []
+    private(set) var refusals: [RefusalReport] = []
     /// Whether this is probably an earlier installation of the app: the device has lost its tokens, changed its ID or
     /// signed out, and its user has a more recently seen device.
     private(set) var isFormer: Bool = false
 
     /// Groups the results by device, with the most recently seen device first.
-    static func all(in documents: [JSONValue], refusals: [Refusal]) -> [DeviceReport] {
-        let rows: [JSONValue] = documents.flatMap { $0["found"]?.array ?? [] }
-        let described: [Device] = documents.flatMap { $0["devices"]?.array ?? [] }.map {
-            Device($0, app: $0.text("app"))
-        }
+    static func all(in searches: [SearchReport], refusals: [RefusalReport]) -> [DeviceReport] {
+        let rows: [SearchReport.Match] = searches.flatMap(\.matches)
+        let described: [Device] = searches.flatMap(\.devices).map { Device($0) }
         var ids: Set<[String]> = []
         let named: [Device] = described + rows.map(owner) + refusals.map(\.device)
         let devices: [Device] = named.filter { ids.insert($0.id).inserted }
-        var byDevice: [[String]: [JSONValue]] = [:]
+        var byDevice: [[String]: [SearchReport.Match]] = [:]
         for row in rows { byDevice[holder(of: row, among: devices).id, default: []].append(row) }
         // A sign-out of all of a user's devices appears as a device without a name. Keep that only if there is no
         // other.
         let reports: [DeviceReport] = devices.map { device in
-            let own: [JSONValue] = byDevice[device.id] ?? []
-            let refused: [Refusal] = refusals.filter { $0.device.id == device.id && $0.time > device.signedOutAt ?? 0 }
+            let own: [SearchReport.Match] = byDevice[device.id] ?? []
+            let refused: [RefusalReport] = refusals.filter {
+                $0.device.id == device.id && $0.time > device.signedOutAt ?? 0
+            }
             return DeviceReport(device: device.identified(by: own), rows: own, refusals: refused)
         }.filter {
             !$0.rows.isEmpty || $0.seenAt > 0 || !$0.refusals.isEmpty
@@ -40,15 +40,17 @@ struct DeviceReport {
         }
     }
 
-    private static func owner(of row: JSONValue) -> Device {
-        Device(row["card"] ?? row["start"] ?? row["token"] ?? [:], app: row.text("app"))
+    private static func owner(of row: SearchReport.Match) -> Device {
+        if let holder = row.card?.holder ?? row.start?.holder { return Device(holder, app: row.app) }
+        let token: TokenReport = row.token ?? TokenReport()
+        return Device(token.holder, app: row.app, platform: token.isFCMToken ? .android : .ios)
     }
 
     /// The device under which a search result is listed. An update token that was registered without a user or device
     /// is assigned to one of `devices` if exactly one fits.
-    private static func holder(of row: JSONValue, among devices: [Device]) -> Device {
+    private static func holder(of row: SearchReport.Match, among devices: [Device]) -> Device {
         let own: Device = owner(of: row)
-        guard row["token"]?.text("kind") == "update", own.user.isEmpty || own.name.isEmpty else { return own }
+        guard row.token?.kind == "update", own.user.isEmpty || own.name.isEmpty else { return own }
         let fitting: [Device] = devices.filter {
             $0.app == own.app && $0.id != own.id && ["", $0.user].contains(own.user)
                 && ["", $0.name].contains(own.name)
@@ -57,43 +59,43 @@ struct DeviceReport {
     }
 
     var seenAt: Int64 {
-        rows.reduce(device.details.metric("seen_at_ms")) { max($0, $1.metric("token", "registered_at_ms")) }
+        rows.reduce(device.details.seenAt) { max($0, $1.token?.registeredAt ?? 0) }
     }
 
     /// Whether the phone seems to have taken a new device ID: this ID has left the device registry, and its cards count
     /// as ended by the app.
     private var wasRenamed: Bool {
-        guard device.lacksStartToken, device.details.metric("seen_at_ms") == 0,
-            rows.contains(where: { $0["card"]?.text("reason") == "ended-by-app" })
+        guard device.lacksStartToken, device.details.seenAt == 0,
+            rows.contains(where: { $0.card?.reason == "ended-by-app" })
         else { return false }
         let over: [String] = ["ended-by-app", "activity-ended"]
-        let endedRows: [JSONValue] = rows.filter { over.contains($0["card"]?.text("reason") ?? "") }
-        let ended: Set<String> = Set(endedRows.compactMap { $0["name"]?.text("name") })
-        return rows.allSatisfy { ended.contains($0["name"]?.text("name") ?? "") }
+        let endedRows: [SearchReport.Match] = rows.filter { over.contains($0.card?.reason ?? "") }
+        let ended: Set<String> = Set(endedRows.compactMap { $0.key?.name })
+        return rows.allSatisfy { ended.contains($0.key?.name ?? "") }
     }
 
     private var isGone: Bool {
         if wasRenamed { return true }
-        if rows.contains(where: { $0["token"]?.isSubscriber == true && $0["token"]?.text("quarantine") == "" }) {
+        if rows.contains(where: { $0.token?.isSubscriber == true && $0.token?.quarantine == "" }) {
             return false
         }
         return device.signedOutAt != nil
             || rows.contains { row in
-                row["token"]?.text("quarantine") == "dead" || row["card"]?.text("reason") == "token-lost"
-                    || Words.tokenFault(row["start"]?.text("reason") ?? "") == "dead"
+                row.token?.quarantine == "dead" || row.card?.reason == "token-lost"
+                    || Words.tokenFault(row.start?.reason ?? "") == "dead"
             }
     }
 
     var title: HTML { isFormer ? "Probably an earlier installation: \(device.title)" : device.title }
 
-    private var rowsByKey: [String: [JSONValue]] {
-        Dictionary(grouping: rows.filter { $0["name"] != nil }) { $0["name"]?.text("name") ?? "" }
+    private var rowsByKey: [String: [SearchReport.Match]] {
+        Dictionary(grouping: rows.filter { $0.key != nil }) { $0.key?.name ?? "" }
     }
 
     /// The activity of these rows. The row of a working token says what this device waits for, and not what others do.
-    private static func key(in rows: [JSONValue]) -> KeyRow {
-        let own: JSONValue? = rows.first { $0["token"]?.text("quarantine") == "" } ?? rows.first
-        return KeyRow(own?["name"] ?? [:], node: "")
+    private static func key(in rows: [SearchReport.Match]) -> KeyRow {
+        let own: SearchReport.Match? = rows.first { $0.token?.quarantine == "" } ?? rows.first
+        return KeyRow(own?.key ?? KeyReport(), node: "")
     }
 
     func contents(now: Int64) -> [CardContent] {
@@ -105,8 +107,8 @@ struct DeviceReport {
 
     /// The findings for each of the device's activities and refused tokens. Problems come first, and within each group
     /// the latest activity.
-    func findings(isWhole: Bool, topicsInUse: [JSONValue], now: Int64) -> [Finding] {
-        let byKey: [String: [JSONValue]] = rowsByKey
+    func findings(isWhole: Bool, topicsInUse: [TopicReport], now: Int64) -> [Finding] {
+        let byKey: [String: [SearchReport.Match]] = rowsByKey
         let keys: [KeyRow] = byKey.values.map(Self.key)
         func rank(_ key: KeyRow) -> (Int, Int64, String) {
             (key.event == "end" || key.isCancelled ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
@@ -120,7 +122,7 @@ struct DeviceReport {
             return findings
         }
         if !found.contains(where: { $0.reason == "refused" }) {
-            found += rows.filter { $0["name"] == nil }.compactMap { token($0, now: now) }.filter(\.isCause)
+            found += rows.filter { $0.key == nil }.compactMap { token($0, now: now) }.filter(\.isCause)
         }
         // A registered device has got past any temporary refusal, and one with activities past the worst of the others.
         for refusal in refusals where byKey[refusal.activity] == nil && (seenAt == 0 || !refusal.isTemporary) {
@@ -138,15 +140,15 @@ struct DeviceReport {
     /// A finding for each of the device's tokens that has no problem.
     func tokens(now: Int64) -> [Finding] { rows.compactMap { token($0, now: now) }.filter { !$0.isCause } }
 
-    private func token(_ row: JSONValue, now: Int64) -> Finding? {
-        guard let token = row["token"] else { return nil }
-        let key: KeyRow? = row["name"].map { KeyRow($0, node: "") }
+    private func token(_ row: SearchReport.Match, now: Int64) -> Finding? {
+        guard let token = row.token else { return nil }
+        let key: KeyRow? = row.key.map { KeyRow($0, node: "") }
         var found: Finding = Finding(token: token, key: key, app: device.app, now: now)
-        found.about = about("token \(token.text("token"))" + (key.map { " of \($0.kind) \($0.name)" } ?? ""), key)
+        found.about = about("token \(token.abbreviation)" + (key.map { " of \($0.kind) \($0.name)" } ?? ""), key)
         return found
     }
 
-    private func idleness(_ topicsInUse: [JSONValue], now: Int64) -> Finding {
+    private func idleness(_ topicsInUse: [TopicReport], now: Int64) -> Finding {
         if let time = device.signedOutAt {
             return Finding(
                 isCause: false, fact: "The user signed out of this device \(Format.duration(now - time)) ago.")
@@ -155,8 +157,8 @@ struct DeviceReport {
             let off: Finding = CardStatus.off(nil, on: device.platform)
             return Finding(isCause: false, fact: off.fact, advice: off.advice)
         }
-        let used: [HTML] = topicsInUse.filter { $0.text("app") == device.app }.prefix(3).map {
-            "\(.activity($0.text("activity"), app: device.app)) is for \(.topic($0.text("topic")))"
+        let used: [HTML] = topicsInUse.filter { $0.app == device.app }.prefix(3).map {
+            "\(.activity($0.activity, app: device.app)) is for \(.topic($0.name))"
         }
         var fact: HTML = "The device is registered, but has no activity."
         if !used.isEmpty { fact += " It follows \(device.topics()), while \(Format.list(used))." }

@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import Codes
-internal import LiveActivity
 internal import Wire
 
 /// What all nodes know about a token, user, device or key, and the one finding that answers the question best.
@@ -18,7 +18,7 @@ struct Diagnosis {
         var isAside: Bool = false
         var contents: [CardContent] = []
 
-        var hasActivity: Bool { report?.rows.contains { $0["name"] != nil } ?? true }
+        var hasActivity: Bool { report?.rows.contains { $0.key != nil } ?? true }
     }
 
     static let partly: String = "There is too much for a complete search. Search by user, update token or activity."
@@ -37,33 +37,33 @@ struct Diagnosis {
 
     /// Analyzes the nodes' responses to the search for `text`. `events` is called to fetch the recent events of an
     /// activity that has no update token.
-    init(_ known: Knowledge, text: String, events: (KeyRow) -> [JSONValue] = { _ in [] }) {
+    init(_ known: Knowledge, text: String, events: (KeyRow) -> [RecentEventReport] = { _ in [] }) {
         self.text = text
-        let responses = known.responses { $0.subject == .phone(text) }
-        let documents: [JSONValue] = responses.map(\.document)
-        let rows: [JSONValue] = documents.flatMap { $0["found"]?.array ?? [] }
+        let responses = known.searches(for: text)
+        let documents: [SearchReport] = responses.map(\.report)
+        let rows: [SearchReport.Match] = documents.flatMap(\.matches)
         silence = known.absence(of: known.silent { $0.subject == .phone(text) })
         // A node of an older release does not report how many shards it serves, and then none counts as unsearched.
-        let shards: [JSONValue] = documents.compactMap { $0["shards"] }
-        let total: Int64 = shards.count == responses.count ? shards.map { $0.metric("total") }.max() ?? 0 : 0
-        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.metric("active"))) }
+        let shards: [ReportMap<Int64>] = documents.compactMap(\.shards)
+        let total: Int64 = shards.count == responses.count ? shards.map { $0["total"] ?? 0 }.max() ?? 0 : 0
+        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1["active"] ?? 0)) }
         let keyRows: [KeyRow] = responses.flatMap { node, document in
-            (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
+            document.keys.map { KeyRow($0, node: node) }
         }
         // Keys and update tokens are found by index, so a search that matched one is complete even if a scan was cut
         // short.
         let isUpdateToken: Bool =
-            rows.count == 1 && rows[0]["name"] != nil
-            && rows[0]["token"]?.text("token") == (PushToken(text)?.description ?? "-")
-        let isScanned: Bool = documents.allSatisfy { $0["is_whole"]?.bool == true }
+            rows.count == 1 && rows[0].key != nil
+            && rows[0].token?.abbreviation == (PushToken(text)?.description ?? "-")
+        let isScanned: Bool = documents.allSatisfy { $0.isWhole }
         isWhole = isScanned || isUpdateToken || !keyRows.isEmpty
-        keys = keyRows + rows.compactMap { $0["name"] }.map { KeyRow($0, node: "") }
-        let now: Int64 = documents.map { $0.metric("time_ms") }.max() ?? 0
-        let topics: [JSONValue] = documents.flatMap { $0["topics_in_use"]?.array ?? [] }
-            .filter { $0["is_misspelled"]?.bool == true }
+        keys = keyRows + rows.compactMap(\.key).map { KeyRow($0, node: "") }
+        let now: Int64 = documents.map { $0.time }.max() ?? 0
+        let topics: [TopicReport] = documents.flatMap(\.similarTopics)
+            .filter { $0.isMisspelled }
         let missesNothing: Bool = isScanned && silence.isEmpty && unserved == 0
-        let refusals: [Refusal] = Refusal.all(in: documents)
-        let own: [Refusal] = refusals.filter { refusal in
+        let refusals: [RefusalReport] = documents.flatMap(\.refusals).sorted { $0.time > $1.time }
+        let own: [RefusalReport] = refusals.filter { refusal in
             !refusal.isAnonymous && !keyRows.contains { $0.name == refusal.activity }
         }
         let devices: [Group] = DeviceReport.all(in: documents, refusals: own).map {
@@ -71,7 +71,7 @@ struct Diagnosis {
                 title: $0.title, findings: $0.findings(isWhole: missesNothing, topicsInUse: topics, now: now),
                 details: $0.tokens(now: now), report: $0, contents: $0.contents(now: now))
         }
-        let unknown: Refusal? = refusals.first { $0.isAnonymous && now - $0.time < 3_600_000 }
+        let unknown: RefusalReport? = refusals.first { $0.isAnonymous && now - $0.time < 3_600_000 }
         let hint: String? = unknown.map { " " + $0.finding(of: "an unknown phone", now: now).fact.plain }
         stranger = devices.isEmpty && keyRows.isEmpty ? hint ?? "" : ""
         let found: [Group] =
@@ -81,18 +81,20 @@ struct Diagnosis {
     }
 
     /// One group of findings for each user or device that a start names, but that is not registered or in `devices`.
-    private static func unregistered(in documents: [JSONValue], besides devices: [Group], now: Int64) -> [Group] {
-        func recipient(_ start: JSONValue) -> Device { Device(start, app: start["name"]?.text("app") ?? "") }
-        func rank(_ start: JSONValue) -> (Int, Int64) {
-            (start["cancelled_at_ms"] == nil ? 1 : 0, start.metric("name", "accepted_at_ms"))
+    private static func unregistered(in documents: [SearchReport], besides devices: [Group], now: Int64) -> [Group] {
+        func recipient(_ start: SearchReport.UnregisteredStart) -> Device {
+            Device(start.recipient, app: start.key.app)
+        }
+        func rank(_ start: SearchReport.UnregisteredStart) -> (Int, Int64) {
+            (start.cancelledAt == nil ? 1 : 0, start.key.acceptedAt ?? 0)
         }
         let known: Set<[String]> = Set(
             devices.compactMap(\.report?.device).flatMap { [$0.id, [$0.app, $0.user, ""]] })
         // Remove duplicates, preferring a start that is not cancelled. Each partition of a split activity has the
         // start, and a replaced start counts as cancelled.
         var seen: Set<[String]> = []
-        let starts: [JSONValue] = documents.flatMap { $0["unregistered"]?.array ?? [] }.sorted { rank($0) > rank($1) }
-            .filter { seen.insert(recipient($0).id + [$0["name"]?.text("name") ?? ""]).inserted }
+        let starts: [SearchReport.UnregisteredStart] = documents.flatMap(\.unregistered).sorted { rank($0) > rank($1) }
+            .filter { seen.insert(recipient($0).id + [$0.key.name]).inserted }
         return starts.map(recipient).filter { !known.contains($0.id) && seen.insert($0.id).inserted }.map { device in
             var findings: [Finding] = starts.filter { recipient($0).id == device.id }.map {
                 Finding.unregistered($0, now: now)
@@ -102,15 +104,19 @@ struct Diagnosis {
         }
     }
 
-    private static func group(of key: KeyRow, events: [JSONValue], _ refusals: [Refusal], now: Int64) -> Group {
+    private static func group(of key: KeyRow, events: [RecentEventReport], _ refusals: [RefusalReport], now: Int64)
+        -> Group
+    {
         var facts: HTML = "\(key.kind), app \(key.app)"
         if key.phoneCount ?? 0 > 0 { facts += ", \(key.audience)" }
         if !key.eventID.isEmpty { facts += ", last event ID \(key.eventID)" }
         if !key.topics.isEmpty { facts += "; for followers of \(Format.list(key.topics))" }
         let title: HTML = "\(key.link)<small>\(facts)</small>"
         var findings: [Finding] = Finding.all(of: key, events: events, now: now)
-        let waiting: Int64 = ["pending", "overdue"].reduce(0) { $0 + key.details.metric("start_counts", $1) }
-        let last: Refusal? = refusals.first { ($0.device.app, $0.activity) == (key.app, key.name) && !$0.isTemporary }
+        let waiting: Int64 = ["pending", "overdue"].reduce(0) { $0 + key.startCount(in: $1) }
+        let last: RefusalReport? = refusals.first {
+            ($0.device.app, $0.activity) == (key.app, key.name) && !$0.isTemporary
+        }
         if let refused = last, key.event != "end", key.isTokenless || waiting > 0 {
             let found: Finding = refused.finding(of: refused.device.link, isCause: !key.isFew(waiting), now: now)
             findings.insert(found, at: found.isCause ? 0 : findings.count)
@@ -129,8 +135,8 @@ struct Diagnosis {
     /// matched a token, or look like one and match nothing.
     private var isFCMToken: Bool {
         guard let token = FCMToken(text) else { return false }
-        let rows: [JSONValue] = groups.flatMap { $0.report?.rows ?? [] }
-        if rows.contains(where: { $0["token"]?.text("token") == token.description }) { return true }
+        let rows: [SearchReport.Match] = groups.flatMap { $0.report?.rows ?? [] }
+        if rows.contains(where: { $0.token?.abbreviation == token.description }) { return true }
         guard groups.isEmpty else { return false }
         // FCM also accepts a Firebase installation ID, which is 22 characters of base64url whose first four bits are
         // 0111.
@@ -179,10 +185,10 @@ struct Diagnosis {
             "iOS throttles frequent updates and starts, and ends a card after 8 hours.",
             "An iOS upgrade can invalidate push-to-start tokens without an error from APNs.",
         ]
-        if keys.contains(where: { $0.details.metric("priority") == 5 }) {
+        if keys.contains(where: { $0.details.priority == 5 }) {
             all.append("The latest update has priority 5, which iOS may delay; use priority 10 for urgent updates.")
         }
-        if keys.contains(where: \.typeName.isEmpty) {
+        if keys.contains(where: \.details.typeName.isEmpty) {
             all.append("Decoding was not checked: that needs exactly one matching type in the app's `schema_file`.")
         }
         return all

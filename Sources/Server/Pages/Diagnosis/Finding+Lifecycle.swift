@@ -1,4 +1,4 @@
-internal import LiveActivity
+internal import CarillonAPI
 
 /// The findings about starts that were never sent, and about ends.
 extension Finding {
@@ -16,24 +16,23 @@ extension Finding {
 
     /// The finding for a start whose attributes type differs from that of the device's push-to-start token. `mismatch`
     /// is the `type_mismatch` field of a card or an activity; without one, this returns nil.
-    static func typeMismatch(_ mismatch: JSONValue?, of key: KeyRow) -> Finding? {
+    static func typeMismatch(_ mismatch: TypeMismatchReport?, of key: KeyRow) -> Finding? {
         guard let mismatch else { return nil }
-        let registered: [HTML] = (mismatch["registered"]?.array ?? []).map { "<bdi>\($0.string ?? "")</bdi>" }
+        let registered: [HTML] = mismatch.registered.map { "<bdi>\($0)</bdi>" }
         return Finding(
             fact: """
-                The start of \(key.link) has the attributes type <bdi>\(mismatch.text("started"))</bdi>, but the \
+                The start of \(key.link) has the attributes type <bdi>\(mismatch.started)</bdi>, but the \
                 device's push-to-start token is for \(Format.list(registered)).
                 """,
             advice: "Both must be the exact name of the app's `ActivityAttributes` type. Correct the start's "
                 + "`attributes-type` or the token's `attributes_type`.")
     }
 
-    /// The finding for a start that names an unregistered user or device. `start` is an element of the `unregistered`
-    /// array in a node's search result.
-    static func unregistered(_ start: JSONValue, now: Int64) -> Finding {
-        let key: KeyRow = KeyRow(start["name"] ?? [:], node: "")
-        if let time = start["cancelled_at_ms"]?.integer { return cancellation(of: key, at: time, now: now) }
-        let recipient: Device = Device(start, app: key.app)
+    /// The finding for a start that names an unregistered user or device.
+    static func unregistered(_ start: SearchReport.UnregisteredStart, now: Int64) -> Finding {
+        let key: KeyRow = KeyRow(start.key, node: "")
+        if let time = start.cancelledAt { return cancellation(of: key, at: time, now: now) }
+        let recipient: Device = Device(start.recipient, app: key.app)
         let obstacle: String = recipient.name.isEmpty ? "who has no registered device" : "which is not registered"
         return Finding(
             fact: "The start of \(key.link) is for <bdi>\(recipient.label)</bdi>, \(obstacle).",
@@ -42,9 +41,9 @@ extension Finding {
 
     /// The finding that a token has joined a run after its end; nil if none has. `token` is that token, if known. It
     /// is a cause only if the next run is under way without that card, since a late token alone is normal.
-    static func lateToken(_ token: JSONValue? = nil, of key: KeyRow, now: Int64) -> Finding? {
-        guard let instance = key.details["late_token_instance"]?.integer else { return nil }
-        let time: Int64 = token?["registered_at_ms"]?.integer ?? key.details.metric("late_token_at_ms")
+    static func lateToken(_ token: TokenReport? = nil, of key: KeyRow, now: Int64) -> Finding? {
+        guard let instance = key.lateTokenInstance else { return nil }
+        let time: Int64 = token?.registeredAt ?? key.lateTokenAt ?? now
         return Finding(
             isCause: key.event != "end" && key.isTokenless,
             fact: """

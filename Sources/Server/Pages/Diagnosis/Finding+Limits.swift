@@ -1,4 +1,4 @@
-internal import LiveActivity
+internal import CarillonAPI
 
 /// Findings about starts that Carillon's own limits have refused. Neither APNs nor FCM has seen those.
 extension Finding {
@@ -24,7 +24,7 @@ extension Finding {
 
     static func missingChannel(of key: KeyRow) -> Finding? {
         let cause: String
-        switch key.details.text("no_channel") {
+        switch key.details.noChannelReason {
         case "limit": cause = "its producer or app had reached its limit of channels"
         case "reserved": cause = "`reserve_channels` keeps the last ones for audiences of 100 or more"
         case "unavailable": cause = "APNs did not create one within 10 s"

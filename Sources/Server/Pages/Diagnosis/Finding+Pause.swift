@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import Codes
-internal import LiveActivity
 
 /// The warning about a paused app.
 extension Finding {
@@ -13,6 +13,5 @@ extension Finding {
 }
 
 extension KeyRow {
-    var isAppPaused: Bool { details["is_app_paused"]?.bool == true }
-    var wasEndedByAdmin: Bool { event == "end" && eventID == "carillon-admin-end" }
+    var wasEndedByAdmin: Bool { self.event == "end" && eventID == "carillon-admin-end" }
 }

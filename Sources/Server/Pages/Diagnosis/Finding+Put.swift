@@ -1,10 +1,10 @@
-internal import LiveActivity
+internal import CarillonAPI
 
 /// The findings about activities that `put` serves, and whose cards the app starts.
 extension Finding {
     /// Nil if no card waits for the next run.
     static func waitingCard(of key: KeyRow, now: Int64) -> Finding? {
-        guard let end = key.details["waiting_cards_end_at_ms"]?.integer else { return nil }
+        guard let end = key.waitingCardsEndAt else { return nil }
         return Finding(
             isCause: false, fact: "A card that the app started after the end of \(key.link) waits for the next run.",
             advice: "The next `put` updates it. Without one, it gets the old end in \(Format.duration(end - now)).")
@@ -24,7 +24,7 @@ extension Finding {
 
     /// The finding for a running activity without any card, whose users get notifications; nil for any other.
     static func notificationsOnly(of key: KeyRow) -> Finding? {
-        guard key.isTokenless, key.event == "update", key.details["notifies_users"]?.bool == true else { return nil }
+        guard key.isTokenless, key.event == "update", key.notifiesUsers else { return nil }
         return Finding(
             isCause: false, fact: "\(key.link) has no card, so its users get its alerts as notifications.",
             advice: "If an app has started a card, check that it registers the update token for this name.")

@@ -1,13 +1,13 @@
-internal import LiveActivity
+internal import CarillonAPI
 
 /// The finding about scheduled events that a recovery or restore has dropped.
 extension Finding {
     /// It names the end if that is lost, and otherwise the earliest; nil if there is none.
     static func lostPlan(of key: KeyRow) -> Finding? {
-        let count: Int64 = key.details.metric("lost_count")
+        let count: Int64 = key.lost.count
         guard count > 0 else { return nil }
-        let kind: String = key.details.text("lost_kind")
-        let (id, due): (String, HTML) = (key.details.text("lost_id"), Format.date(key.details.metric("lost_due_at_ms")))
+        let kind: String = key.lost.kind
+        let (id, due): (String, HTML) = (key.lost.id, Format.date(key.lost.dueAt))
         let what: String = kind == "timeline" ? "timeline entry" : "scheduled \(kind)"
         var fact: HTML = """
             The \(what) <bdi>\(id)</bdi> of \(key.link), due at \(due), was lost in a recovery or restore.

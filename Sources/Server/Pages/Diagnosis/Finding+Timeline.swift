@@ -1,4 +1,4 @@
-internal import LiveActivity
+internal import CarillonAPI
 internal import Wire
 
 /// The findings about a key's scheduled end and timeline, including entries that were not published as planned.

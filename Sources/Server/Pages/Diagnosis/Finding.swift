@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import Codes
-internal import LiveActivity
 
 /// One statement about a key, a token or a start, with the next step. It says only what the nodes have recorded.
 struct Finding {
@@ -28,7 +28,7 @@ extension Finding {
 
     /// All findings about a channel or activity as a whole, with the overall result first. `events` are its recent
     /// events, if any.
-    static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
+    static func all(of key: KeyRow, events: [RecentEventReport], now: Int64) -> [Finding] {
         if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
         if let pause = pause(of: key) { return [pause] }
         let cardless: Finding? = waitingCard(of: key, now: now) ?? notificationsOnly(of: key)
@@ -36,7 +36,7 @@ extension Finding {
             lostChannel(of: key), lateToken(of: key, now: now),
             failedStart(of: key, events: events) ?? (cardless == nil ? problem(of: key) : stall(of: key)),
             channelProblem(of: key),
-            staleness(of: key, at: key.details["stale_at_ms"]?.integer, now: now),
+            staleness(of: key, at: key.details.staleAt, now: now),
         ]
         var facts: Set<HTML> = []
         let all: [Finding] = explainingTypes(problems.compactMap(\.self) + audienceProblems(of: key), of: key)
@@ -51,11 +51,11 @@ extension Finding {
     /// If the activity's start has the wrong attributes type, prepends that finding to `found`. Removes the findings
     /// about missing push-to-start tokens if the wrong type explains them all.
     private static func explainingTypes(_ found: [Finding], of key: KeyRow) -> [Finding] {
-        guard key.event != "end", let mismatch = typeMismatch(key.details["type_mismatch"], of: key) else {
+        guard key.event != "end", let mismatch = typeMismatch(key.details.typeMismatch, of: key) else {
             return found
         }
-        let count: Int64 = key.details.metric("type_mismatch", "device_count")
-        let tokenless: Int64 = key.details.metric("start_counts", "no-start-token")
+        let count: Int64 = key.details.typeMismatch?.deviceCount ?? 0
+        let tokenless: Int64 = key.startCount(in: "no-start-token")
         // `count` comes from a sample of the devices, so from `sampleMin` on it is taken to cover all that lack a
         // token.
         guard count >= min(tokenless, sampleMin) else { return [mismatch.affecting(count, of: key)] + found }
@@ -80,22 +80,22 @@ extension Finding {
 
     /// Creates the finding about one token. `key` is the activity whose updates it gets, or nil for a token of the
     /// device itself, such as a push-to-start token.
-    init(token: JSONValue, key: KeyRow?, app: String, now: Int64) {
+    init(token: TokenReport, key: KeyRow?, app: String, now: Int64) {
         let platform: Platform = token.isFCMToken ? .android : .ios
         if let rejection = Self.rejection(of: token, app: app, on: platform) {
             self = rejection
-        } else if token["awaits_next_run"]?.bool == true, let key, let waiting = Self.waitingCard(of: key, now: now) {
+        } else if token.awaitsNextRun, let key, let waiting = Self.waitingCard(of: key, now: now) {
             self = waiting
-        } else if token["is_late"]?.bool == true, let key, let late = Self.lateToken(token, of: key, now: now) {
+        } else if token.isLate, let key, let late = Self.lateToken(token, of: key, now: now) {
             self = late
         } else if let key = key?.seen(on: platform) {
             let first = Finding(fact: "The first update for this token is still pending.")
-            let isBehind: Bool = token["is_behind"]?.bool == true
+            let isBehind: Bool = token.isBehind
             self = Self.problem(of: key, isReached: true) ?? (isBehind ? first : Self.progress(of: key, now: now))
         } else if token.isFCMToken {
             self.init(isCause: false, fact: "An FCM token is registered.")
-        } else if token.text("kind") == "start" {
-            let type: String = token.text("attributes_type").isEmpty ? "all types" : token.text("attributes_type")
+        } else if token.kind == "start" {
+            let type: String = token.attributesType.isEmpty ? "all types" : token.attributesType
             self.init(isCause: false, fact: "A push-to-start token is registered for \(type).")
         } else {
             self.init(isCause: false, fact: "A token for fallback notifications is registered.")
@@ -104,16 +104,16 @@ extension Finding {
 
     /// Creates the finding about one device's start from its state alone, as for a node of release 0.3 or older, which
     /// reports no reason for a card. `lacksToken` means that a complete search found no update token for the start.
-    init(start: JSONValue, key: KeyRow, lacksToken: Bool) {
-        let state: String = start.text("reason") == Self.activitiesOff ? Self.activitiesOff : start.text("state")
+    init(start: StartReport, key: KeyRow, lacksToken: Bool) {
+        let state: String = start.reason == Self.activitiesOff ? Self.activitiesOff : start.state
         if state == "channel", let problem = Self.channelProblem(of: key) {
             self = problem
         } else if key.event == "end", state == "channel" || state == "pending" {
             self.init(isCause: false, fact: "APNs accepted the start. \(key.link) has ended since.")
-        } else if state == "channel", key.event == "update", key.details["has_automatic_channel"] != nil {
+        } else if state == "channel", key.event == "update", key.details.hasAutomaticChannel {
             self = Self.problem(of: key) ?? Self.progress(of: key, now: 0)
         } else if state == "refused" {
-            self = Self.refusal(start.text("reason"), of: key)
+            self = Self.refusal(start.reason, of: key)
         } else if state == "sending", let problem = Self.stall(of: key) {
             self = problem
         } else if state == "joined", lacksToken, key.event != "end" {
@@ -145,9 +145,9 @@ extension Finding {
         return Finding(fact: "\(key.link) was not started. \(found.fact)", advice: found.advice)
     }
 
-    static func rejection(of token: JSONValue, app: String, on platform: Platform) -> Finding? {
-        fcmRejection(token.text("quarantine"), app: app, on: platform)
-            ?? apnsRejection(token.text("quarantine"), app: app, isSimulated: token["is_simulated"]?.bool == true)
+    static func rejection(of token: TokenReport, app: String, on platform: Platform) -> Finding? {
+        fcmRejection(token.quarantine, app: app, on: platform)
+            ?? apnsRejection(token.quarantine, app: app, isSimulated: token.isSimulated)
     }
 
     private static func rejection(_ quarantine: String, of key: KeyRow) -> Finding? {
@@ -182,12 +182,12 @@ extension Finding {
 
     /// The finding that an activity has no update token because its earlier start found no push-to-start token on any
     /// device. Nil if that is not so, or if the start is still the latest event.
-    private static func failedStart(of key: KeyRow, events: [JSONValue]) -> Finding? {
+    private static func failedStart(of key: KeyRow, events: [RecentEventReport]) -> Finding? {
         guard key.isTokenless, key.event != "start" else { return nil }
         let state: String = "no-start-token"
-        let count: Int64 = key.details.metric("start_counts", state)
-        let isRecent: Bool = events.contains { $0.metric("instance") == key.instance && $0.text("reason") == state }
-        guard count == key.details.metric("start_counts", "known"), count > 0 || isRecent else { return nil }
+        let count: Int64 = key.startCount(in: state)
+        let isRecent: Bool = events.contains { $0.instance == key.instance && $0.reason == state }
+        guard count == key.startTotal, count > 0 || isRecent else { return nil }
         return Finding(
             fact: "The start of \(key.link) was not delivered: \(Words.failure(state)).",
             advice: Words.start(state, of: key).advice)
@@ -215,7 +215,7 @@ extension Finding {
     /// a working card, to ignore failures that concern only other devices.
     static func problem(of key: KeyRow, isReached: Bool = false) -> Finding? {
         if let found = lostPlan(of: key) ?? stall(of: key) ?? silencedEvent(of: key) { return found }
-        if key.details["is_start_superseded"]?.bool == true {
+        if key.details.isStartSuperseded {
             return Finding(
                 fact: "The start of \(key.link) was superseded by a later event before it was sent.",
                 advice: "Publish the start again with a new event ID. On release 0.2, end the activity first.")
@@ -223,7 +223,7 @@ extension Finding {
         // A start keeps its failed outcome even if devices are started later, so it is no problem once any has been.
         if key.event == "start", key.reason == "no-follower" || key.reason == "no-start-token" {
             let reached: [String] = ["pending", "overdue", "joined", "channel", "dismissed", "ended"]
-            if reached.contains(where: { key.details.metric("start_counts", $0) > 0 }) { return nil }
+            if reached.contains(where: { key.startCount(in: $0) > 0 }) { return nil }
         }
         if key.event == "start", key.reason == "no-follower" {
             return Finding(
@@ -231,16 +231,16 @@ extension Finding {
                 advice: "Check their spelling. Devices that follow one later are still started.")
         }
         if key.miss != nil, let off = starts(of: key, in: activitiesOff),
-            key.details.metric("start_counts", activitiesOff) == key.details.metric("start_counts", "known")
+            key.startCount(in: activitiesOff) == key.startTotal
         {
             return off
         }
-        let waiting: Int64 = key.details.metric("start_refusals", phoneFull)
-        if key.miss != nil, waiting > 0, waiting == key.details.metric("start_counts", "known") {
+        let waiting: Int64 = key.details.startRefusals?[phoneFull] ?? 0
+        if key.miss != nil, waiting > 0, waiting == key.startTotal {
             return fullPhone(key)
         }
-        for refusal in key.miss == nil ? [] : key.details["start_refusals"]?.object ?? []
-        where refusal.value.integer ?? 0 >= key.details.metric("start_counts", "known") {
+        for refusal in key.miss == nil ? [] : key.details.startRefusals?.entries ?? []
+        where refusal.value >= key.startTotal {
             if let limit = ownLimit(refusal.name, of: key) { return limit }
         }
         let isExcused: Bool =
@@ -255,9 +255,10 @@ extension Finding {
         if !key.newChannelID.isEmpty {
             return Finding(fact: "APNs lost the channel of \(key.link). It has a new ID.", advice: key.channelAdvice)
         }
-        if !key.undecodable.isEmpty {
+        if !key.details.undecodable.isEmpty {
             return Finding(
-                fact: "\(key.typeName) cannot decode the latest state of \(key.link).", advice: key.undecodable)
+                fact: "\(key.details.typeName) cannot decode the latest state of \(key.link).",
+                advice: key.details.undecodable)
         }
         guard key.outcome == "unknown" else { return nil }
         return Finding(
@@ -268,18 +269,18 @@ extension Finding {
     /// The problems with some of the key's devices, which the outcome of its latest event does not show.
     private static func audienceProblems(of key: KeyRow) -> [Finding] {
         var found: [Finding?] =
-            key.details["token_faults"]?.object?.map { fault in
+            key.details.tokenFaults?.entries.map { fault in
                 // The node counts each fault only among the first tokens, so a large count is judged by the total of
                 // refused tokens.
                 var finding: Finding? = rejection(fault.name, of: key)?.affecting(
-                    fault.value.integer ?? 0, of: key)
-                if fault.value.integer ?? 0 > sampleMin { finding?.isCause = !key.isFew(key.details.metric("refused")) }
+                    fault.value, of: key)
+                if fault.value > sampleMin { finding?.isCause = !key.isFew(key.refusedCount) }
                 return finding
-            } ?? [rejection(key.details.text("quarantine"), of: key)]
+            } ?? [rejection(key.details.quarantine, of: key)]
         guard key.event != "end" else { return found.compactMap(\.self) }
         found +=
-            key.details["start_refusals"]?.object?.filter { $0.name != activitiesOff }.map {
-                var finding: Finding = refusal($0.name, of: key).affecting($0.value.integer ?? 0, of: key)
+            key.details.startRefusals?.entries.filter { $0.name != activitiesOff }.map {
+                var finding: Finding = refusal($0.name, of: key).affecting($0.value, of: key)
                 if $0.name == phoneFull { finding.isCause = false }
                 return finding
             } ?? [starts(of: key, in: "refused")]
@@ -291,8 +292,8 @@ extension Finding {
     }
 
     private static func starts(of key: KeyRow, in state: String) -> Finding? {
-        let unsent: Int64 = state == "refused" ? key.details.metric("start_counts", activitiesOff) : 0
-        let count: Int64 = key.details.metric("start_counts", state) - unsent
+        let unsent: Int64 = state == "refused" ? key.startCount(in: activitiesOff) : 0
+        let count: Int64 = key.startCount(in: state) - unsent
         guard count > 0 else { return nil }
         let words = Words.start(state, of: key)
         return Finding(fact: "\(words.fact)", advice: words.advice).affecting(count, of: key)
@@ -310,14 +311,14 @@ extension Finding {
     }
 
     private static func silencedEvent(of key: KeyRow) -> Finding? {
-        guard let id = key.details["id_of_earlier_run"]?.string else { return nil }
+        guard let id = key.details.idOfEarlierRun else { return nil }
         return Finding(
             fact: "The event '\(id)' of \(key.link) was not sent, because an earlier run had its ID and payload.",
             advice: Code.idOfEarlierRun.action)
     }
 
     static func lostChannel(of key: KeyRow) -> Finding? {
-        guard key.details["is_channel_lost"]?.bool == true else { return nil }
+        guard key.details.isChannelLost else { return nil }
         return Finding(
             fact: "The channel of \(key.link) was lost, so the cards that were started on it get no updates.",
             advice: "It was deleted, or is missing after a restore. End the activity and start it again.")
@@ -326,8 +327,8 @@ extension Finding {
     /// Advice that iOS or Carillon may be holding back updates because the key had many events of priority 10 within an
     /// hour. Empty if it had few.
     static func budgetAdvice(_ key: KeyRow) -> String {
-        let count: Int64 = key.details.metric("priority_10_count")
-        let limit: Int64? = key.details["priority_10_per_hour"]?.integer
+        let count: Int64 = key.details.priority10Count ?? 0
+        let limit: Int64? = key.details.priority10PerHour
         guard key.event != "end", key.platform != .android, count >= min(limit ?? .max, busyHourCount) else {
             return ""
         }
@@ -338,15 +339,15 @@ extension Finding {
     }
 
     static func channelProblem(of key: KeyRow) -> Finding? {
-        guard key.details["is_input_channel_unknown"]?.bool == true else { return nil }
+        guard key.details.isInputChannelUnknown else { return nil }
         return Finding(
             fact: "The start of \(key.link) names a channel that this cluster does not know.",
             advice: "Set `input-push-channel` to an ID from `carillon channel list --app \(key.app)`.")
     }
 
     static func channelHint(_ key: KeyRow) -> String {
-        guard key.platform != .android, key.details.metric("start_counts", "channel") > 0,
-            key.details["has_automatic_channel"] == nil
+        guard key.platform != .android, key.startCount(in: "channel") > 0,
+            !key.details.hasAutomaticChannel
         else {
             return ""
         }

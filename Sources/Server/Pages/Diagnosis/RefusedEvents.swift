@@ -1,6 +1,5 @@
 internal import CarillonAPI
 internal import Codes
-internal import LiveActivity
 internal import Wire
 
 /// What `why` learns from the event log: the refused events of the activities that its search has led to. Any node may
@@ -17,9 +16,8 @@ struct RefusedEvents {
 
     /// `keys` are those that the search for `text` has found.
     init(_ known: Knowledge, text: String, keys: [KeyRow]) {
-        let unregistered: [JSONValue] =
-            known.responses { $0.subject == .phone(text) }.flatMap { $0.document["unregistered"]?.array ?? [] }
-        (self.text, self.keys) = (text, keys + unregistered.compactMap { $0["name"] }.map { KeyRow($0, node: "") })
+        let searches: [SearchReport] = known.searches(for: text).map(\.report)
+        (self.text, self.keys) = (text, keys + searches.flatMap(\.unregistered).map { KeyRow($0.key, node: "") })
         let all: [LoggedEvent] = known.logQuery(.latest).map { known.log($0).entries } ?? []
         refusals = Dictionary(grouping: all) { [$0.cause.app, $0.activity, $0.channel] }.values
             .compactMap { $0.merged(by: \.cause).max { $0.time < $1.time } }
@@ -77,7 +75,7 @@ struct RefusedEvents {
         return code == .noAnswer || now - refusal.time > retryMilliseconds
     }
 
-    private static func acceptance(of key: KeyRow) -> Int64 { key.details.metric("accepted_at_ms") }
+    private static func acceptance(of key: KeyRow) -> Int64 { key.acceptedAt ?? 0 }
 
     private static func finding(_ refusal: LoggedEvent, isCause: Bool, now: Int64) -> Finding {
         let cause: LogCause = refusal.cause

@@ -1,18 +1,19 @@
+internal import CarillonAPI
 internal import CarillonOverview
-internal import LiveActivity
 internal import Wire
 
 /// The nodes' responses to a query for a list of keys, topics or starts, with a warning if some are missing.
-struct Listing {
+struct Listing<Document: ListReport> {
     /// The documents of the nodes that returned the requested list, sorted by node name.
-    let responses: [(node: String, document: JSONValue)]
+    let responses: [(node: String, document: Document)]
     let warning: HTML
 
     init(_ known: Knowledge, _ list: DocumentQuery.List?) {
         let all = known.responses { if case .names = $0.subject { true } else { false } }
+            .map { (node: $0.node, document: Document(json: $0.document)) }
         // A node of release 0.3 ignores `list`, and responds with all its keys.
-        responses = all.filter { $0.document["list"]?.string == list?.rawValue }
-        let older: [String] = all.filter { $0.document["list"]?.string != list?.rawValue }.map {
+        responses = all.filter { $0.document.list == list?.rawValue }
+        let older: [String] = all.filter { $0.document.list != list?.rawValue }.map {
             "\($0.node) runs an older release, which lacks this list. "
         }
         // Later pages do not query nodes that have no more keys, so a node counts as missing only if it failed or is
@@ -24,11 +25,13 @@ struct Listing {
     }
 
     /// Whether every node searched all its data. False if one stopped early because it had too much to scan.
-    var isWhole: Bool { responses.allSatisfy { $0.document["is_whole"]?.bool != false } }
+    var isWhole: Bool { responses.allSatisfy(\.document.isWhole) }
 
-    func rows(_ name: String) -> [JSONValue] { responses.flatMap { $0.document[name]?.array ?? [] } }
-
-    func sum(_ name: String) -> Int64 { responses.reduce(0) { $0 + $1.document.metric(name) } }
+    /// The entries of all nodes, listed or not; nil if a node has not counted its own.
+    var total: Int64? {
+        let totals: [Int64] = responses.compactMap(\.document.total)
+        return totals.count == responses.count ? totals.reduce(0, +) : nil
+    }
 
     /// The top of a list page: its title, `result` as a one-line summary, and the search form. `filter` is an extra
     /// field for that form.

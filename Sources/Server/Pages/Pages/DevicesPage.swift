@@ -1,4 +1,6 @@
+internal import CarillonAPI
 internal import LiveActivity
+internal import Wire
 
 /// The page of a user or device: each device's cards with their reasons, its topics, settings and tokens.
 struct DevicesPage {
@@ -28,10 +30,11 @@ struct DevicesPage {
         var (devices, total): ([(device: Device, time: Int64)], Int64) = ([], 0)
         for (question, response) in known.responses {
             guard case .devices(let app) = question.errand else { continue }
-            guard let page = try? response.get() else { return "<p><mark>The list is unavailable.</mark></p>" }
-            total += page.metric("total")
-            devices += (page["devices"]?.array ?? []).map {
-                (Device($0, app: app), $0["tokens"]?.array?.map { $0.metric("registered_at_ms") }.max() ?? 0)
+            guard let json = try? response.get() else { return "<p><mark>The list is unavailable.</mark></p>" }
+            let page: DeviceList = DeviceList(json)
+            total += Int64(page.total)
+            devices += page.devices.map {
+                (Device(listed: $0, app: app), $0.tokens.map(\.registeredAtMilliseconds).max() ?? 0)
             }
         }
         let rows: [HTML] = devices.sorted { ($0.time, $1.device.label) > ($1.time, $0.device.label) }.prefix(20).map {
@@ -57,18 +60,20 @@ struct DevicesPage {
     }
 
     private func facts(_ report: DeviceReport) -> [HTML] {
-        let device: Device = report.device
-        func word(_ field: String, _ on: HTML, _ off: HTML) -> HTML {
-            device.details[field]?.bool.map { $0 ? on : off } ?? ""
-        }
+        let (device, details): (Device, ProfileReport) = (report.device, report.device.details)
+        func word(_ flag: Bool?, _ on: HTML, _ off: HTML) -> HTML { flag.map { $0 ? on : off } ?? "" }
         let isAndroid: Bool = device.platform == .android
         let facts: [(String, HTML)] = [
             ("App", "\(device.app)"), ("Platform", isAndroid ? "Android" : ""),
             (isAndroid ? "OS version" : device.platform.name, "\(device.osVersion)"),
-            ("Language", "\(device.details.text("language"))"),
-            (isAndroid ? "Notifications" : "Live Activities", word("activities_enabled", "on", "<mark>off</mark>")),
-            ("Frequent updates", word("frequent_updates", "on", "off")), ("Muted", word("muted", "yes", "")),
-            ("Follows", device.details["topics"] == nil ? "" : device.topics(atMost: .max)),
+            ("Language", "\(details.language)"),
+            (
+                isAndroid ? "Notifications" : "Live Activities",
+                word(details.activitiesEnabled, "on", "<mark>off</mark>")
+            ),
+            ("Frequent updates", word(details.frequentUpdates, "on", "off")),
+            ("Muted", word(details.isMuted, "yes", "")),
+            ("Follows", details.topics == nil ? "" : device.topics(atMost: .max)),
             ("Last heard from", report.seenAt > 0 ? Format.date(report.seenAt) : ""),
             ("Signed out", device.signedOutAt.map(Format.date) ?? ""),
         ]
@@ -77,16 +82,16 @@ struct DevicesPage {
 
     private func tokens(_ report: DeviceReport) -> HTML {
         let rows: [HTML] = report.rows.compactMap { row -> HTML? in
-            guard let token = row["token"] else { return nil }
-            let type: String = token.text("attributes_type").isEmpty ? "all types" : token.text("attributes_type")
+            guard let token = row.token else { return nil }
+            let type: String = token.attributesType.isEmpty ? "all types" : token.attributesType
             let other: HTML = token.isFCMToken ? "Starts through FCM" : "Notifications"
-            let own: HTML = token.text("kind") == "start" ? "Starts of <bdi>\(type)</bdi>" : other
-            let use: HTML = row["name"].map { "Updates of \(KeyRow($0, node: "").link)" } ?? own
-            let fault: String = token.text("quarantine")
+            let own: HTML = token.kind == "start" ? "Starts of <bdi>\(type)</bdi>" : other
+            let use: HTML = row.key.map { "Updates of \(KeyRow($0, node: "").link)" } ?? own
+            let fault: String = token.quarantine
             let state: HTML = fault.isEmpty ? "" : "<small><mark>rejected: \(fault)</mark></small>"
             return """
-                <tr><th scope="row"><code>\(token.text("token"))</code></th><td>\(use)\(state)</td>
-                <td class="wide">\(Format.date(token.metric("registered_at_ms")))</td></tr>
+                <tr><th scope="row"><code>\(token.abbreviation)</code></th><td>\(use)\(state)</td>
+                <td class="wide">\(token.registeredAt.map(Format.date) ?? "unknown")</td></tr>
                 """
         }
         let columns: [Column] = [.text("Token"), .text("Used for"), .wide("Registered")]

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import Codes
 internal import LiveActivity
@@ -86,8 +87,7 @@ struct Headline {
 
     private static func upToDate(_ known: Knowledge) -> (String, HTML) {
         let apps: [JSONValue] = known.documents.flatMap { $0["apps"]?.array ?? [] }
-        let earlier: Int64 = known.responses { $0.subject == .waiting }
-            .reduce(0) { $0 + $1.document.metric("missed_earlier_count") }
+        let earlier: Int64 = known.waiting.reduce(0) { $0 + $1.report.missedEarlierCount }
         var words: HTML = "No update is more than 3 s late."
         let lost: Int64 = apps.reduce(0) { $0 + $1.metric("answers_lost") }
         if lost > 0 { words += " \(Format.count(lost, "request")) got no response from APNs." }

@@ -1,4 +1,4 @@
-internal import LiveActivity
+internal import CarillonAPI
 internal import Wire
 
 /// One page of the keys that contain a search text and have a status.
@@ -7,7 +7,7 @@ struct KeyListPage {
 
     private let text: String
     private let status: DocumentQuery.List?
-    private let listing: Listing
+    private let listing: Listing<KeyListReport<KeyReport>>
     private let rows: [KeyRow]
     /// The `after` parameter for the next page, with a cursor for each node, as in `n1:400,n2:20`. Empty on the last
     /// page.
@@ -16,10 +16,10 @@ struct KeyListPage {
     init(_ known: Knowledge, text: String, status: DocumentQuery.List? = nil) {
         (self.text, self.status, listing) = (text, status, Listing(known, status))
         rows = listing.responses.flatMap { node, document in
-            (document["names"]?.array ?? []).map { KeyRow($0, node: node).listed(in: known) }
+            document.keys.map { KeyRow($0, node: node).listed(in: known) }
         }
         .sorted { ($0.app, $0.name, $0.kind) < ($1.app, $1.name, $1.kind) }
-        next = listing.responses.compactMap { node, document in document["next"]?.integer.map { "\(node):\($0)" } }
+        next = listing.responses.compactMap { node, document in document.next.map { "\(node):\($0)" } }
             .joined(separator: ",")
     }
 
@@ -45,9 +45,9 @@ struct KeyListPage {
     }
 
     private var result: HTML {
-        let count: Int64 = listing.sum("known")
-        let all: String = "\(Format.count(count)) \(count == 1 ? "channel or activity" : "channels and activities")"
-        guard !text.isEmpty || status != nil else { return "\(all)." }
+        let count: String = listing.total.map { Format.count($0) } ?? "an unknown number of"
+        let all: String = "\(count) \(listing.total == 1 ? "channel or activity" : "channels and activities")"
+        guard !text.isEmpty || status != nil else { return "\(all.capitalisedFirst)." }
         let matches: String = rows.count == 1 ? "1 match" : "\(rows.count) matches"
         return "\(matches)\(next.isEmpty ? "" : " on this page,") among \(all)."
     }
@@ -69,12 +69,12 @@ struct KeyListPage {
     }
 
     static func state(of row: KeyRow) -> HTML {
-        guard let time = row.details["next_entry_at_ms"]?.integer else { return present(of: row) }
+        guard let time = row.nextEntryAt else { return present(of: row) }
         return "\(present(of: row))<small>next timeline entry at \(Format.date(time))</small>"
     }
 
     private static func present(of row: KeyRow) -> HTML {
-        if row.details.metric("lost_count") > 0 { return "<mark>lost a scheduled event</mark>" }
+        if row.lost.count > 0 { return "<mark>lost a scheduled event</mark>" }
         if let time = row.startsAt { return "scheduled<small>\(Format.date(time))</small>" }
         if row.isCancelled { return "cancelled" }
         if let time = row.endsAt { return "end scheduled<small>\(Format.date(time))</small>" }

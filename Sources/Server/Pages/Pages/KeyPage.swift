@@ -1,6 +1,5 @@
 internal import CarillonAPI
 internal import Codes
-internal import LiveActivity
 internal import Wire
 
 /// The page of one key: its delivered and pending states, events, subscribers and budget.
@@ -30,8 +29,9 @@ struct KeyPage {
     var response: HTTPResponse {
         switch result {
         case .failure(let fault): return HTTPResponse(page: fault)
-        case .success(let document):
-            guard let row = document["name"].map({ KeyRow($0, node: document.text("node")) }) else {
+        case .success(let json):
+            let document: KeyPageReport = KeyPageReport(json: json)
+            guard let row = document.key.map({ KeyRow($0, node: document.node) }) else {
                 return HTTPResponse(
                     page: Fault(.unknownKey, "\(target.name.app), \(target.name.kind.name) \(target.name.name)"))
             }
@@ -39,8 +39,8 @@ struct KeyPage {
         }
     }
 
-    private func body(_ document: JSONValue, _ row: KeyRow) -> HTML {
-        let findings: [Finding] = Finding.all(of: row, events: document["events"]?.array ?? [], now: known.now)
+    private func body(_ document: KeyPageReport, _ row: KeyRow) -> HTML {
+        let findings: [Finding] = Finding.all(of: row, events: document.events, now: known.now)
         let status: Finding = findings[0]
         let others: [HTML] = findings.dropFirst().map { "<li>\($0.html)</li>" }
         let notes: HTML = others.isEmpty ? "" : .section("Other findings", "<ul class=\"findings\">\(others)</ul>")
@@ -57,10 +57,12 @@ struct KeyPage {
             """
     }
 
-    private func budget(_ document: JSONValue) -> HTML {
-        guard let budget = document["budget"] else { return "" }
-        let (left, capacity) = (budget.metric("left"), budget.metric("capacity"))
-        let perMinute = budget.metric("per_1000_s") * 60 / 1000
+    private func budget(_ document: KeyPageReport) -> HTML {
+        guard let budget = document.budget else { return "" }
+        guard let left = budget.left, let capacity = budget.capacity, let refill = budget.refillPer1000Seconds else {
+            return .section("Rate limit", "<p class=\"none\">Unknown.</p>")
+        }
+        let perMinute: Int64 = refill * 60 / 1000
         return """
             <section><h2>Rate limit</h2><p><strong>\(left)</strong> of \(capacity) broadcasts available.
             Refills at \(perMinute) per minute.</p>
@@ -71,18 +73,17 @@ struct KeyPage {
     // MARK: Subscribers
 
     /// The Starts section: how many starts were requested, accepted, confirmed by phones, and ended.
-    private func starts(_ document: JSONValue) -> HTML {
-        if let funnel = document["funnel"] { return FunnelSection(funnel: FunnelView(json: funnel)).body }
+    private func starts(_ document: KeyPageReport) -> HTML {
+        if let funnel = document.funnel { return FunnelSection(funnel: funnel).body }
         // An owner of release 0.2 sends only the counts by state.
-        guard let counts = document["start_counts"], counts.metric("counted") > 0 else { return "" }
-        func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + counts.metric($1) } }
+        func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + (document.startCounts[$1] ?? 0) } }
         let vain = count("refused", "limited", "no-start-token", "sending")
         let all = count("counted")
+        guard all > 0 else { return "" }
         let total = count("known")
         let part: HTML = total > all ? "<p>These are the last \(all) of \(total).</p>" : ""
         // Apps rarely report an end that was pushed to them, so an end that APNs accepted counts as ending every card.
-        let row = KeyRow(document["name"] ?? document, node: "")
-        let isOver: Bool = row.event == "end" && row.outcome == "apns_accepted"
+        let isOver: Bool = document.key?.event == "end" && document.key?.outcome == "apns_accepted"
         let following: Int64 = isOver ? 0 : count("updated")
         let ended: Int64 = isOver ? count("dismissed", "ended", "joined") : count("dismissed", "ended")
         let steps: [(HTML, Int64)] = [
@@ -96,56 +97,56 @@ struct KeyPage {
     }
 
     /// Picks the tokens for the Subscribers table: all that get updates, and one token of each other phone.
-    private static func phones(_ tokens: [JSONValue]) -> [JSONValue] {
-        var rows: [JSONValue] = tokens.filter(\.isSubscriber)
+    private static func phones(_ tokens: [TokenReport]) -> [TokenReport] {
+        var rows: [TokenReport] = tokens.filter(\.isSubscriber)
         for token in tokens where !token.isSubscriber {
-            let (user, device) = (token.text("user"), token.text("device"))
+            let (user, device) = (token.holder.user, token.holder.device)
             // An app may register its update token without naming the user.
-            let isListed = rows.contains { (row: JSONValue) -> Bool in
-                row.text("device") == device && (row.text("user").isEmpty || row.text("user") == user)
+            let isListed = rows.contains { (row: TokenReport) -> Bool in
+                row.holder.device == device && (row.holder.user.isEmpty || row.holder.user == user)
             }
             if !isListed { rows.append(token) }
         }
         return rows
     }
 
-    private func subscribers(_ document: JSONValue) -> HTML {
-        guard document["name"]?.text("kind") == "activity" else {
+    private func subscribers(_ document: KeyPageReport) -> HTML {
+        guard document.key?.kind == "activity" else {
             let words: HTML = "<p>APNs does not report the subscribers of a channel.</p>"
             return .section("Subscribers", words)
         }
-        let tokens = Self.phones(document["followers"]?.array ?? [])
-        let hasEnded: Bool = document["name"]?.text("event") == "end"
+        let tokens = Self.phones(document.subscribers)
+        let hasEnded: Bool = document.key?.event == "end"
         let rows = tokens.map { token -> HTML in
-            let who = [token.text("user"), token.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
-            let problem = token.text("quarantine")
-            var state: HTML = hasEnded ? "ended" : "registered \(Format.time(token["registered_at_ms"]?.integer))"
-            if token["is_behind"]?.bool == true { state = "first update pending" }
+            let who = [token.holder.user, token.holder.device].filter { !$0.isEmpty }.joined(separator: ", ")
+            let problem = token.quarantine
+            var state: HTML = hasEnded ? "ended" : "registered \(Format.time(token.registeredAt))"
+            if token.isBehind { state = "first update pending" }
             if !token.isSubscriber {
                 let lack: HTML = token.isFCMToken ? "not subscribed" : "has no update token"
-                state = token["is_on_channel"]?.bool == true ? "on a channel" : lack
+                state = token.isOnChannel ? "on a channel" : lack
             }
             if !problem.isEmpty { state = "<mark>token rejected</mark>" }
             if token.isFCMToken { state += "<small>Android</small>" }
             let name: HTML =
-                who.isEmpty ? "<code>\(token.text("token"))</code>" : Device(token, app: target.name.app).link
+                who.isEmpty ? "<code>\(token.abbreviation)</code>" : Device(token.holder, app: target.name.app).link
             return "<tr><th scope=\"row\">\(name)</th><td>\(state)</td></tr>"
         }
         let columns: [Column] = [.text("Device"), .text("Status")]
         let table: HTML = rows.isEmpty ? "" : .table(columns, rows)
-        let count = document.metric("tokens")
-        let onChannel: Int64 = document["name"]?["on_channel"]?.integer ?? document.metric("start_counts", "channel")
-        let kind: String = document.metric("funnel", "on_android") > 0 ? "update token or FCM" : "update"
-        var words: String = "\(Format.count(count, "phone")) with an \(kind) token."
+        let count = document.tokenCount
+        let onChannel: Int64 = document.key?.onChannelCount ?? document.startCounts["channel"] ?? 0
+        let kind: String = document.funnel?.onAndroid ?? 0 > 0 ? "update token or FCM" : "update"
+        var words: String = "\(Format.count(reported: count, "phone")) with an \(kind) token."
         if onChannel > 0 {
-            words = "\(Format.count(onChannel, "phone")) on a channel" + (count > 0 ? ", and " + words : ".")
+            words = "\(Format.count(onChannel, "phone")) on a channel" + (count != 0 ? ", and " + words : ".")
         }
-        let list: HTML = paged(table, isEmpty: rows.isEmpty, next: document["next"]?.integer)
-        return "<section id=\"followers\"><h2>Subscribers</h2><p>\(words)</p>\(list)</section>"
+        let list: HTML = paged(table, isEmpty: rows.isEmpty, next: document.next)
+        return "<section id=\"followers\"><h2>Subscribers</h2><p>\(words.capitalisedFirst)</p>\(list)</section>"
     }
 
     /// Adds a search box and a link to the next page, unless the table has all subscribers.
-    private func paged(_ table: HTML, isEmpty: Bool, next: Int64?) -> HTML {
+    private func paged(_ table: HTML, isEmpty: Bool, next: Int?) -> HTML {
         guard next != nil || after > 0 || !text.isEmpty else { return table }
         var html: HTML = """
             <form action="/console/name#followers" role="search">
@@ -167,13 +168,13 @@ struct KeyPage {
         return html
     }
 
-    private func facts(_ document: JSONValue, _ row: KeyRow) -> HTML {
+    private func facts(_ document: KeyPageReport, _ row: KeyRow) -> HTML {
         var facts: [(HTML, HTML)] = [("Owner", "\(row.node)")]
-        let channel = document.text("channel_id")
+        let channel = document.channelID ?? ""
         if !channel.isEmpty { facts.append(("APNs channel ID", "<code>\(channel)</code>")) }
-        if let newest = document["newest"] {
-            facts.append(("Producer", "\(newest.text("producer"))"))
-            facts.append(("Payload", "\(Format.count(newest.metric("payload_bytes"))) bytes"))
+        if let newest = document.newest {
+            facts.append(("Producer", "\(newest.producer)"))
+            facts.append(("Payload", "\(Format.count(reported: newest.payloadBytes, "byte"))"))
         }
         let rows = facts.map { "<div><dt>\($0)</dt><dd>\($1)</dd></div>" as HTML }
         return "<section><h2>Details</h2><dl class=\"facts\">\(rows)</dl></section>"

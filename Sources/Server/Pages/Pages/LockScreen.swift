@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import LiveActivity
 
 /// Renders a payload as a plain Lock Screen card that lists the fields of `content-state`.
@@ -25,18 +26,18 @@ struct LockScreen {
 
     /// Extracts the content state and alert of `payload`. `declared` lists the fields of the app's `ContentState` type,
     /// if that is known; only those are shown, because the app sees no others.
-    init(_ payload: JSONValue, declared: [JSONValue]? = nil, now: Int64) {
+    init(_ payload: JSONValue, declared: [KeyPageReport.StateField]? = nil, now: Int64) {
         let aps = payload["aps"]
         let state: JSONValue? = aps?["content-state"]
         let present: Double = Double(now / 1_000) - Self.secondsFrom1970To2001
         let near: ClosedRange<Double> = (present - Self.nearSeconds)...(present + Self.nearSeconds)
         let typed: [Member]? = declared?.flatMap { member -> [Member] in
-            let dates: ClosedRange<Double>? = member["is_date"]?.bool == true ? -Self.secondsFrom1970To2001...1e11 : nil
-            let value: JSONValue? = state?[member.text("name")]
-            return Self.flat(value, member.text("name"), dates: value?.object == nil ? dates : near)
+            let dates: ClosedRange<Double>? = member.isDate ? -Self.secondsFrom1970To2001...1e11 : nil
+            let value: JSONValue? = state?[member.name]
+            return Self.flat(value, member.name, dates: value?.object == nil ? dates : near)
         }
         members = (typed ?? Self.flat(state, "", dates: near)).filter { !$0.text.isEmpty }
-        event = aps?.text("event") ?? ""
+        event = aps?["event"]?.string ?? ""
         alert = Self.text(ofAlert: aps?["alert"])
     }
 

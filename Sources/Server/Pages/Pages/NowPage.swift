@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import Codes
 internal import LiveActivity
@@ -16,8 +17,8 @@ struct NowPage {
         self.known = known
         health = ClusterHealth(known.nodes)
         let responses = known.responses { $0.subject == .waiting }
-        waiting = responses.flatMap { node, document in
-            (document["names"]?.array ?? []).map { KeyRow($0, node: node).listed(in: known) }
+        waiting = known.waiting.flatMap { node, report in
+            report.delayed.map { KeyRow($0, node: node).listed(in: known) }
         }.sorted { ($0.unsent ?? 0, $1.name) > ($1.unsent ?? 0, $0.name) }
         var stages: [String: Times] = [:]
         for stage in responses.flatMap({ $0.document["stages"]?.object ?? [] }) {

@@ -1,23 +1,23 @@
-internal import LiveActivity
+internal import CarillonAPI
 
 /// The two Lock Screen cards on a key's page: the state that APNs accepted beside the pending one, or a past state
 /// beside the newest.
 struct PhoneStates {
-    private let document: JSONValue
+    private let document: KeyPageReport
     private let row: KeyRow
     private let time: Int64?
     private let clock: Int64
     /// When each remembered state that APNs accepted was sent, oldest first.
     private let times: [Int64]
 
-    init(_ document: JSONValue, _ row: KeyRow, at time: Int64?, now: Int64) {
+    init(_ document: KeyPageReport, _ row: KeyRow, at time: Int64?, now: Int64) {
         (self.document, self.row, self.time, clock) = (document, row, time, now)
-        times = (document["states"]?.array ?? []).compactMap(\.integer)
+        times = document.stateTimes
     }
 
     var body: HTML {
-        guard let newest = document["newest"] else { return "" }
-        guard document["shows_payloads"]?.bool == true, let payload = newest["payload"] else {
+        guard let newest = document.newest else { return "" }
+        guard document.showsPayloads, let payload = newest.payload else {
             return """
                 <p class="none">Payloads are hidden for this token. To show them, set \
                 <code>payloads = true</code> in <code>[reader.NAME]</code>.</p>
@@ -27,43 +27,43 @@ struct PhoneStates {
         return "<section><div class=\"phones\">\(cards)</div>\(search)</section>"
     }
 
-    private func screen(_ payload: JSONValue) -> LockScreen {
-        LockScreen(payload, declared: document["state_members"]?.array, now: clock)
+    private func screen(_ payload: ReportedPayload) -> LockScreen {
+        LockScreen(payload.value, declared: document.stateFields, now: clock)
     }
 
     private var accepted: String { "Accepted by \(row.platform.service)" }
     private var published: HTML { "published at \(Format.time(row.acceptedAt))" }
 
     private func now(_ newest: LockScreen) -> HTML {
-        let taken = document["taken"]
-        if row.kind == "activity", row.phoneCount ?? document.metric("tokens") == 0, taken == nil {
+        let taken = document.accepted
+        if row.kind == "activity", row.phoneCount ?? document.tokenCount == 0, taken == nil {
             return newest.card("Latest state", row.startsAt == nil ? "\(published); no active token" : published)
         }
         let waits = row.isLate || row.delay == "not-before"
         if row.isPartial, !waits { return newest.card("Latest state", "\(published); failed for some devices") }
         let title = waits ? "Pending" : row.miss == nil ? "Not confirmed" : "Not delivered"
         guard waits || row.miss != nil || row.outcome == "unknown" else {
-            let shown = taken?["payload"].map { screen($0) } ?? newest
-            let note: HTML = taken.map { "sent at \(Format.time($0["at_ms"]?.integer))" } ?? published
+            let shown = taken?.payload.map { screen($0) } ?? newest
+            let note: HTML = taken.map { "sent at \(Format.time($0.sentAt))" } ?? published
             let nothing = shown.empty("Pending", "", "No delayed update.")
             return "\(shown.card(taken == nil ? "Latest state" : accepted, note))\(nothing)"
         }
-        guard let taken, let payload = taken["payload"] else {
+        guard let taken, let payload = taken.payload else {
             let words: HTML = "The owner has no accepted state in memory."
             return "\(newest.empty(accepted, "not available", words))\(newest.card(title, published))"
         }
         let shown = screen(payload)
-        let card = shown.card(accepted, "sent at \(Format.time(taken["at_ms"]?.integer))")
+        let card = shown.card(accepted, "sent at \(Format.time(taken.sentAt))")
         return "\(card)\(newest.card(title, published, changedFrom: shown))"
     }
 
     private func then(_ time: Int64, _ newest: LockScreen) -> HTML {
-        guard let showed = document["showed"], let payload = showed["payload"] else {
+        guard let showed = document.earlier, let payload = showed.payload else {
             let words: HTML = "The history does not reach back to this time."
             return "\(newest.empty("Earlier state", Format.time(time), words))\(newest.card("Latest state", published))"
         }
         let shown = screen(payload)
-        let note: HTML = "at \(Format.time(time)), sent at \(Format.time(showed["at_ms"]?.integer))"
+        let note: HTML = "at \(Format.time(time)), sent at \(Format.time(showed.sentAt))"
         return "\(shown.card("Earlier state", note))\(newest.card("Latest state", published, changedFrom: shown))"
     }
 

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import LiveActivity
 
 /// A form for publishing by hand. The page has no rights of its own: it sends the producer token that the user types
@@ -11,7 +12,9 @@ struct PublishPage {
         let apps = Set(known.documents.flatMap { $0["apps"]?.array ?? [] }.map { $0.text("app") }).sorted()
         // With the simulator, the form is ready to start a card on the phone that the Phones page suggests.
         let app: String = known.phones?.apps.first { $0.linter != nil }?.name ?? ""
-        let sample = SampleCard(apps: known.phones?.apps ?? [], phone: ["app": .string(app)], now: known.now)
+        var phone: SimulatedPhoneReport = SimulatedPhoneReport()
+        phone.app = app
+        let sample = SampleCard(apps: known.phones?.apps ?? [], phone: phone, now: known.now)
         let (name, user): (String, String) = app.isEmpty ? ("", "") : ("demo/1", "anna")
         let options: [HTML] = apps.map { "<option\($0 == app ? " selected" : "")>\($0)</option>" }
         let events: [HTML] = SampleCard.events.map { "<option value=\"\(sample.payload($0).pretty)\">\($0)</option>" }

@@ -1,4 +1,4 @@
-internal import LiveActivity
+internal import CarillonAPI
 internal import Wire
 
 /// The traffic charts and the table of the busiest keys on the overview page.
@@ -15,7 +15,7 @@ struct TrafficSections {
                 title: "\(known.platform().services) errors/s", points: points(.errors), isAlarming: true,
                 format: Format.rate),
         ]
-        let reporting: [String] = responses.filter { $0.document["traffic"] != nil }.map(\.node)
+        let reporting: [String] = known.waiting.filter { $0.report.traffic != nil }.map(\.node)
         let missing: String = known.silent { $0.subject == .waiting && reporting.contains($0.node ?? known.own) }
             .joined(separator: ", ")
         let note: HTML = missing.isEmpty ? "" : "<p class=\"after\">The charts may lack the traffic of \(missing).</p>"
@@ -25,21 +25,19 @@ struct TrafficSections {
             """
     }
 
-    private var responses: [(node: String, document: JSONValue)] { known.responses { $0.subject == .waiting } }
-
     var busiest: HTML {
-        func rank(_ row: JSONValue) -> (Double, Int64, String) {
-            let rate = Double(row.metric("events")) / Double(max(1, row.metric("window_ms")))
-            return (rate, row.metric("tokens") + row.metric("on_channel"), row.text("name"))
+        func rank(_ row: WaitingReport.BusyKey) -> (Double, Int64, String) {
+            let rate = Double(row.eventCount) / Double(max(1, row.windowMilliseconds))
+            return (rate, (row.key.tokenCount ?? 0) + (row.key.onChannelCount ?? 0), row.key.name)
         }
-        let all: [JSONValue] = responses.flatMap { $0.document["busiest"]?.array ?? [] }
+        let all: [WaitingReport.BusyKey] = known.waiting.flatMap(\.report.busiest)
         let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
-            let row = KeyRow(document, node: "").listed(in: known)
+            let row = KeyRow(document.key, node: "").listed(in: known)
             return """
                 <tr><th scope="row">\(row.link)</th><td class="wide">\(row.app)</td>
                 <td class="wide">\(row.audience)</td>
-                <td>\(KeyListPage.state(of: row))</td><td class="number">\(Format.count(document.metric("events"))) in \
-                \(Format.duration(document.metric("window_ms")))</td></tr>
+                <td>\(KeyListPage.state(of: row))</td><td class="number">\(Format.count(document.eventCount)) in \
+                \(Format.duration(document.windowMilliseconds))</td></tr>
                 """
         }
         let columns: [Column] = [.text("Name"), .wide("App"), .wide("Audience"), .text("Status"), .number("Events")]

@@ -1,9 +1,9 @@
-internal import LiveActivity
+internal import CarillonAPI
 internal import Wire
 
 /// The keys whose last state did not reach their phones and is not waiting to be sent.
 struct Undelivered {
-    enum Kind: String {
+    enum Kind {
         case missed, tokenless
     }
 
@@ -21,9 +21,10 @@ struct Undelivered {
     init(_ known: Knowledge, _ kind: Kind) {
         var total: Int64 = 0
         var found: [KeyRow] = []
-        for (node, document) in known.responses(where: { $0.subject == .waiting }) {
-            total += document.metric(kind.rawValue + "_count")
-            for row in document[kind.rawValue]?.array ?? [] { found.append(KeyRow(row, node: node).listed(in: known)) }
+        for (node, report) in known.waiting {
+            let keys: [KeyReport] = kind == .missed ? report.missed : report.tokenless
+            total += (kind == .missed ? report.missedCount : report.tokenlessCount) ?? Int64(keys.count)
+            found += keys.map { KeyRow($0, node: node).listed(in: known) }
         }
         count = total
         keyCount = max(total, known.sum("stages", "route", "keys"))
@@ -31,7 +32,7 @@ struct Undelivered {
     }
 
     private static func isLarge(_ row: KeyRow) -> Bool {
-        row.kind == "channel" || (row.phoneCount ?? 0) + row.details.metric("refused") >= largeAudience
+        row.kind == "channel" || (row.phoneCount ?? 0) + row.refusedCount >= largeAudience
     }
 
     /// Whether the failures are more than the few bad tokens that every app has.

@@ -43,7 +43,8 @@ package struct PhoneForm: Sendable {
 
     /// The request that publishes the form's sample event; nil if `phones` lacks its phone.
     package func sample(among phones: SimulatedPhones, now: Int64) -> Question? {
-        let card = SampleCard(apps: phones.apps, phone: phones.shown.first { $0["phone"] == phone } ?? [:], now: now)
+        guard let shown = phones.shown.first(where: { $0.number == phone.integer }) else { return nil }
+        let card = SampleCard(apps: phones.apps, phone: shown, now: now)
         return card.request(action).map { Question(.sample($0)) }
     }
 

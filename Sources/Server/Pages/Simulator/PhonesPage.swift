@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import Codes
-internal import LiveActivity
 
 /// The Lock Screens of the simulator's phones, and a form that adds one.
 struct PhonesPage {
@@ -8,7 +8,7 @@ struct PhonesPage {
 
     var body: HTML {
         switch simulator.listing {
-        case .success(let listing)?: return phones(listing)
+        case .success(let listing)?: return phones(SimulatedPhoneList(json: listing))
         case .failure(let fault)?:
             let words: HTML = """
                 \(fault.place): \(fault.detail). This page needs a simulator that runs beside this node, with the same \
@@ -19,10 +19,10 @@ struct PhonesPage {
         }
     }
 
-    private func phones(_ listing: JSONValue) -> HTML {
-        let phones: [JSONValue] = simulator.shown
+    private func phones(_ listing: SimulatedPhoneList) -> HTML {
+        let phones: [SimulatedPhoneReport] = listing.phones
         let screens: [HTML] = phones.map { phone in
-            let id: [String] = [phone.text("app"), phone.text("user"), phone.text("device_id")]
+            let id: [String] = [phone.app, phone.user, phone.deviceID]
             let own: Diagnosis.Group? = Diagnosis(known, text: phone.holder).groups.first { $0.report?.device.id == id }
             let causes: [Finding] = own?.findings.filter { $0.isCause && $0.reason != "dismissed" } ?? []
             return PhoneScreen(phone: phone, simulator: simulator, causes: causes, now: known.now).body
@@ -31,8 +31,8 @@ struct PhonesPage {
         if phones.isEmpty {
             lead = "Add a phone, then start a sample card on it. The simulator forgets its phones when it restarts."
         }
-        if listing.metric("count") > phones.count {
-            lead = "These are the last \(Int64(phones.count)) of \(Format.count(listing.metric("count"), "phone"))."
+        if listing.count > phones.count {
+            lead = "These are the last \(Int64(phones.count)) of \(Format.count(listing.count, "phone"))."
         }
         let refusal: String = simulator.refusal.map { $0.detail.capitalisedFirst + "." } ?? ""
         return """

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import Codes
 internal import LiveActivity
 internal import Wire
@@ -7,17 +8,16 @@ struct SampleCard {
     static let events: [String] = ["start", "update", "end"]
 
     let apps: [SimulatedPhones.App]
-    /// An entry of the simulator's listing.
-    let phone: JSONValue
+    let phone: SimulatedPhoneReport
     let now: Int64
 
     var name: String { SimulatedPhones.samplePrefix + phone.holder }
-    var running: JSONValue? { phone["cards"]?.array?.last { $0.text("activity") == name && $0["status"] != "ended" } }
-    private var app: SimulatedPhones.App? { apps.first { $0.name == phone.text("app") && $0.linter != nil } }
+    var running: SimulatedPhoneReport.Card? { phone.cards.last { $0.activity == name && $0.status != "ended" } }
+    private var app: SimulatedPhones.App? { apps.first { $0.name == phone.app && $0.linter != nil } }
 
     func payload(_ event: String) -> JSONValue {
         // The start and each update have an alert, so the alerts count the steps.
-        let step: Int64 = event == "start" ? 0 : max(1, running?.metric("alerts") ?? 0) - (event == "end" ? 1 : 0)
+        let step: Int64 = event == "start" ? 0 : max(1, running?.alertCount ?? 0) - (event == "end" ? 1 : 0)
         let (type, isStart): (ActivitySchema?, Bool) = (app?.linter?.schemas?.types.first, event == "start")
         let score: JSONValue = ["home": .integer(step), "away": 0]
         let attributes: JSONValue = type.map { value(.structure($0.attributes), 1) } ?? ["title": "Reds v Blues"]
@@ -32,19 +32,19 @@ struct SampleCard {
 
     /// Nil if the user has signed out, or the app may reach real phones.
     func request(_ event: String) -> Publish? {
-        guard let app, phone["signed_in"]?.bool != false, let id = EventID("\(event)-\(now)"),
+        guard let app, phone.isSignedIn, let id = EventID("\(event)-\(now)"),
             let target = Target(app: app.name, kind: .activity, name: name)
         else { return nil }
         var publish: Publish = Publish(target: target, id: id, payload: Array(payload(event).line.utf8))
-        if event == "start" { (publish.user, publish.replace) = (phone.text("user"), true) }
+        if event == "start" { (publish.user, publish.replace) = (phone.user, true) }
         if event == "start", publish.user.isEmpty { publish.device = phone.holder }
         return publish
     }
 
     /// The command that does the same as `request`. console.js replaces its origin with the browser's.
     func command(_ event: String) -> HTML {
-        let path: String = "/v1/apps/\(Link.escaped(phone.text("app")))/activities/\(Link.escaped(name))/events"
-        let start: Link = Link(path, (phone["user"] == "" ? "device" : "user", phone.holder), ("replace", "true"))
+        let path: String = "/v1/apps/\(Link.escaped(phone.app))/activities/\(Link.escaped(name))/events"
+        let start: Link = Link(path, (phone.user.isEmpty ? "device" : "user", phone.holder), ("replace", "true"))
         return """
             <pre><code>curl -H "Authorization: Bearer $PRODUCER_TOKEN" -H "Idempotency-Key: \(event)-$(date +%s)" \
             --json \(ShellWord.quoted(payload(event).line)) \

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 package import Codes
 package import LiveActivity
 
@@ -24,12 +25,7 @@ package struct SimulatedPhones: Sendable {
     /// Why the form that the visitor just submitted had no effect; nil if it worked or there was none.
     package var refusal: Fault?
 
-    var shown: [JSONValue] { (try? listing?.get())?["phones"]?.array ?? [] }
+    var shown: [SimulatedPhoneReport] { (try? listing?.get()).map { SimulatedPhoneList(json: $0).phones } ?? [] }
 
     package init(apps: [App], formKey: String) { (self.apps, self.formKey) = (apps, formKey) }
-}
-
-extension JSONValue {
-    /// Of a simulated phone: its user, or the device ID of a guest.
-    var holder: String { text(text("user").isEmpty ? "device_id" : "user") }
 }

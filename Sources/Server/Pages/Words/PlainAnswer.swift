@@ -1,3 +1,4 @@
+internal import CarillonAPI
 public import CarillonOverview
 public import LiveActivity
 public import Wire
@@ -18,7 +19,9 @@ public enum PlainAnswer {
             for node in log(query) { responses[Question(log: query, of: node.name)] = node.result }
         }
         let known = Knowledge(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0)
-        let found = Diagnosis(known, text: text) { activity($0.node, $0.app, $0.name)?["events"]?.array ?? [] }
+        let found = Diagnosis(known, text: text) { key in
+            activity(key.node, key.app, key.name).map { KeyPageReport(json: $0).events } ?? []
+        }
         let (mood, fact, advice) = found.verdict
         var findings: [JSONValue] = []
         for finding in found.findings.filter(\.isCause) + found.findings.filter({ !$0.isCause }) {
@@ -62,7 +65,7 @@ public enum PlainAnswer {
 
     /// The table cells for a key in a node's list: app, kind, name and state.
     public static func cells(ofName document: JSONValue) -> [String] {
-        let row = KeyRow(document, node: "")
+        let row = KeyRow(KeyReport(json: document), node: "")
         return [printable(row.app), printable(row.kind), printable(row.name), KeyListPage.state(of: row).plain]
     }
 

@@ -1,5 +1,3 @@
-internal import LiveActivity
-
 /// The platform that a statement is about.
 enum Platform: Hashable {
     case ios, android
@@ -8,8 +6,8 @@ enum Platform: Hashable {
     case either
 
     /// Reads the `platform` field of a node's document. Nodes before release 0.4 have none, and serve only iOS.
-    init(of document: JSONValue) {
-        switch document["platform"]?.string {
+    init(reported word: String?) {
+        switch word {
         case nil, "ios": self = .ios
         case "android": self = .android
         default: self = .either
@@ -37,10 +35,4 @@ enum Platform: Hashable {
     /// Whether `reason`, from a refusal or a retry, comes from the other platform's push service, and so cannot affect
     /// a device of this platform.
     func isSpared(by reason: String) -> Bool { self != .either && Platform(ofReason: reason) ?? self != self }
-}
-
-extension JSONValue {
-    var isFCMToken: Bool { text("kind") == "fcm" }
-    /// Whether this token gets the updates of an activity, as opposed to starts and notifications.
-    var isSubscriber: Bool { text("kind") == "update" || self["is_subscriber"]?.bool == true }
 }

@@ -1,3 +1,5 @@
+internal import CarillonAPI
+
 /// Translates the keywords in the nodes' documents into phrases for people.
 enum Words {
     /// Translates a key's `waits_for` keyword into the reason why its update is pending, as a phrase to follow a colon.

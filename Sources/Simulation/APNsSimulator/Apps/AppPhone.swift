@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonSimulatedAPNs
 internal import CarillonSimulatedFCM
 internal import Codes
@@ -107,8 +108,8 @@ struct AppPhone {
             outbox.removeAll()
             outbox.put(.signOut)
         case .remove(let field, let value, let isSwipe):
-            let cards: [JSONValue] = AppReport(world: world, fcm: fcm, now: now).cards(of: self)
-            let chosen: [String] = cards.filter { $0[field]?.string == value }.compactMap { $0["card"]?.string }
+            let cards: [AppReport.Card] = AppReport(world: world, fcm: fcm, now: now).cards(of: self)
+            let chosen: [String] = cards.filter { (field == "card" ? $0.id : $0.activity) == value }.map(\.id)
             guard !chosen.isEmpty else { throw Fault(.simulatorUnknown, "the phone shows no such card", at: field) }
             for card in chosen { try remove(card, isSwipe: isSwipe, &world, &fcm, now: now) }
         }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonSimulatedAPNs
 internal import CarillonSimulatedFCM
 internal import Codes
@@ -58,10 +59,10 @@ struct AppPhones {
         case .list(let phone, let limit):
             let chosen: [Int] = try phone.map { number throws(Fault) in [try existing(number)] } ?? present
             let report = AppReport(world: world, fcm: fcm, now: now)
-            return [
-                .init("count", .count(present.count)),
-                .init("phones", .array(chosen.suffix(limit).map { report.phone(phones[$0], number: $0) })),
-            ]
+            var list: SimulatedPhoneList = SimulatedPhoneList()
+            list.count = Int64(present.count)
+            list.phones = chosen.suffix(limit).map { report.phone(phones[$0], number: $0) }
+            return list.json.object ?? []
         case .add(let order, let change):
             var phone: AppPhone = try make(order, change, &world, &fcm, now: now)
             try phone.apply(change, &world, &fcm, now: now)
@@ -77,7 +78,7 @@ struct AppPhones {
             try phones[index].perform(action, &world, &fcm, now: now)
         }
         phones[index].run(&world, fcm, now: now)
-        return AppReport(world: world, fcm: fcm, now: now).phone(phones[index], number: index).object ?? []
+        return AppReport(world: world, fcm: fcm, now: now).phone(phones[index], number: index).json.object ?? []
     }
 
     private func existing(_ phone: Int) throws(Fault) -> Int {

@@ -1,34 +1,37 @@
+internal import CarillonAPI
 internal import CarillonSimulatedAPNs
 internal import CarillonSimulatedFCM
 internal import LiveActivity
 
 /// Describes a phone that runs an app, and its Lock Screen, in one form for iOS and Android.
 struct AppReport {
+    typealias Card = SimulatedPhoneReport.Card
+
     let world: SimulatedAPNs
     let fcm: SimulatedFCM
     let now: Int64
 
-    func phone(_ phone: AppPhone, number: Int) -> JSONValue {
-        var index: Int?
-        if case .ios(let iPhone) = phone.kit { index = iPhone.device }
-        let device: Device? = index.flatMap(world.device)
-        let notification: JSONValue? = device?.lastBanner.map {
-            ["alert": Self.alert(of: $0), "at_ms": .integer($0.acceptedAtMilliseconds)]
+    func phone(_ phone: AppPhone, number: Int) -> SimulatedPhoneReport {
+        var report: SimulatedPhoneReport = SimulatedPhoneReport()
+        if case .ios(let iPhone) = phone.kit { report.deviceIndex = iPhone.device }
+        let device: Device? = report.deviceIndex.flatMap(world.device)
+        (report.number, report.platform) = (Int64(number), report.deviceIndex == nil ? "android" : "ios")
+        (report.app, report.user, report.deviceID) = (phone.app, phone.user, phone.deviceID)
+        (report.topics, report.mutedTopics, report.isMuted) = (phone.topics, phone.mutedTopics, phone.isMuted)
+        (report.isOnline, report.isSignedIn) = (phone.isOnline(world, fcm), phone.isSignedIn)
+        (report.pendingCount, report.error) = (Int64(phone.outbox.count), phone.outbox.problem)
+        report.droppedStartCount = Int64(device?.droppedStarts ?? 0)
+        report.notification = device?.lastBanner.map { banner in
+            var notification: SimulatedPhoneReport.Notification = SimulatedPhoneReport.Notification()
+            (notification.alert, notification.time) = (Self.alert(of: banner), banner.acceptedAtMilliseconds)
+            return notification
         }
-        let mutedTopics: [JSONValue] = phone.mutedTopics.map { JSONValue.string($0) }
-        return [
-            "phone": .count(number), "app": .string(phone.app), "user": .string(phone.user),
-            "device_id": .string(phone.deviceID), "platform": index == nil ? "android" : "ios",
-            "device": index.map { .count($0) } ?? .null, "topics": .array(phone.topics.map { .string($0) }),
-            "online": .bool(phone.isOnline(world, fcm)), "signed_in": .bool(phone.isSignedIn),
-            "pending": .count(phone.outbox.count), "error": phone.outbox.problem.map { .string($0) } ?? .null,
-            "starts_dropped": .count(device?.droppedStarts ?? 0), "notification": notification ?? .null,
-            "cards": .array(cards(of: phone)), "muted": .bool(phone.isMuted), "muted_topics": .array(mutedTopics),
-        ]
+        report.cards = cards(of: phone)
+        return report
     }
 
     /// The cards that the phone shows.
-    func cards(of phone: AppPhone) -> [JSONValue] {
+    func cards(of phone: AppPhone) -> [Card] {
         switch phone.kit {
         case .ios(let iPhone):
             let all: [Int] = world.device(iPhone.device)?.activities ?? []
@@ -40,32 +43,29 @@ struct AppReport {
         }
     }
 
-    private func card(_ report: ActivityReport) -> JSONValue {
+    private func card(_ report: ActivityReport) -> Card {
         let identity: CardIdentity? = CardIdentity(report.attributes)
         let alerted: Message? = world.lastAlert(ofActivity: report.index)
-        return [
-            "card": .string("\(report.index)"), "activity": identity.map { .string($0.activity) } ?? .null,
-            "generation": identity.map { .integer($0.generation) } ?? .null,
-            "status": .string(report.lifetime.status(at: now).rawValue), "channel": .bool(report.channelID != nil),
-            "attributes": ControlReport.state(report.attributes?.json ?? []),
-            "state": ControlReport.state(report.state),
-            "alerts": .count(report.alerts), "alert": alerted.map(Self.alert) ?? .null,
-            "alert_at_ms": alerted.map { .integer($0.acceptedAtMilliseconds) } ?? .null,
-            "shown_at_ms": .integer(report.shownAtMilliseconds),
-        ]
+        var card: Card = Card()
+        (card.id, card.activity, card.generation) = ("\(report.index)", identity?.activity, identity?.generation)
+        (card.status, card.isOnChannel) = (report.lifetime.status(at: now).rawValue, report.channelID != nil)
+        card.attributes = ControlReport.state(report.attributes?.json ?? [])
+        (card.state, card.shownAt) = (ControlReport.state(report.state), report.shownAtMilliseconds)
+        card.alertCount = Int64(report.alerts)
+        if let alerted { (card.alert, card.alertedAt) = (Self.alert(of: alerted), alerted.acceptedAtMilliseconds) }
+        return card
     }
 
-    private func card(_ card: AndroidCard, alerts: [AndroidAlert]) -> JSONValue {
+    private func card(_ card: AndroidCard, alerts: [AndroidAlert]) -> Card {
         func parsed(_ text: String) -> JSONValue { ControlReport.state(Array(text.utf8)) }
         let own: [AndroidAlert] = alerts.filter { $0.activity == card.activity && $0.instance == card.instance }
-        return [
-            "card": .string(card.activity), "activity": .string(card.activity), "generation": .count(card.generation),
-            "status": !card.isOngoing ? "ended" : card.isStale ? "stale" : "active", "channel": false,
-            "attributes": parsed(card.attributes), "state": parsed(card.state),
-            "alerts": .count(own.count), "alert": own.last.map { parsed($0.alert) } ?? .null,
-            "alert_at_ms": own.last.map { .integer($0.timestamp * 1_000) } ?? .null,
-            "shown_at_ms": .integer(card.timestamp * 1_000),
-        ]
+        var report: Card = Card()
+        (report.id, report.activity, report.generation) = (card.activity, card.activity, Int64(card.generation))
+        report.status = !card.isOngoing ? "ended" : card.isStale ? "stale" : "active"
+        (report.attributes, report.state) = (parsed(card.attributes), parsed(card.state))
+        (report.alertCount, report.shownAt) = (Int64(own.count), card.timestamp * 1_000)
+        if let last = own.last { (report.alert, report.alertedAt) = (parsed(last.alert), last.timestamp * 1_000) }
+        return report
     }
 
     /// A message keeps an alert that is a string without its quotes.
