@@ -41,7 +41,7 @@ let core: [Target] = folder(
     module("Replication", ["CoreTypes"]),
     module("Coordination", ["CoreTypes"]),
     module("Cluster", ["Membership", "Consensus", "Replication", "Coordination", "Channels", "Owner"]),
-    module("Gateway", ["Cluster"]),
+    module("Gateway", ["API", "Cluster"]),
     module("Pipeline", ["Gateway"]))
 
 // No pkgConfig: a `link` line in each module map is enough and prints no warnings.

@@ -49,7 +49,7 @@ import Wire
         let responses: [NodeResponse] = SampleResponses.status { _, _ in
             ["budgets": [["app": "both", "android": fcm], ["app": "ios"]]]
         }
-        let rows: [[String]] = texts(BudgetCommand.table(BudgetReport.document(responses)))
+        let rows: [[String]] = texts(BudgetCommand.table(BudgetReport(responses)))
         let android: [[String]] = rows.filter { $0[0].hasSuffix("(FCM)") }.map { Array($0.prefix(7)) }
         #expect(android.count == 4 && rows.count == 12)
         #expect(android.first == ["both (FCM)", "(all)", "100", "fcm_per_minute", "-", "30", "6"])

@@ -1,3 +1,4 @@
+import CarillonAPI
 import CarillonOverview
 import CarillonTerminal
 import Codes
@@ -163,7 +164,7 @@ import Testing
     @Test func oneNodeIsWellWhenItFindsNothingUnhealthy() {
         let well = SampleResponses.status(of: "n1")
         let ends = { (conditions: JSONValue) in
-            StatusCommand.exitStatus(ofNode: well.with("cluster", "troubles", value: conditions))
+            StatusCommand.exitStatus(ofNode: StatusReport(json: well.with("cluster", "troubles", value: conditions)))
         }
         #expect(ends([]) == .success)
         #expect(
@@ -171,7 +172,8 @@ import Testing
         for code in [Code.leaseMissing, .diskFailing, .nodeRemoved] {
             #expect(ends([SampleResponses.condition(code, about: "n1", "something")]) == .unhealthy, "\(code)")
         }
-        #expect(StatusCommand.exitStatus(ofNode: well.with("phase", value: "draining")) == .unhealthy)
+        #expect(
+            StatusCommand.exitStatus(ofNode: StatusReport(json: well.with("phase", value: "draining"))) == .unhealthy)
     }
 
     /// A command with an outdated configuration misses a share of the shards, although the cluster serves them.

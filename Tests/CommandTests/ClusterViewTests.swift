@@ -1,3 +1,4 @@
+import CarillonAPI
 import CarillonOverview
 import CarillonTerminal
 import Codes
@@ -9,21 +10,21 @@ import Wire
 
 @Suite struct ClusterViewTests {
     @Test func membersAreListedWithTheirRole() {
-        let text = MemberText.table(SampleResponses.status(of: "n1")).text(wide: false)
+        let text = MemberText.table(StatusReport(json: SampleResponses.status(of: "n1"))).text(wide: false)
         let lines = text.split(separator: "\n").map(String.init)
         #expect(lines.count == 4)
         #expect(lines[1] == "n1     alive   voter         a         100    1366       4097   -3 ms")
         #expect(lines[2].contains("coordinator"))
-        let wide = MemberText.table(SampleResponses.status(of: "n1")).text(wide: true)
+        let wide = MemberText.table(StatusReport(json: SampleResponses.status(of: "n1"))).text(wide: true)
         #expect(wide.contains("tcp://127.0.0.1:7721"))
     }
 
     @Test func whoFlapsIsNamedByTheCoordinatorsWord() throws {
         var members = SampleResponses.names.map(SampleResponses.member)
         members[2] = members[2].adding("flap_penalty_ms", 18_000)
-        let own = SampleResponses.status(of: "n1")
+        let own = StatusReport(json: SampleResponses.status(of: "n1"))
         let coordinators = SampleResponses.status(of: "n2").with("members", value: .array(members))
-        let flapping = MemberText.flapping([own, coordinators])
+        let flapping = MemberText.flapping([own, StatusReport(json: coordinators)])
         #expect(flapping == ["n3": 18_000])
         let lines = MemberText.table(own, flapping: flapping).text().split(separator: "\n")
         #expect(lines[3].contains("alive, flapping") && !lines[1].contains("flapping"))
@@ -31,8 +32,24 @@ import Wire
         #expect(advice.hasPrefix("n3 recently rejoined") && advice.contains("18"))
     }
 
+    @Test func whatANodeDoesNotReportIsUnknown() {
+        let sparse: JSONValue = ["node": "n1", "members": [["name": "n1", "owned": 7]], "budgets": [["app": "a"]]]
+        let responses: [NodeResponse] = [NodeResponse(name: "n1", result: .success(sparse))]
+        let status: StatusReport = StatusReport(json: sparse)
+        #expect(StatusCommand.head(status).contains("newest unsent state: unknown"))
+        #expect(MemberText.table(status).rows[0][4...6].map(\.text) == ["unknown", "7", "unknown"])
+        #expect(BudgetCommand.table(BudgetReport(responses)).rows[1][2...10].allSatisfy { $0.text == "unknown" })
+    }
+
+    @Test func jsonKeepsTheFieldsOfANewerNode() {
+        let newer: JSONValue = ["later": 1, "budgets": [["app": "a", "later": 2]]]
+        let responses: [NodeResponse] = [NodeResponse(name: "n1", result: .success(newer))]
+        #expect(ClusterText(responses).json["nodes"]?[0]?["status"] == newer)
+        #expect(BudgetReport(responses).json["apps"]?[0]?["nodes"] == [["node": "n1", "later": 2]])
+    }
+
     @Test func anEmptyDocumentIsAHeader() {
-        #expect(MemberText.table(.object([])).rows.isEmpty)
+        #expect(MemberText.table(StatusReport()).rows.isEmpty)
     }
 
     @Test func theNewestPlacementCountsAndOwnersSpeakForTheirShards() throws {

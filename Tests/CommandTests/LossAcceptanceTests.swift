@@ -1,3 +1,4 @@
+import CarillonAPI
 import Testing
 
 @testable import carillon

@@ -1,41 +1,68 @@
+package import CarillonAPI
 internal import Codes
 package import LiveActivity
 
 /// Combines the nodes' status documents into what `carillon budget` and `GET /v1/budget` show.
-package enum BudgetReport {
-    private static let summed: [String] = [
-        "used_per_second", "waiting_requests", "waiting_keys", "waiting_starts", "demoted",
-    ]
-    private static let highest: [String] = ["cluster_per_second", "priority_10_hour_max"]
+package struct BudgetReport {
+    package struct Node {
+        package let name: String
+        package let budget: StatusReport.Budget
+        /// The budget as the node wrote it, including the fields of a newer release.
+        fileprivate let fields: [JSONValue.Member]
 
-    /// Builds the report: `apps` has each app's totals and its figures by node, and `missing` has the nodes without
-    /// figures, each with the reason.
-    package static func document(_ responses: [NodeResponse]) -> JSONValue {
-        var rows: [String: [JSONValue]] = [:]
-        var missing: [JSONValue] = []
-        for response in responses.sorted(by: { $0.name < $1.name }) {
-            let status = response.document ?? response.relayed
-            guard let budgets = status?["budgets"]?.array else {
-                var reason = "its release does not report budgets"
-                if status == nil, case .failure(let fault) = response.result { reason = fault.description }
-                missing.append(["node": .string(response.name), "reason": .string(reason)])
-                continue
-            }
-            for budget in budgets {
-                guard case .object(let fields) = budget, let app = budget["app"]?.string else { continue }
-                let node = JSONValue.Member("node", .string(response.name))
-                rows[app, default: []].append(.object([node] + fields.filter { $0.name != "app" }))
-            }
-        }
-        let apps = rows.sorted { $0.key < $1.key }.map { total(of: $0.key, nodes: $0.value) }
-        return ["apps": .array(apps), "missing": .array(missing)]
+        fileprivate var json: JSONValue { .object([.init("node", .string(name))] + fields.filter { $0.name != "app" }) }
     }
 
-    private static func total(of app: String, nodes: [JSONValue]) -> JSONValue {
-        func values(_ field: String) -> [Int64] { nodes.compactMap { $0[field]?.integer } }
-        var fields: [JSONValue.Member] = [JSONValue.Member("app", .string(app))]
-        fields += highest.map { JSONValue.Member($0, .integer(values($0).max() ?? 0)) }
-        fields += summed.map { JSONValue.Member($0, .integer(values($0).reduce(0, +))) }
-        return .object(fields + [JSONValue.Member("nodes", .array(nodes))])
+    package struct App {
+        private static let highest: [BudgetMetric] = [.clusterPerSecond, .priority10HourMax]
+        private static let summed: [BudgetMetric] = [
+            .usedPerSecond, .waitingRequests, .waitingKeys, .waitingStarts, .demoted,
+        ]
+
+        package let name: String
+        package let nodes: [Node]
+
+        /// The metric over the nodes that report it; nil if none does.
+        package func total(_ metric: BudgetMetric) -> Int64? {
+            let values: [Int64] = nodes.compactMap { $0.budget.metrics[metric] }
+            guard !values.isEmpty else { return nil }
+            return Self.highest.contains(metric) ? values.max() : values.reduce(0, +)
+        }
+
+        fileprivate var json: JSONValue {
+            // Programs rely on a number in each of these fields.
+            let totals: [JSONValue.Member] = (Self.highest + Self.summed).map {
+                .init($0.rawValue, .integer(total($0) ?? 0))
+            }
+            return .object([.init("app", .string(name))] + totals + [.init("nodes", .array(nodes.map(\.json)))])
+        }
+    }
+
+    package let apps: [App]
+    /// The nodes without figures.
+    package private(set) var missing: [(node: String, reason: String)] = []
+
+    package init(_ responses: [NodeResponse]) {
+        var nodes: [String: [Node]] = [:]
+        for response in responses.sorted(by: { $0.name < $1.name }) {
+            let status: JSONValue? = response.document ?? response.relayed
+            guard let rows = status?["budgets"]?.array else {
+                var reason: String = "its release does not report budgets"
+                if status == nil, case .failure(let fault) = response.result { reason = fault.description }
+                missing.append((response.name, reason))
+                continue
+            }
+            for row in rows {
+                let budget: StatusReport.Budget = StatusReport.Budget(json: row)
+                guard let fields = row.object, !budget.app.isEmpty else { continue }
+                nodes[budget.app, default: []].append(Node(name: response.name, budget: budget, fields: fields))
+            }
+        }
+        apps = nodes.sorted { $0.key < $1.key }.map { App(name: $0.key, nodes: $0.value) }
+    }
+
+    package var json: JSONValue {
+        let gaps: [JSONValue] = missing.map { ["node": .string($0.node), "reason": .string($0.reason)] }
+        return ["apps": .array(apps.map(\.json)), "missing": .array(gaps)]
     }
 }

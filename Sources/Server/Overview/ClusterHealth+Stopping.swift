@@ -1,3 +1,4 @@
+internal import CarillonAPI
 package import Codes
 
 /// Which health conditions must clear before a node is stopped, beyond the replicas and votes that `SafeStops` counts.
@@ -26,7 +27,7 @@ extension ClusterHealth {
 
     private static func suffers(_ node: NodeResponse, from code: Code) -> Bool {
         // A node also reports `apnsCutOff` about its peers, so that code counts only if it is about the node itself.
-        let told: [HealthCondition] = node.document.map(conditions(toldBy:)) ?? []
+        let told: [HealthCondition] = node.status.map(conditions(toldBy:)) ?? []
         return told.contains { $0.code == code && (code != .apnsCutOff || $0.about == node.name) }
     }
 }

@@ -1,5 +1,5 @@
+package import CarillonAPI
 public import Codes
-public import LiveActivity
 
 /// Judges the health of a cluster from the status documents of all its nodes.
 ///
@@ -43,21 +43,21 @@ public struct ClusterHealth: Sendable {
     /// Determines the cluster's health conditions from each node's response to a status query.
     public init(_ responses: [NodeResponse]) {
         stops = SafeStops(responses)
-        rebalance = RebalanceState(responses.compactMap(\.document))
+        rebalance = RebalanceState(responses.compactMap(\.status))
         let spare = rebalance.spare
-        let responses = responses.filter { !spare.contains($0.name) || $0.document?["phase"]?.string == "running" }
+        let responses = responses.filter { !spare.contains($0.name) || $0.status?.isRunning == true }
         if responses.isEmpty { add(HealthCondition(.nodeSilent, about: "", "no node has been queried yet")) }
         let silent = responses.compactMap { response -> String? in
             guard case .failure(let fault) = response.result else { return nil }
             add(Self.silence(of: response.name, fault, among: responses))
             // The node did not respond, but a peer may have relayed its status. Take only `descriptorsRunOut` from
             // that, which explains why the node accepts no connection.
-            let told = response.relayed.map(Self.conditions(toldBy:)) ?? []
+            let told = response.relayed.map { Self.conditions(toldBy: StatusReport(json: $0)) } ?? []
             for condition in told where condition.code == .descriptorsRunOut { add(condition) }
             return response.name
         }
         for response in responses {
-            if let document = response.document { check(document, response.name, among: responses) }
+            if let status = response.status { check(status, response.name, among: responses) }
         }
         attributeCounts(responses)
         checkAgreement(responses)
@@ -76,10 +76,9 @@ public struct ClusterHealth: Sendable {
 
     /// What to do about a silent node depends on how many others there are, and whether they run.
     private mutating func adviseOnSilence(_ responses: [NodeResponse]) {
-        let listed: [JSONValue] = responses.flatMap { $0.document?["members"]?.array ?? [] }
-        let enrolled: [JSONValue] = responses.flatMap { $0.document?["cluster"]?["enrolled"]?.array ?? [] }
-        let members: Set<String> = Set(
-            (enrolled.isEmpty ? listed.compactMap { $0["name"] } : enrolled).compactMap(\.string))
+        let listed: [String] = responses.flatMap { $0.status?.members ?? [] }.map(\.name)
+        let enrolled: [String] = responses.flatMap { $0.status?.cluster?.enrolled ?? [] }
+        let members: Set<String> = Set(enrolled.isEmpty ? listed : enrolled)
         let silent: Set<String> = Set(conditions.filter { $0.code == .nodeSilent }.map(\.about))
         for (index, condition) in conditions.enumerated() {
             if condition.code == .nodeSilent {
@@ -95,15 +94,15 @@ public struct ClusterHealth: Sendable {
     /// seems to run but did not answer this caller, and otherwise `nodeSilent`.
     private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> HealthCondition {
         let text = "\(name) is not responding (\(fault.code.slug))"
-        let enrolled = responses.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
-        if !enrolled.isEmpty, !enrolled.joined().contains(where: { $0.string == name }) {
+        let enrolled: [String] = responses.flatMap { $0.status?.cluster?.enrolled ?? [] }
+        if !enrolled.isEmpty, !enrolled.contains(name) {
             return HealthCondition(.nodeAbsent, about: name, "\(name) is not a member of the cluster")
         }
-        let rows = responses.flatMap { $0.document?["members"]?.array ?? [] }.filter { $0["name"]?.string == name }
+        let rows = responses.flatMap { $0.status?.members ?? [] }.filter { $0.name == name }
         let isMissed = responses.contains { response in
-            response.document.map(conditions(toldBy:))?.contains { $0.code == .nodeSilent && $0.about == name } ?? false
+            response.status.map(conditions(toldBy:))?.contains { $0.code == .nodeSilent && $0.about == name } ?? false
         }
-        let isHeard = !isMissed && rows.contains { $0["state"]?.string == "alive" }
+        let isHeard = !isMissed && rows.contains { $0.isAlive }
         guard isHeard || fault.code != .noAnswer else { return HealthCondition(.nodeSilent, about: name, text) }
         return HealthCondition(.nodeUnasked, about: name, isHeard ? "\(text), but its peers can reach it" : text)
     }
@@ -114,23 +113,23 @@ public struct ClusterHealth: Sendable {
         if subjects.insert(Self.subject(of: condition)).inserted { conditions.append(condition) }
     }
 
-    private mutating func check(_ document: JSONValue, _ name: String, among responses: [NodeResponse]) {
-        if let phase = document["phase"]?.string, phase != "running" {
+    private mutating func check(_ status: StatusReport, _ name: String, among responses: [NodeResponse]) {
+        if let phase = status.phase, !status.isRunning {
             add(HealthCondition(.nodeStopping, about: name, "\(name) is \(phase)"))
         }
-        guard case .object? = document["cluster"] else {
+        guard status.cluster != nil else {
             if responses.count > 1 {
                 add(HealthCondition(.clusterUnmade, about: name, "\(name) does not belong to a cluster"))
             }
             return
         }
-        for found in Self.conditions(toldBy: document) {
+        for found in Self.conditions(toldBy: status) {
             let (code, about) = (found.code, found.about)
             if code == .nodeSilent, !responses.contains(where: { $0.name == about }) {
                 add(
                     HealthCondition(
                         .nodeForgotten, about: about, "\(about) is not responding and is not in cluster.toml"))
-            } else if code == .nodeSilent, responses.contains(where: { $0.name == about && $0.document != nil }) {
+            } else if code == .nodeSilent, responses.contains(where: { $0.name == about && $0.status != nil }) {
                 add(HealthCondition(.nodeUnheard, about: about, "\(about) is running, but \(name) cannot reach it"))
             } else if code == .coordinatorMissing, let other = Self.coordinator(in: responses) {
                 // The cluster has a coordinator; only this node cannot reach it.
@@ -144,7 +143,7 @@ public struct ClusterHealth: Sendable {
                 add(HealthCondition(.shardsUnread, about: about, text))
             } else if code == .apnsCutOff {
                 // Every peer reports that a node cannot reach APNs. Prefer that node's own report, which has the cause.
-                let own = responses.first { $0.name == about }?.document.map(Self.conditions(toldBy:))
+                let own = responses.first { $0.name == about }?.status.map(Self.conditions(toldBy:))
                 add(own?.first { $0.code == code && $0.about == about } ?? found)
             } else {
                 add(found)
@@ -153,7 +152,7 @@ public struct ClusterHealth: Sendable {
     }
 
     private static func runs(_ name: String, _ responses: [NodeResponse]) -> Bool {
-        responses.contains { $0.name == name && $0.document != nil }
+        responses.contains { $0.name == name && $0.status != nil }
     }
 
     /// Adds node names to the health conditions that need them.
@@ -162,7 +161,7 @@ public struct ClusterHealth: Sendable {
     /// network path and key file. A condition that counts keys or tokens says which node the count is from.
     private mutating func attributeCounts(_ responses: [NodeResponse]) {
         let told = responses.compactMap { response in
-            response.document.map { (response.name, Set(Self.conditions(toldBy: $0).map(Self.subject))) }
+            response.status.map { (response.name, Set(Self.conditions(toldBy: $0).map(Self.subject))) }
         }
         for (index, condition) in conditions.enumerated() {
             let names = told.filter { $0.1.contains(Self.subject(of: condition)) }.map(\.0)
@@ -182,30 +181,29 @@ public struct ClusterHealth: Sendable {
     private static let countedByEachNode: [Code] = [.statesLate, .destinationsLate, .budgetShort, .tokensDied]
 
     /// The health conditions listed in one node's status document.
-    public static func conditions(toldBy document: JSONValue) -> [HealthCondition] {
-        (document["cluster"]?["troubles"]?.array ?? []).map { found in
-            let id = found["code"]?.string ?? ""
-            let (about, text) = (found["about"]?.string ?? "", found["text"]?.string ?? "")
+    package static func conditions(toldBy status: StatusReport) -> [HealthCondition] {
+        (status.cluster?.conditions ?? []).map { found in
+            let (id, about, text): (String, String, String) = (found.codeID, found.about, found.text)
             if let code = Code.named(id) {
                 var condition: HealthCondition = HealthCondition(code, about: about, text)
-                condition.remedy = found["action"]?.string
+                condition.remedy = found.action
                 return condition
             }
             // A newer node may report codes that this release does not know. They share two generic codes, so the
             // original code goes into `about` to keep them apart.
-            let code: Code = found["unhealthy"]?.bool == false ? .warningUnknown : .troubleUnknown
+            let code: Code = found.isUnhealthy == false ? .warningUnknown : .troubleUnknown
             return HealthCondition(code, about: about.isEmpty ? id : "\(id) \(about)", text)
         }
     }
 
     /// The name of the first node that reports itself as coordinator; nil if none does.
     private static func coordinator(in responses: [NodeResponse]) -> String? {
-        responses.first { $0.document?["cluster"]?["coordinator"]?.string == $0.name }?.name
+        responses.first { $0.status?.cluster?.coordinator == $0.name }?.name
     }
 
     /// Checks that all nodes name the same cluster and the same coordinator.
     private mutating func checkAgreement(_ responses: [NodeResponse]) {
-        let coordinators = Set(responses.compactMap { $0.document?["cluster"]?["coordinator"]?.string }).sorted()
+        let coordinators = Set(responses.compactMap { $0.status?.cluster?.coordinator }).sorted()
         if coordinators.count > 1 {
             let names = coordinators.joined(separator: ", ")
             add(HealthCondition(.coordinatorsDiffer, about: "", "the nodes report different coordinators: \(names)"))
@@ -217,13 +215,13 @@ public struct ClusterHealth: Sendable {
     /// Checks that the nodes' configurations agree. Any node may come to own any key, and then checks that key's events
     /// against its own file.
     private mutating func checkConfigurations(_ responses: [NodeResponse]) {
-        let sections = Self.configurations("sections", responses)
+        let sections = Self.configurations(\.sections, responses)
         var differences = Set(sections.flatMap(\.marks.keys)).sorted().compactMap { section in
             Self.difference(in: "[\(section)]", sections.map { ($0.name, $0.marks[section] ?? "") })
                 .map { $0 + Self.differingSettings(of: section, responses) }
         }
         // A node of another version may not report a setting, so each is compared only among the nodes that do.
-        let values = Self.configurations("values", responses)
+        let values = Self.configurations(\.values, responses)
         differences += Set(values.flatMap(\.marks.keys)).sorted().compactMap { key in
             Self.difference(in: key, values.compactMap { node in node.marks[key].map { (node.name, $0) } })
         }
@@ -232,8 +230,8 @@ public struct ClusterHealth: Sendable {
         // A difference is only a warning shortly after a node's settings changed. Otherwise a rolling change, which
         // waits for a healthy cluster before each node, could not proceed.
         let isNew = responses.contains { response in
-            guard let since = response.document?["configuration"]?["since_ms"]?.integer,
-                let now = response.document?["time_ms"]?.integer
+            guard let since = response.status?.configuration.sinceMilliseconds,
+                let now = response.status?.timeMilliseconds
             else { return false }
             return now - since < Self.changeMilliseconds
         }
@@ -243,19 +241,18 @@ public struct ClusterHealth: Sendable {
     /// The settings of a section that the nodes know to differ, as in " in bundle_id"; empty if they name none.
     private static func differingSettings(of section: String, _ responses: [NodeResponse]) -> String {
         let prefix: String = section + "."
-        let listed: [JSONValue] = responses.flatMap { $0.document?["configuration"]?["differing"]?.array ?? [] }
-        let settings: [String] = listed.compactMap(\.string).filter { $0.hasPrefix(prefix) }
-        let names: [String] = settings.map { String($0.dropFirst(prefix.count)) }
+        let listed: [String] = responses.flatMap { $0.status?.configuration.differing ?? [] }
+        let names: [String] = listed.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
         return names.isEmpty ? "" : " in " + Set(names).sorted().joined(separator: " and ")
     }
 
-    /// The hashes or values under `configuration.<member>` in the status of each node that reports them.
-    private static func configurations(_ member: String, _ responses: [NodeResponse])
-        -> [(name: String, marks: [String: String])]
-    {
+    /// The hashes or values that `part` selects, of each node that reports them.
+    private static func configurations(
+        _ part: (StatusReport.Configuration) -> ReportMap<String>?, _ responses: [NodeResponse]
+    ) -> [(name: String, marks: [String: String])] {
         responses.compactMap { response in
-            guard let marks = response.document?["configuration"]?[member]?.object else { return nil }
-            return (response.name, Dictionary(marks.map { ($0.name, $0.value.string ?? "") }) { first, _ in first })
+            guard let status = response.status, let marks = part(status.configuration)?.entries else { return nil }
+            return (response.name, Dictionary(marks.map { ($0.name, $0.value) }) { first, _ in first })
         }
     }
 
@@ -324,19 +321,17 @@ public struct ClusterHealth: Sendable {
         var explained: Int64 = 0
         let links = conditions.filter { Self.betweenTwo.contains($0.code) }.map { Set(Self.ends(of: $0)) }
         let stranded = conditions.filter { $0.code == .nodeStranded }.map(\.about)
-        for (name, document) in responses.compactMap({ response in response.document.map { (response.name, $0) } }) {
-            owned += document["shards"]?["owned"]?.integer ?? 0
-            total = max(total, document["shards"]?["total"]?.integer ?? 0)
-            let replicas = document["copies"]
-            short += replicas?["short"]?.integer ?? 0
-            wanted = max(wanted, replicas?["wanted"]?.integer ?? 0)
-            for lack in replicas?["lacking"]?.array ?? []
-            where lack["is_removed"]?.bool != true {
-                let other = lack["node"]?.string ?? ""
+        for (name, status) in responses.compactMap({ response in response.status.map { (response.name, $0) } }) {
+            owned += status.shards[.owned] ?? 0
+            total = max(total, status.shards[.total] ?? 0)
+            short += status.replicas.metrics[.short] ?? 0
+            wanted = max(wanted, status.replicas.metrics[.wanted] ?? 0)
+            for lack in status.replicas.lacking where !lack.isRemoved {
+                let other: String = lack.node
                 if silent.contains(other) || stranded.contains(other) || stranded.contains(name)
                     || links.contains([name, other])
                 {
-                    explained += lack["shards"]?.integer ?? 0
+                    explained += lack.shards
                 }
             }
         }
@@ -359,8 +354,8 @@ public struct ClusterHealth: Sendable {
 
     /// The names of the live members that were not queried, because the caller's configuration does not list them.
     private static func unlisted(_ responses: [NodeResponse]) -> [String] {
-        let members = responses.flatMap { $0.document?["members"]?.array ?? [] }
-        let living = Set(members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string })
+        let members = responses.flatMap { $0.status?.members ?? [] }
+        let living = Set(members.filter { $0.isAlive }.map(\.name))
         return living.subtracting(responses.map(\.name)).sorted()
     }
 
@@ -369,7 +364,7 @@ public struct ClusterHealth: Sendable {
     private mutating func checkNextLoss(_ responses: [NodeResponse]) {
         guard isHealthy, responses.count > 2 else { return }
         // Nodes of 0.1 do not report their replicas.
-        guard let wanted = responses.compactMap({ $0.document?["copies"]?["wanted"]?.integer }).max() else { return }
+        guard let wanted = responses.compactMap({ $0.status?.replicas.metrics[.wanted] }).max() else { return }
         if wanted < 3 {
             let text = wanted == 1 ? "one replica, so a disk failure loses data" : "two replicas and needs both"
             add(HealthCondition(.copiesFew, about: "", "each shard has \(text)"))

@@ -1,5 +1,5 @@
+package import CarillonAPI
 internal import Codes
-package import LiveActivity
 
 /// The credentials of producers, readers and phones that one node accepts, as its status document lists them.
 package struct CredentialReport: Sendable, Hashable {
@@ -17,60 +17,30 @@ package struct CredentialReport: Sendable, Hashable {
         }
     }
 
-    package struct Entry: Sendable, Hashable {
-        private enum Field: String { case owner, mark, unconfirmed }
-
-        /// The owner's section, such as `producer.server`.
-        let owner: String
-        /// A hash of the credential, with a key that only the nodes have.
-        package let mark: String
-        package let isUnconfirmed: Bool
-
-        package init(owner: String, mark: String, isUnconfirmed: Bool = false) {
-            (self.owner, self.mark, self.isUnconfirmed) = (owner, mark, isUnconfirmed)
-        }
-
-        fileprivate init(_ json: JSONValue) {
-            self.init(
-                owner: json[Field.owner.rawValue]?.string ?? "", mark: json[Field.mark.rawValue]?.string ?? "",
-                isUnconfirmed: json[Field.unconfirmed.rawValue]?.bool ?? false)
-        }
-
-        fileprivate func write(_ json: inout JSONWriter) {
-            json.beginObject()
-            json.member(Field.owner.rawValue, owner)
-            json.member(Field.mark.rawValue, mark)
-            if isUnconfirmed { json.member(Field.unconfirmed.rawValue, true) }
-            json.endObject()
-        }
-    }
+    package typealias Entry = StatusReport.Credential
 
     /// A kind with more entries is left out, because the status document's size is limited.
     private static let entriesMax: Int = 1_000
-    private static let field: String = "credentials"
 
     /// A kind is missing if the node has no listener for it. Releases before 0.8 report none.
     package let entries: [Kind: [Entry]]
 
     package init(_ entries: [Kind: [Entry]]) { self.entries = entries.filter { $0.value.count <= Self.entriesMax } }
 
-    package init(status: JSONValue) {
+    package init(status: StatusReport) {
         var entries: [Kind: [Entry]] = [:]
-        for kind in Kind.allCases { entries[kind] = status[Self.field]?[kind.rawValue]?.array?.map { Entry($0) } }
+        for kind in Kind.allCases { entries[kind] = status.credentials[kind.rawValue] }
         self.init(entries)
     }
 
-    package func write(_ json: inout JSONWriter) {
-        json.name(Self.field)
-        json.beginObject()
-        for kind in Kind.allCases {
-            guard let listed = entries[kind] else { continue }
-            json.name(kind.rawValue)
-            json.beginArray()
-            for entry in listed.sorted(by: { ($0.owner, $0.mark) < ($1.owner, $1.mark) }) { entry.write(&json) }
-            json.endArray()
-        }
-        json.endObject()
+    /// The value of `StatusReport.credentials`.
+    package var byKind: ReportMap<[Entry]> {
+        ReportMap(
+            Kind.allCases.compactMap { kind in
+                entries[kind].map { listed in
+                    (kind.rawValue, listed.sorted { ($0.owner, $0.mark) < ($1.owner, $1.mark) })
+                }
+            })
     }
 }
 
@@ -82,7 +52,7 @@ extension CredentialReport {
         // Each cluster has its own key for the hashes.
         guard MetCluster.all(responses).count <= 1 else { return [] }
         let reports: [(node: String, report: CredentialReport)] = responses.compactMap { response in
-            response.document.map { (response.name, CredentialReport(status: $0)) }
+            response.status.map { (response.name, CredentialReport(status: $0)) }
         }
         return Array(Kind.allCases.flatMap { differences(in: $0, reports) }.prefix(warningsMax))
     }

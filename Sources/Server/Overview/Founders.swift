@@ -1,5 +1,5 @@
+internal import CarillonAPI
 import Codes
-import LiveActivity
 
 /// The nodes that gave no status while no cluster has formed. Until then a node cannot relay a query to its peers.
 package struct Founders {
@@ -9,14 +9,13 @@ package struct Founders {
     package let missing: Set<String>
 
     package init(_ responses: [NodeResponse]) {
-        let all: [JSONValue] = responses.compactMap(\.document)
-        let documents: [JSONValue] = all.allSatisfy { $0["cluster"]?["founders"] != nil } ? all : []
+        let all: [StatusReport] = responses.compactMap(\.status)
+        let statuses: [StatusReport] = all.allSatisfy { $0.cluster?.founders != nil } ? all : []
         let responding: [String] = responses.filter { $0.document != nil }.map(\.name)
-        let members: [JSONValue] = documents.flatMap { $0["members"]?.array ?? [] }
-        let alive: [String] = members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string }
-        let needed: [JSONValue] = documents.flatMap { $0["cluster"]?["founders"]?.array ?? [] }
+        let alive: [String] = statuses.flatMap(\.members).filter(\.isAlive).map(\.name)
+        let needed: [String] = statuses.flatMap { $0.cluster?.founders ?? [] }
         waiting = Set(alive).subtracting(responding)
-        missing = Set(needed.compactMap(\.string)).subtracting(alive + responding)
+        missing = Set(needed).subtracting(alive + responding)
     }
 
     /// Says of a silent founder that it waits, or has yet to be started.

@@ -1,5 +1,5 @@
+internal import CarillonAPI
 import Codes
-import LiveActivity
 
 /// Finds out whether so many voters have lost their data that no election can succeed. A node that starts with an empty
 /// data directory has a new ID, so it has a voter's name but not its vote.
@@ -8,10 +8,10 @@ enum LostQuorum {
     /// it. Nil if there is a coordinator, or if one may yet be elected.
     static func condition(_ responses: [NodeResponse]) -> HealthCondition? {
         let nodes: [Node] = responses.compactMap(Node.init)
-        guard nodes.allSatisfy({ $0.cluster["coordinator"]?.string == nil }),
+        guard nodes.allSatisfy({ $0.cluster.coordinator == nil }),
             let newest = nodes.max(by: { $0.progress < $1.progress }), newest.hasLog
         else { return nil }
-        let voters: [String] = newest.cluster["voters"]?.array?.compactMap(\.string) ?? []
+        let voters: [String] = newest.cluster.voters
         let empty: [String] = nodes.filter { voters.contains($0.name) && !newest.acceptsVote(of: $0) }.map(\.name)
         guard !empty.isEmpty, voters.count - empty.count <= voters.count / 2 else { return nil }
         let survivors: [String] = nodes.filter { $0.hasLog && !empty.contains($0.name) }.map(\.name)
@@ -23,16 +23,16 @@ enum LostQuorum {
 
     private struct Node {
         let name: String
-        let cluster: JSONValue
-        private let members: [JSONValue]
+        let cluster: StatusReport.Cluster
+        private let members: [StatusReport.Member]
 
         init?(_ response: NodeResponse) {
-            guard let document = response.document, let cluster = document["cluster"] else { return nil }
-            (name, self.cluster, members) = (response.name, cluster, document["members"]?.array ?? [])
+            guard let status = response.status, let cluster = status.cluster else { return nil }
+            (name, self.cluster, members) = (response.name, cluster, status.members)
         }
 
         var progress: (term: Int64, index: Int64) {
-            (cluster["term"]?.integer ?? 0, cluster["state_index"]?.integer ?? 0)
+            (cluster.metrics[.term] ?? 0, cluster.recency)
         }
 
         var hasLog: Bool { progress.term > 0 }
@@ -40,8 +40,7 @@ enum LostQuorum {
         /// Whether `self` counts `other` as a voter. If `self` has no member with the ID of `other`, the result is
         /// whether `other` has a Raft log.
         func acceptsVote(of other: Node) -> Bool {
-            let id: String? = other.cluster["node"]?["id"]?.string
-            return members.first { $0["id"]?.string == id }?["is_voter"]?.bool ?? other.hasLog
+            members.first { $0.id == other.cluster.node.id }?.isVoter ?? other.hasLog
         }
     }
 }

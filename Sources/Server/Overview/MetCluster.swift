@@ -1,4 +1,4 @@
-import LiveActivity
+internal import CarillonAPI
 
 /// One of the clusters that the configured nodes belong to. There can be several if a node lost its disk and
 /// bootstrapped a new one. To reunite them, the operator must know which data directories hold the data.
@@ -14,14 +14,14 @@ struct MetCluster {
     static func all(_ responses: [NodeResponse]) -> [MetCluster] {
         var found: [MetCluster] = []
         for response in responses {
-            guard let document = response.document, let identity = document["cluster"]?["identity"]?.string,
+            guard let status = response.status, let identity = status.cluster?.identity,
                 !identity.isEmpty
             else { continue }
             let place = found.firstIndex { $0.identity == identity } ?? found.count
             if place == found.count { found.append(MetCluster(identity: identity)) }
             found[place].nodes.append(response.name)
-            found[place].rows = max(found[place].rows, document["shards"]?["rows"]?.integer ?? 0)
-            found[place].entries = max(found[place].entries, document["cluster"]?["state_index"]?.integer ?? 0)
+            found[place].rows = max(found[place].rows, status.shards[.rows] ?? 0)
+            found[place].entries = max(found[place].entries, status.cluster?.recency ?? 0)
         }
         return found.sorted { ($0.rows, $0.entries, $1.identity) > ($1.rows, $1.entries, $0.identity) }
     }

@@ -1,3 +1,4 @@
+package import CarillonAPI
 public import Codes
 public import LiveActivity
 
@@ -7,11 +8,16 @@ public struct NodeResponse: Sendable {
     public let name: String
     /// The node's document, or why there is none.
     public let result: Result<JSONValue, Fault>
+    /// The document read as a status; nil when the node did not respond.
+    package let status: StatusReport?
     /// The status document that a peer fetched from the node `name`, if that node did not respond directly.
     public var relayed: JSONValue?
 
     /// Creates a response from a node's name and result.
-    public init(name: String, result: Result<JSONValue, Fault>) { (self.name, self.result) = (name, result) }
+    public init(name: String, result: Result<JSONValue, Fault>) {
+        (self.name, self.result) = (name, result)
+        status = (try? result.get()).map { StatusReport(json: $0) }
+    }
 
     /// The node's document; nil when it did not respond.
     public var document: JSONValue? { try? result.get() }

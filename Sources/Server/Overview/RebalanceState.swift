@@ -1,36 +1,32 @@
-package import LiveActivity
+package import CarillonAPI
 
 /// What the nodes' status documents say about drains and planned moves.
 package struct RebalanceState: Sendable {
-    private let documents: [JSONValue]
-    /// The `cluster.rebalance` object of the node that has applied the most of the Raft log.
-    private let newest: JSONValue?
+    private let views: [StatusReport.Rebalance]
+    /// The view of the node that has applied the most of the Raft log.
+    private let newest: StatusReport.Rebalance
 
-    package init(_ documents: [JSONValue]) {
-        self.documents = documents
-        let clusters = documents.compactMap { $0["cluster"] }
-        func index(_ cluster: JSONValue) -> Int64 { cluster["state_index"]?.integer ?? 0 }
-        newest = clusters.max { index($0) < index($1) }?["rebalance"]
+    package init(_ statuses: [StatusReport]) {
+        let clusters: [StatusReport.Cluster] = statuses.compactMap(\.cluster)
+        views = clusters.compactMap(\.rebalance)
+        newest = clusters.max { $0.recency < $1.recency }?.rebalance ?? StatusReport.Rebalance()
     }
 
     /// The names of the nodes that are fully drained and are not voters. The cluster is healthy without them.
-    package var spare: [String] { names("spare") }
-    package var hasRecentMoves: Bool { isReported("has_recent_moves") }
+    package var spare: [String] { newest.spare }
+    package var hasRecentMoves: Bool { views.contains(where: \.hasRecentMoves) }
     /// Whether some shard is switching its owner or replicas right now.
-    package var isSwitching: Bool { isReported("is_switching") }
+    package var isSwitching: Bool { views.contains(where: \.isSwitching) }
 
     /// "rebalancing" or "rebalancing paused", for the status line; nil if neither applies.
     package var summary: String? {
-        if newest?["is_paused"]?.bool == true { return "rebalancing paused" }
-        return isSwitching || newest?["is_copying"]?.bool == true ? "rebalancing" : nil
+        if newest.isPaused { return "rebalancing paused" }
+        return isSwitching || newest.isCopying ? "rebalancing" : nil
     }
 
     /// "draining" or "drained" if the node `name` is in that state; otherwise nil.
-    package func drainState(of name: String) -> String? { ["draining", "drained"].first { names($0).contains(name) } }
-
-    private func names(_ field: String) -> [String] { newest?[field]?.array?.compactMap(\.string) ?? [] }
-
-    private func isReported(_ field: String) -> Bool {
-        documents.contains { $0["cluster"]?["rebalance"]?[field]?.bool == true }
+    package func drainState(of name: String) -> String? {
+        if newest.draining.contains(name) { return "draining" }
+        return newest.drained.contains(name) ? "drained" : nil
     }
 }

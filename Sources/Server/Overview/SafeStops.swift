@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import Codes
 public import LiveActivity
 
@@ -39,19 +40,18 @@ public struct SafeStops: Sendable {
 
     /// Works out the safe stops from each node's response to a status query.
     public init(_ responses: [NodeResponse]) {
-        let documents = responses.compactMap(\.document)
+        let statuses: [StatusReport] = responses.compactMap(\.status)
         let names = responses.filter { $0.document != nil }.map(\.name)
-        guard let leader = documents.first(where: { $0["cluster"]?["coordinator"]?.string != nil })?["cluster"],
-            leader["is_single"]?.bool != true
+        guard let leader = statuses.compactMap(\.cluster).first(where: { $0.coordinator != nil }), !leader.isSingle
         else {
             notSafe = names.map { ($0, .unknown) }
             return
         }
-        let voters = leader["voters"]?.array?.compactMap(\.string) ?? []
-        let owned = documents.reduce(Int64(0)) { $0 + ($1["shards"]?["active"]?.integer ?? 0) }
-        let total = documents.compactMap { $0["shards"]?["total"]?.integer }.max() ?? 0
+        let voters = leader.voters
+        let owned = statuses.reduce(Int64(0)) { $0 + ($1.shards[.active] ?? 0) }
+        let total = statuses.compactMap { $0.shards[.total] }.max() ?? 0
         // The health conditions of the nodes that respond but cannot vote, as with a failing disk.
-        let mute = documents.flatMap(ClusterHealth.conditions(toldBy:)).filter { Self.withoutVote.contains($0.code) }
+        let mute = statuses.flatMap(ClusterHealth.conditions(toldBy:)).filter { Self.withoutVote.contains($0.code) }
         let able = Set(names).subtracting(mute.map(\.about))
         func obstacle(toStop nodes: [String], neededBy shards: Int64) -> Why? {
             if shards > 0 { return .replicas(shards) }
@@ -64,17 +64,17 @@ public struct SafeStops: Sendable {
             return owned < total ? .unknown : nil
         }
         for name in names {
-            if let why = obstacle(toStop: [name], neededBy: Self.needed(name, documents)) {
+            if let why = obstacle(toStop: [name], neededBy: Self.needed(name, statuses)) {
                 notSafe.append((name, why))
             } else {
                 safe.append(name)
             }
         }
-        let needs = documents.compactMap { $0["copies"]?["needed_zones"]?.array }
-        guard needs.count == documents.count else { return }
-        let zones = Dictionary(grouping: responses) { $0.document?["cluster"]?["node"]?["zone"]?.string ?? "" }
+        let needs = statuses.compactMap { $0.replicas.neededZones }
+        guard needs.count == statuses.count else { return }
+        let zones = Dictionary(grouping: responses) { $0.status?.cluster?.node.zone ?? "" }
         for (zone, nodes) in zones where !zone.isEmpty {
-            let shards = needs.joined().filter { $0["zone"]?.string == zone }.compactMap { $0["shards"]?.integer }
+            let shards = needs.joined().filter { $0.zone == zone }.map(\.shards)
             let count = shards.reduce(0) { $0 + Int64(UInt16(clamping: $1)) }
             notSafeZones[zone] = obstacle(toStop: nodes.map(\.name), neededBy: count)
             if notSafeZones[zone] == nil { safeZones[zone] = Set(nodes.map(\.name)) }
@@ -86,10 +86,8 @@ public struct SafeStops: Sendable {
     ]
 
     /// The number of shards that cannot be served without the node `name`, according to their owners.
-    private static func needed(_ name: String, _ documents: [JSONValue]) -> Int64 {
-        documents.flatMap { $0["copies"]?["needed"]?.array ?? [] }.reduce(0) { sum, row in
-            row["node"]?.string == name && row["is_removed"]?.bool != true ? sum + (row["shards"]?.integer ?? 0) : sum
-        }
+    private static func needed(_ name: String, _ statuses: [StatusReport]) -> Int64 {
+        statuses.flatMap(\.replicas.needed).filter { $0.node == name && !$0.isRemoved }.reduce(0) { $0 + $1.shards }
     }
 
     /// The safe and unsafe nodes as one line, such as `safe to stop: n1, n2, one at a time; not n3: REASON`.

@@ -88,7 +88,7 @@ struct Frame {
     }
 
     private var footer: HTML {
-        let name = known?.documents.first?["cluster"]?.text("name") ?? ""
+        let name = known?.statuses.first?.cluster?.name ?? ""
         let node: HTML = "<span id=\"node\">\(known?.own ?? "")</span>"
         let seen: HTML =
             known.map {

@@ -1,3 +1,4 @@
+import CarillonAPI
 import CarillonOverview
 import CarillonWeb
 import Codes
@@ -16,11 +17,9 @@ import Testing
     }
 
     private func status(_ marks: String?) throws -> JSONValue {
-        var json: JSONWriter = JSONWriter()
-        json.beginObject()
-        report(marks).write(&json)
-        json.endObject()
-        return try NodeResponse.read(json.bytes).get()
+        var status: StatusReport = StatusReport()
+        status.credentials = report(marks).byKind
+        return try NodeResponse.read(status.bytes).get()
     }
 
     private func warnings(_ nodes: String?...) throws -> [String] {
@@ -38,7 +37,9 @@ import Testing
             ([nil, nil], true, .provisional), (["A", nil], true, .provisional), (["a", nil], false, .confirmed),
         ]
         for row in rows {
-            let reports: [CredentialReport] = try row.peers.map { CredentialReport(status: try status($0)) }
+            let reports: [CredentialReport] = try row.peers.map {
+                CredentialReport(status: .init(json: try status($0)))
+            }
             #expect(
                 CredentialVerdict(of: "a", .token, reports: reports, isEveryMember: row.isEveryMember) == row.verdict,
                 "\(row)")

@@ -1,3 +1,4 @@
+import CarillonAPI
 import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDelivery
@@ -48,8 +49,8 @@ import Wire
                 at: second * 1_000, lag: { second == 997 ? 40 : 0 },
                 totals: { .init(events: UInt64(second), pushes: UInt64(second * 3), errors: 7) })
         }
-        #expect(history.intervals.first == [100_000, 5, 15, 0, 0])
-        #expect(history.intervals.last == [995_000, 5, 15, 40, 0])
+        #expect(history.intervals.first == TrafficInterval(reported: [100_000, 5, 15, 0, 0]))
+        #expect(history.intervals.last == TrafficInterval(reported: [995_000, 5, 15, 40, 0]))
     }
 
     @Test func onlyTheFirstAcknowledgementEndsReplicate() {
@@ -88,11 +89,12 @@ import Wire
     }
 
     @Test func shardsAreListedWithTheKeyThatWasAskedFor() throws {
-        let rows = (0..<3).map {
-            ShardsDocument.Row(shard: $0, epoch: 7, owner: "n2", replicas: ["n2", "n1"], state: .replica)
+        var report: ShardsReport = ShardsReport()
+        report.shards = (0..<3).map {
+            .init(shard: $0, epoch: 7, owner: "n2", replicas: ["n2", "n1"], state: ReportedShardState.replica.rawValue)
         }
-        let bytes = ShardsDocument(node: "n1", seedIsKnown: true, rows: rows, stuck: nil).bytes(keyShard: 2)
-        let document = try JSONValue(parsing: bytes.span)
+        report.key = report.shards?[2]
+        let document: JSONValue = report.json
         #expect(document["shards"]?.array?.count == 3)
         #expect(document["key"]?["shard"]?.integer == 2)
         #expect(document["key"]?["replicas"]?[1]?.string == "n1")
@@ -106,9 +108,9 @@ import Wire
             StuckShard(shard: shard, replicas: living + missing, living: living, missing: missing)
         }
         let all = [stuck(3, [here], [away]), stuck(5, [], [here, away]), stuck(4096, [here], [away])]
-        let groups = StuckGroup.groups(all) { $0 == here ? "n1" : "n2 (removed)" }
-        let bytes = ShardsDocument(node: "n1", seedIsKnown: true, rows: [], stuck: groups).bytes(keyShard: nil)
-        let document = try JSONValue(parsing: bytes.span)
+        var report: ShardsReport = ShardsReport()
+        report.stuck = StuckShards.groups(all) { $0 == here ? "n1" : "n2 (removed)" }
+        let document: JSONValue = report.json
         #expect(document["stuck"]?[0]?["shards"]?.array?.map(\.integer) == [3, 4096])
         #expect(document["stuck"]?[0]?["living"]?[0]?.string == "n1")
         #expect(document["stuck"]?[0]?["missing"]?[0]?.string == "n2 (removed)")

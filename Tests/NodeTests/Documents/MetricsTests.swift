@@ -1,3 +1,4 @@
+import CarillonAPI
 import CarillonClient
 import CarillonTelemetry
 import Foundation
@@ -55,6 +56,26 @@ import Testing
         #expect(Set(members).count == members.count)
         let series = Metrics.all.flatMap(\.metrics).compactMap(\.series).map { "\($0.name) \($0.labels)" }
         #expect(Set(series).count == series.count)
+    }
+
+    @Test func everyMetricThatIsReadIsInItsSection() {
+        let sections: [(group: MetricGroup, key: any MetricKey.Type)] = [
+            (Metrics.top.group, NodeMetric.self), (Metrics.cluster.group, ClusterMetric.self),
+            (Metrics.lease.group, LeaseMetric.self), (Metrics.shards.group, ShardMetric.self),
+            (Metrics.replicas.group, ReplicaMetric.self), (Metrics.pings.group, PingMetric.self),
+            (Metrics.process.group, ProcessMetric.self), (Metrics.ingest.group, IngestMetric.self),
+            (Metrics.route.group, RouteMetric.self), (Metrics.replicate.group, ReplicateMetric.self),
+            (Metrics.admit.group, AdmitMetric.self), (Metrics.dispatch.group, DispatchMetric.self),
+            (Metrics.settle.group, SettleMetric.self), (Metrics.startsByType.group, StartMetric.self),
+            (Metrics.apps.group, APNsMetric.self), (Metrics.android.group, FCMMetric.self),
+            (Metrics.appRefusals.group, RefusalMetric.self), (Metrics.androidRefusals.group, RefusalMetric.self),
+            (Metrics.budgets.group, BudgetMetric.self),
+        ]
+        func names<Key: MetricKey>(_ key: Key.Type) -> Set<String> { Set(key.allCases.map(\.rawValue)) }
+        for (group, key) in sections {
+            let unwritten: Set<String> = names(key).subtracting(group.metrics.map(\.member))
+            #expect(unwritten.isEmpty, "\(title(group.path))")
+        }
     }
 
     /// A section that is written to another place than its path says would make metrics that are always 0.

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import CarillonTerminal
 internal import Codes
@@ -26,28 +27,28 @@ enum BudgetCommand {
         defer { circle.close() }
         let responses = circle.askStatus()
         _ = try responses.documents()
-        let report = BudgetReport.document(responses)
-        program.console.show(table(report), json: report)
-        let missing = report["missing"]?.array ?? []
-        for node in missing {
-            program.console.say("\(node["node"]?.string ?? "") is not included: \(node["reason"]?.string ?? "")")
-        }
-        return missing.isEmpty ? .success : .failed
+        let report: BudgetReport = BudgetReport(responses)
+        program.console.show(table(report), json: report.json)
+        for (node, reason) in report.missing { program.console.say("\(node) is not included: \(reason)") }
+        return report.missing.isEmpty ? .success : .failed
     }
 
-    static func table(_ report: JSONValue) -> Table {
+    static func table(_ report: BudgetReport) -> Table {
         var table = Table([
             .text("APP"), .text("NODE"), .number("LIMIT"), .text("SET BY"), .number("SHARE"), .number("USED"),
             .number("WAITING"), .number("KEYS"), .number("P10/HOUR"), .number("DEMOTED"), .number("STARTS"),
             .text("P10 KEY", wide: true),
         ])
-        for app in report["apps"]?.array ?? [] {
-            let name = app["app"]?.string ?? ""
-            let ceiling = rate(app, "cluster_per_second")
-            table.append(cells([name, "(all)", ceiling, ceiling == "-" ? "-" : "cluster_per_second", "-"], app))
-            for node in app["nodes"]?.array ?? [] {
-                let limits: [String] = [count(node, "limit_per_second"), cause(node), rate(node, "share_per_second")]
-                table.append(cells([name, node["node"]?.string ?? ""] + limits, node))
+        for app in report.apps {
+            let ceiling: Int64? = app.total(.clusterPerSecond)
+            let setBy: String = ceiling ?? 0 > 0 ? BudgetMetric.clusterPerSecond.rawValue : "-"
+            table.append(cells([app.name, "(all)", rate(ceiling), setBy, "-"], key: nil, app.total))
+            for node in app.nodes {
+                let metrics: MetricValues<BudgetMetric> = node.budget.metrics
+                let limits: [String] = [
+                    Reported.number(metrics[.limitPerSecond]), cause(metrics), rate(metrics[.sharePerSecond]),
+                ]
+                table.append(cells([app.name, node.name] + limits, key: node.budget.priority10Key) { metrics[$0] })
             }
             for row in androidRows(of: app) { table.append(row.map { Table.Cell($0) }) }
         }
@@ -55,41 +56,37 @@ enum BudgetCommand {
     }
 
     /// The project's quota, and each node's part of it.
-    private static func androidRows(of app: JSONValue) -> [[String]] {
-        let nodes: [(name: String, fcm: JSONValue)] = (app["nodes"]?.array ?? []).compactMap { node in
-            node["android"].map { (node["node"]?.string ?? "", $0) }
+    private static func androidRows(of app: BudgetReport.App) -> [[String]] {
+        let quotas: [StatusReport.Quota] = app.nodes.compactMap(\.budget.android)
+        guard let perMinute = quotas.compactMap(\.perMinute).min() else { return [] }
+        func use(_ quotas: [StatusReport.Quota]) -> [String] {
+            [quotas.map(\.usedPerSecond).total, quotas.map(\.waitingRequests).total].map(Reported.number)
         }
-        guard let quota = nodes.compactMap({ $0.fcm["per_minute"]?.integer }).min() else { return [] }
-        let name: String = "\(app["app"]?.string ?? "") (FCM)"
-        let fields: [String] = ["used_per_second", "waiting_requests"]
-        let totals: [String] = fields.map { field in String(nodes.reduce(0) { $0 + ($1.fcm[field]?.integer ?? 0) }) }
-        var rows: [[String]] = [[name, "(all)", String(quota / 60), "fcm_per_minute", "-"] + totals]
-        for (node, fcm) in nodes {
-            let limit: String = count(fcm, "limit_per_second")
-            let cause: String = limit == rate(fcm, "throttled_per_second") ? "429 responses" : "share"
-            rows.append([name, node, limit, cause, rate(fcm, "share_per_second")] + fields.map { count(fcm, $0) })
+        let name: String = "\(app.name) (FCM)"
+        var rows: [[String]] = [[name, "(all)", String(perMinute / 60), "fcm_per_minute", "-"] + use(quotas)]
+        for node in app.nodes {
+            guard let fcm = node.budget.android else { continue }
+            let isThrottled: Bool = fcm.throttledPerSecond ?? 0 > 0 && fcm.limitPerSecond == fcm.throttledPerSecond
+            let limit: [String] = [Reported.number(fcm.limitPerSecond), isThrottled ? "429 responses" : "share"]
+            rows.append([name, node.name] + limit + [rate(fcm.sharePerSecond)] + use([fcm]))
         }
         return rows.map { $0 + ["-", "-", "-", "-"] }
     }
 
-    private static func cells(_ first: [String], _ row: JSONValue) -> [Table.Cell] {
-        let fields = [
-            "used_per_second", "waiting_requests", "waiting_keys", "priority_10_hour_max", "demoted", "waiting_starts",
+    private static func cells(_ first: [String], key: String?, _ value: (BudgetMetric) -> Int64?) -> [Table.Cell] {
+        let columns: [BudgetMetric] = [
+            .usedPerSecond, .waitingRequests, .waitingKeys, .priority10HourMax, .demoted, .waitingStarts,
         ]
-        let counts: [String] = fields.map { count(row, $0) }
-        return (first + counts + [row["priority_10_key"]?.string ?? ""]).map { Table.Cell($0) }
+        let counts: [String] = columns.map { Reported.number(value($0)) }
+        return (first + counts + [key ?? ""]).map { Table.Cell($0) }
     }
 
-    private static func cause(_ node: JSONValue) -> String {
-        let limit = count(node, "limit_per_second")
-        if limit == rate(node, "throttled_per_second") { return "429 responses" }
-        return limit == count(node, "share_per_second") ? "share" : "per_second"
+    private static func cause(_ metrics: MetricValues<BudgetMetric>) -> String {
+        guard let limit = metrics[.limitPerSecond] else { return Reported.unknown }
+        if limit > 0, limit == metrics[.throttledPerSecond] { return "429 responses" }
+        return limit == metrics[.sharePerSecond] ? "share" : BudgetMetric.perSecond.rawValue
     }
-
-    private static func count(_ row: JSONValue, _ field: String) -> String { String(row[field]?.integer ?? 0) }
 
     /// A rate for which 0 stands for none.
-    private static func rate(_ row: JSONValue, _ field: String) -> String {
-        row[field]?.integer ?? 0 > 0 ? count(row, field) : "-"
-    }
+    private static func rate(_ value: Int64?) -> String { value == 0 ? "-" : Reported.number(value) }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import CarillonTerminal
 internal import Codes
@@ -14,21 +15,20 @@ struct ClusterText {
         health = ClusterHealth(responses)
     }
 
-    private var documents: [JSONValue] { responses.compactMap(\.document) }
+    private var statuses: [StatusReport] { responses.compactMap(\.status) }
 
     /// One line with the health, the coordinator, and the counts of answering nodes and served shards.
     var headline: String {
-        let known = documents.first { $0["cluster"]?["coordinator"]?.string != nil } ?? documents.first
-        let cluster = known?["cluster"]
-        let name = cluster?["name"]?.string ?? cluster?.string ?? "carillon"
+        let known = statuses.first { $0.cluster?.coordinator != nil } ?? statuses.first
+        let cluster = known?.cluster
+        let name = cluster?.name ?? "carillon"
         var parts = [health.isHealthy ? "healthy" : "NOT HEALTHY"]
-        if let coordinator = cluster?["coordinator"]?.string {
-            parts.append("coordinator \(coordinator) (term \(cluster?["term"]?.integer ?? 0))")
+        if let coordinator = cluster?.coordinator {
+            parts.append("coordinator \(coordinator) (term \(Reported.number(cluster?.metrics[.term])))")
         }
-        parts.append("\(documents.count) of \(responses.count) nodes responding")
-        let shards = documents.compactMap { $0["shards"] }
-        if let total = shards.compactMap({ $0["total"]?.integer }).max() {
-            let active = shards.reduce(0) { $0 + ($1["active"]?.integer ?? 0) }
+        parts.append("\(statuses.count) of \(responses.count) nodes responding")
+        if let total = statuses.compactMap({ $0.shards[.total] }).max() {
+            let active: String = Reported.number(statuses.map { $0.shards[.active] }.total)
             // An owner that lacks copies still counts its shard as active, although it acknowledges nothing.
             let isStuck = health.conditions.contains { $0.code == .shardsStuck }
             parts.append("\(active) of \(total) shards \(isStuck ? "owned" : "served")")
@@ -60,7 +60,7 @@ struct ClusterText {
     private func obstacles(toStop nodes: [String]) -> [Code] { health.obstacles(toStop: nodes, among: responses) }
 
     /// Whether the cluster consists of one node.
-    var isSingle: Bool { documents.contains { $0["cluster"]?["is_single"]?.bool == true } }
+    var isSingle: Bool { statuses.contains { $0.cluster?.isSingle == true } }
 
     /// Why `--may-stop-zone` refuses, and what to do.
     func refusal(toStopZone zone: String, of nodes: [String]) -> String {
@@ -151,7 +151,7 @@ struct ClusterText {
 
     private var head: [String] {
         var lines = summary
-        if let note = documents.first(where: { $0["nodes"]?.integer == 1 })?["note"]?.string { lines.append(note) }
+        if let note = statuses.first(where: { $0.nodeCount == 1 })?.note { lines.append(note) }
         return lines.map { Printable.text($0) }
     }
 
@@ -173,36 +173,32 @@ struct ClusterText {
     }
 
     private func row(_ response: NodeResponse) -> [Table.Cell] {
-        guard let document = response.document else {
+        guard let status = response.status else {
             return [.init(response.name), .init("no response", .red)]
         }
-        let cluster = document["cluster"]
+        let cluster = status.cluster
         // After the loss of its disk, a node also lists its former identity.
-        let namesakes: [JSONValue] = document["members"]?.array?.filter { $0["name"]?.string == response.name } ?? []
-        let own = namesakes.first { $0["id"]?.string == cluster?["node"]?["id"]?.string } ?? namesakes.first
-        func metric(_ name: String) -> Table.Cell {
-            .init(document["shards"]?[name]?.integer.map { Humanised.count($0) } ?? "")
-        }
-        func time(_ value: JSONValue?) -> Table.Cell {
-            .init(value?.integer.map { Humanised.duration(milliseconds: $0) } ?? "")
-        }
-        var phase = document["phase"]?.string ?? ""
-        if phase == "running" { phase = health.rebalance.drainState(of: response.name) ?? phase }
+        let namesakes: [StatusReport.Member] = status.members.filter { $0.name == response.name }
+        let own: StatusReport.Member? = namesakes.first { $0.id == cluster?.node.id } ?? namesakes.first
+        func count(_ value: Int64?) -> Table.Cell { .init(Reported.text(value.map { Humanised.count($0) })) }
+        func time(_ value: Int64?) -> Table.Cell { .init(Reported.duration(value)) }
+        var phase: String = Reported.text(status.phase)
+        if status.isRunning { phase = health.rebalance.drainState(of: response.name) ?? phase }
         return [
             .init(response.name), .init(phase, phase == "running" ? .green : .yellow),
             .init(MemberText.role(response.name, own, cluster)),
-            .init(own?["zone"]?.string ?? cluster?["node"]?["zone"]?.string ?? ""), metric("owned"),
-            metric("active"), .init(own?["copies"]?.integer.map { Humanised.count($0) } ?? ""), metric("behind"),
-            time(document["age_of_newest_unsent_ms"]), time(cluster?["lease"]?["remaining_ms"]),
-            time(document["uptime_ms"]), .init(Self.configuration(document["configuration"])),
+            .init(own?.zone ?? cluster?.node.zone ?? ""), count(status.shards[.owned]), count(status.shards[.active]),
+            count(own?.replicas), count(status.shards[.behind]), time(status.metrics[.ageOfNewestUnsentMilliseconds]),
+            time(cluster?.lease[.remainingMilliseconds]), time(status.uptimeMilliseconds),
+            .init(Self.configuration(status.configuration)),
         ]
     }
 
     /// The age of a node's configuration, and whether a newer file was refused.
-    private static func configuration(_ state: JSONValue?) -> String {
-        guard let since = state?["since_ms"]?.integer else { return "" }
+    private static func configuration(_ state: StatusReport.Configuration) -> String {
+        guard let since = state.sinceMilliseconds else { return Reported.unknown }
         let age = Humanised.duration(milliseconds: max(0, Clock.wallMilliseconds() - since))
-        return state?["refused_at_ms"] == nil ? "loaded \(age) ago" : "loaded \(age) ago, newer file rejected"
+        return state.refusedAtMilliseconds == nil ? "loaded \(age) ago" : "loaded \(age) ago, newer file rejected"
     }
 
     /// Everything for programs: `format` 1, members are only ever added.

@@ -1,3 +1,5 @@
+internal import CarillonAPI
+
 /// The loss that one run of `shard recover` accepts. A coordinator keeps an acceptance only in memory, and a new one
 /// calls few shards stuck until the earlier leases have expired. So after an election the request has to be sent again.
 struct LossAcceptance {

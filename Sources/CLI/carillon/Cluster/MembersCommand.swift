@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import CarillonTerminal
 internal import Codes
@@ -26,22 +27,21 @@ enum MembersCommand {
         defer { circle.close() }
         let responses = circle.ask(.status)
         let documents = try responses.documents()
-        guard let document = documents.first(where: { $0["members"] != nil }) ?? documents.first else {
-            return .unavailable
-        }
-        let flapping = MemberText.flapping(documents)
+        guard let document = documents.first else { return .unavailable }
+        let status: StatusReport = StatusReport(json: document)
+        let flapping = MemberText.flapping(responses.compactMap(\.status))
         program.console.show(
-            MemberText.table(document, flapping: flapping), json: document["members"] ?? .array([]))
+            MemberText.table(status, flapping: flapping), json: document["members"] ?? .array([]))
         for (name, left) in flapping.sorted(by: { $0.key < $1.key }) {
             program.console.say(Printable.text(MemberText.advice(name, left)))
         }
-        for name in MemberText.cutOff(document) {
+        for name in MemberText.cutOff(status) {
             program.console.say(Printable.text(MemberText.advice(cutOff: name)))
         }
-        for name in MemberText.stranded(document) {
+        for name in MemberText.stranded(status) {
             program.console.say(Printable.text(MemberText.advice(stranded: name)))
         }
-        for (name, disk) in MemberText.sickDisks(document) {
+        for (name, disk) in MemberText.sickDisks(status) {
             program.console.say(Printable.text(MemberText.advice(name, disk: disk)))
         }
         return .success
@@ -50,26 +50,26 @@ enum MembersCommand {
 
 /// Members of a status document as a table.
 enum MemberText {
-    static func table(_ document: JSONValue, flapping: [String: Int64] = [:]) -> Table {
+    static func table(_ status: StatusReport, flapping: [String: Int64] = [:]) -> Table {
         var table = Table([
             .text("NAME"), .text("STATE"), .text("ROLE"), .text("ZONE"), .number("WEIGHT"), .number("OWNED"),
             .number("REPLICAS"), .number("CLOCK"), .number("GENERATION", wide: true), .text("ID", wide: true),
             .text("CONTROL", wide: true), .text("DATA", wide: true), .text("VERSION", wide: true),
             .text("MESH", wide: true),
         ])
-        for member in document["members"]?.array ?? [] {
-            table.append(row(member, document["cluster"], flapping))
+        for member in status.members {
+            table.append(row(member, status.cluster, flapping))
         }
         return table
     }
 
     /// The remaining penalty of each flapping node in milliseconds, as the coordinator reports it. A node is given no
     /// shards during its penalty.
-    static func flapping(_ documents: [JSONValue]) -> [String: Int64] {
+    static func flapping(_ statuses: [StatusReport]) -> [String: Int64] {
         var flapping: [String: Int64] = [:]
-        for member in documents.flatMap({ $0["members"]?.array ?? [] }) {
-            guard let name = member["name"]?.string, let left = member["flap_penalty_ms"]?.integer else { continue }
-            flapping[name] = max(flapping[name] ?? 0, left)
+        for member in statuses.flatMap(\.members) {
+            guard let left = member.flapPenaltyMilliseconds else { continue }
+            flapping[member.name] = max(flapping[member.name] ?? 0, left)
         }
         return flapping
     }
@@ -82,13 +82,13 @@ enum MemberText {
     }
 
     /// The nodes that report that they cannot reach APNs.
-    static func cutOff(_ document: JSONValue) -> [String] {
-        (document["members"]?.array ?? []).filter { $0["is_cut_off"]?.bool == true }.compactMap { $0["name"]?.string }
+    static func cutOff(_ status: StatusReport) -> [String] {
+        status.members.filter(\.isCutOff).map(\.name)
     }
 
     /// The nodes that report that they cannot replicate their writes.
-    static func stranded(_ document: JSONValue) -> [String] {
-        (document["members"]?.array ?? []).filter { $0["is_stranded"]?.bool == true }.compactMap { $0["name"]?.string }
+    static func stranded(_ status: StatusReport) -> [String] {
+        status.members.filter(\.isStranded).map(\.name)
     }
 
     static func advice(stranded name: String) -> String {
@@ -101,11 +101,8 @@ enum MemberText {
     }
 
     /// The nodes that report that they cannot write to disk, with the disk's state.
-    static func sickDisks(_ document: JSONValue) -> [(name: String, disk: String)] {
-        (document["members"]?.array ?? []).compactMap { member in
-            guard let name = member["name"]?.string, let disk = member["disk"]?.string, disk != "ok" else { return nil }
-            return (name, disk)
-        }
+    static func sickDisks(_ status: StatusReport) -> [(name: String, disk: String)] {
+        status.members.compactMap { member in member.diskProblem.map { (member.name, $0) } }
     }
 
     static func advice(_ name: String, disk: String) -> String {
@@ -114,36 +111,40 @@ enum MemberText {
     }
 
     /// The node's role in Raft.
-    static func role(_ name: String, _ member: JSONValue?, _ cluster: JSONValue?) -> String {
-        if cluster?["is_single"]?.bool == true { return "single" }
-        if cluster?["coordinator"]?.string == name { return "coordinator" }
-        let voters = cluster?["voters"]?.array?.compactMap(\.string) ?? []
-        if member?["is_voter"]?.bool ?? voters.contains(name) { return "voter" }
+    static func role(_ name: String, _ member: StatusReport.Member?, _ cluster: StatusReport.Cluster?) -> String {
+        if cluster?.isSingle == true { return "single" }
+        if cluster?.coordinator == name { return "coordinator" }
+        let voters = cluster?.voters ?? []
+        if member?.isVoter ?? voters.contains(name) { return "voter" }
         return member == nil ? "" : "learner"
     }
 
-    private static func row(_ member: JSONValue, _ cluster: JSONValue?, _ flapping: [String: Int64]) -> [Table.Cell] {
-        func text(_ name: String) -> String { member[name]?.string ?? "" }
-        func number(_ name: String) -> Table.Cell { .init(member[name]?.integer.map(String.init) ?? "") }
-        let state = text("state")
-        let isDraining = member["is_draining"]?.bool == true
-        let isDrained = member["is_drained"]?.bool == true
-        let drain: String =
-            isDrained && member["copies"]?.integer == 0 ? ", drained" : isDrained || isDraining ? ", draining" : ""
-        let isCutOff = member["is_cut_off"]?.bool == true
-        let disk = member["disk"]?.string ?? "ok"
-        let flaps = flapping[text("name")] != nil
-        let words =
-            state + drain + (isCutOff ? ", no APNs" : "")
-            + (member["is_stranded"]?.bool == true ? ", stranded" : "")
-            + (disk == "ok" ? "" : ", disk \(disk)") + (flaps ? ", flapping" : "")
-        let clock = member["clock_offset_ms"]?.integer.map { ($0 > 0 ? "+" : "") + "\($0) ms" } ?? ""
+    private static func row(
+        _ member: StatusReport.Member, _ cluster: StatusReport.Cluster?, _ flapping: [String: Int64]
+    ) -> [Table.Cell] {
+        func text(_ value: String?) -> Table.Cell { .init(Reported.text(value)) }
+        func number(_ value: Int64?) -> Table.Cell { .init(Reported.number(value)) }
+        let words: String = state(of: member, flaps: flapping[member.name] != nil)
+        let clock: String = member.clockOffsetMilliseconds.map { ($0 > 0 ? "+" : "") + "\($0) ms" } ?? ""
         return [
-            .init(text("name")),
-            .init(words, words == "alive" ? .green : .yellow),
-            .init(role(text("name"), member, cluster)), .init(text("zone")), number("weight"), number("owned"),
-            number("copies"), .init(clock), number("generation"), .init(text("id")), .init(text("control")),
-            .init(text("data")), .init(text("version")), .init(text("mesh_protocol")),
+            text(member.name), .init(words, words == "alive" ? .green : .yellow),
+            text(role(member.name, member, cluster)), text(member.zone), number(member.weight), number(member.owned),
+            number(member.replicas), text(clock), number(member.generation), text(member.id), text(member.control),
+            text(member.data), text(member.version), text(member.meshProtocol),
         ]
+    }
+
+    private static func state(of member: StatusReport.Member, flaps: Bool) -> String {
+        var words: [String] = [Reported.text(member.state)]
+        if member.isDrained, member.replicas == 0 {
+            words.append("drained")
+        } else if member.isDrained || member.isDraining {
+            words.append("draining")
+        }
+        if member.isCutOff { words.append("no APNs") }
+        if member.isStranded { words.append("stranded") }
+        if let problem = member.diskProblem { words.append("disk \(problem)") }
+        if flaps { words.append("flapping") }
+        return words.joined(separator: ", ")
     }
 }

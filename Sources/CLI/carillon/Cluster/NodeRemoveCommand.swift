@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonClient
 internal import CarillonOverview
 internal import CarillonTerminal
@@ -32,11 +33,9 @@ enum NodeRemoveCommand {
         let circle = try NodeCircle(program, invocation, patience: 1000, asksAll: true)
         defer { circle.close() }
         while Clock.bootMilliseconds() < deadline {
-            let documents = circle.ask(.status).compactMap(\.document)
-            let leader = documents.first {
-                $0["cluster"]?["coordinator"]?.string != nil && $0["cluster"]?["coordinator"] == $0["node"]
-            }
-            if let members = leader?["members"]?.array, !members.contains(where: { $0["name"]?.string == name }) {
+            let statuses: [StatusReport] = circle.ask(.status).compactMap(\.status)
+            let leader: StatusReport? = statuses.first { $0.node != nil && $0.cluster?.coordinator == $0.node }
+            if let leader, leader.member(named: name) == nil {
                 program.console.report(
                     "Removed \(name). Its replicas are being rebuilt on other nodes.", json: ["removed": .string(name)])
                 if invocation.flag("accept-loss") {

@@ -75,7 +75,7 @@ enum PlacementCommands {
             let others = members.filter { !names.contains($0.name) }
             // A misspelled name would drain a node that is meant to stay.
             let unknown = names.first { name in !members.contains { $0.name == name } }
-            if let unknown, others.contains(where: \.isActive) {
+            if let unknown, others.contains(where: { !$0.isDrained }) {
                 throw Fault(.unknownMember, "\(unknown) is not a member; correct the name or pass --ignore-unknown")
             }
             names = others.map(\.name)

@@ -96,7 +96,7 @@ struct PlacementSession {
         case .balanced: return view.remaining == 0 && view.obstacles.isEmpty
         case .drained(let names):
             let nodes = view.nodes.filter { names.contains($0.name) }
-            if let resumed = nodes.first(where: \.isActive) {
+            if let resumed = nodes.first(where: { !$0.isDrained }) {
                 throw Fault(.movesUnfinished, "the drain was canceled by carillon node resume \(resumed.name)")
             }
             return nodes.allSatisfy { $0.state == "drained" }

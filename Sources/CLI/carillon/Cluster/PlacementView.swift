@@ -1,28 +1,25 @@
+internal import CarillonAPI
 import CarillonTerminal
 import LiveActivity
+internal import Wire
 
 /// Reads and formats the coordinator's placement report.
 struct PlacementView {
-    struct Node {
-        let json: JSONValue
-
-        var name: String { json["name"]?.string ?? "" }
-        var state: String { json["state"]?.string ?? "" }
-        var isActive: Bool { state == "active" }
-        var isVoter: Bool { json["is_voter"]?.bool == true }
-    }
-
+    /// The report as the coordinator wrote it, for `-o json`.
     let json: JSONValue
+    private let report: PlacementReport
 
-    var nodes: [Node] { (json["nodes"]?.array ?? []).map(Node.init) }
-    var remaining: Int { Int(json["shards_remaining"]?.integer ?? 0) }
-    var isPaused: Bool { json["state"]?.string == "paused" }
-    var obstacles: [String] { json["obstacles"]?.array?.compactMap(\.string) ?? [] }
+    init(json: JSONValue) { (self.json, report) = (json, PlacementReport(json: json)) }
+
+    var nodes: [PlacementReport.Node] { report.nodes }
+    var remaining: Int { report.shardsRemaining }
+    var isPaused: Bool { report.isPaused }
+    var obstacles: [String] { report.obstacles }
 
     var summary: [String] {
-        let (replicaMoves, owners) = (json["replica_moves"]?.integer ?? 0, json["owner_moves"]?.integer ?? 0)
+        let (replicaMoves, owners) = (report.replicaMoves, report.ownerMoves)
         var lines: [String] = []
-        if json["dry_run"]?.bool == true { lines.append("Dry run: nothing was changed.") }
+        if report.isDryRun { lines.append("Dry run: nothing was changed.") }
         if isPaused { lines.append("Rebalancing is paused. Continue with carillon rebalance resume.") }
         if remaining > 0 {
             lines.append(
@@ -39,10 +36,9 @@ struct PlacementView {
             .number("REPLICAS"), .number("TARGET REPLICAS"),
         ])
         for node in nodes {
-            let state = node.state + (node.json["is_alive"]?.bool == true ? "" : ", down")
-            let numbers: [Table.Cell] = ["weight", "owned", "target_owned", "replicas", "target_replicas"].map {
-                Table.Cell("\(node.json[$0]?.integer ?? 0)")
-            }
+            let state = node.state + (node.isAlive ? "" : ", down")
+            let counts: [Int] = [Int(node.weight), node.owned, node.targetOwned, node.replicas, node.targetReplicas]
+            let numbers: [Table.Cell] = counts.map { Table.Cell("\($0)") }
             table.append([Table.Cell(node.name), Table.Cell(state, state == "active" ? .green : .yellow)] + numbers)
         }
         return table

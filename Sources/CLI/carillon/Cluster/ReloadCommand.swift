@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonClient
 internal import CarillonOverview
 internal import CarillonTerminal
@@ -31,7 +32,7 @@ enum ReloadCommand {
         var responses = circle.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
         let documents = try responses.documents()
         let isTrial: Bool = invocation.flag("dry-run") || invocation.flag("check")
-        if !isTrial, documents.allSatisfy({ $0["taken"]?.bool == true }) {
+        if !isTrial, documents.allSatisfy({ ReloadResponse(json: $0).isTaken }) {
             // A node that has missed the trial might refuse its file after the others have taken theirs.
             let silent = responses.filter { $0.document == nil }.map(\.name)
             let taken = circle.ask(except: silent) { client throws(Refusal) in try await client.reload() }
@@ -56,12 +57,13 @@ enum ReloadText {
                 table.append([.init(response.name), .init("no response", .red)])
                 continue
             }
-            let isGood = document["taken"]?.bool == true
-            let isTrial = document["trial"]?.bool == true
+            let reload: ReloadResponse = ReloadResponse(json: document)
+            let (isGood, isTrial): (Bool, Bool) = (reload.isTaken, reload.isTrial)
             let state = !isGood ? "rejected" : !isTrial ? "applied" : isRefused ? "valid, not applied" : "valid"
             table.append([
-                .init(response.name), .init(state, isGood ? .green : .red), .init(list(document["changed"])),
-                .init(list(document["needs_restart"])),
+                .init(response.name), .init(state, isGood ? .green : .red),
+                .init(reload.changed.joined(separator: ", ")),
+                .init(reload.needsRestart.joined(separator: ", ")),
             ])
         }
         return table
@@ -80,7 +82,7 @@ enum ReloadText {
     /// What is left to do after a reload that no node has refused.
     static func advice(_ responses: [NodeResponse]) -> [String] {
         var advice: [String] = []
-        if responses.contains(where: { !list($0.document?["needs_restart"]).isEmpty }) {
+        if reloads(responses).contains(where: { !$0.needsRestart.isEmpty }) {
             advice.append("Some settings require a restart. Restart the nodes one at a time.")
         }
         for response in responses where response.document == nil {
@@ -94,15 +96,13 @@ enum ReloadText {
     /// The errors without duplicates, since most nodes read the same file.
     static func faults(_ responses: [NodeResponse]) -> [Fault] {
         var faults: [Fault] = []
-        for error in responses.compactMap(\.document).flatMap({ $0["errors"]?.array ?? [] }) {
-            let code = error["code"]?.string.flatMap(Code.named) ?? .fileRefused
-            let fault = Fault(code, error["text"]?.string ?? "", at: error["place"]?.string ?? "")
-            if !faults.contains(fault) { faults.append(fault) }
+        for fault in reloads(responses).flatMap(\.errors).map(\.fault) where !faults.contains(fault) {
+            faults.append(fault)
         }
         return faults
     }
 
-    private static func list(_ value: JSONValue?) -> String {
-        (value?.array ?? []).compactMap(\.string).joined(separator: ", ")
+    private static func reloads(_ responses: [NodeResponse]) -> [ReloadResponse] {
+        responses.compactMap(\.document).map { ReloadResponse(json: $0) }
     }
 }

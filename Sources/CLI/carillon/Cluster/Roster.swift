@@ -1,3 +1,4 @@
+internal import CarillonAPI
 import CarillonOverview
 import LiveActivity
 
@@ -13,16 +14,13 @@ struct Roster: Sendable {
     let zones: [String: String]
 
     /// Returns nil for a node of 0.2 or older, which cannot relay all requests.
-    init?(_ status: JSONValue) {
-        guard let cluster = status["cluster"], cluster["rebalance"] != nil, let own = status["node"]?.string else {
-            return nil
-        }
-        let rows = status["members"]?.array ?? []
-        let enrolled = cluster["enrolled"]?.array?.compactMap(\.string) ?? []
-        reachable = Set(rows.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string } + [own])
+    init?(_ document: JSONValue) {
+        let status: StatusReport = StatusReport(json: document)
+        guard let cluster = status.cluster, cluster.rebalance != nil, let own = status.node else { return nil }
+        reachable = Set(status.members.filter(\.isAlive).map(\.name) + [own])
         retired = Set(RebalanceState([status]).spare).subtracting(reachable)
-        names = reachable.union(enrolled).subtracting(retired).sorted()
-        holders = Set(rows.filter { $0["copies"]?.integer != 0 }.compactMap { $0["name"]?.string })
-        zones = Dictionary(rows.map { ($0["name"]?.string ?? "", $0["zone"]?.string ?? "") }) { first, _ in first }
+        names = reachable.union(cluster.enrolled).subtracting(retired).sorted()
+        holders = Set(status.members.filter { $0.replicas != 0 }.map(\.name))
+        zones = Dictionary(status.members.map { ($0.name, $0.zone) }) { first, _ in first }
     }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonClient
 internal import CarillonImport
 internal import CarillonOverview
@@ -150,7 +151,7 @@ enum ShardRecoverCommand {
     ) throws(Fault) -> [StuckShards] {
         let bytes = try program.ask(invocation) { client throws(Refusal) in try await client.acceptLoss(ofShard: shard)
         }
-        return StuckShards.all(try NodeResponse.read(bytes).get()["accepted"])
+        return LossReport(json: try NodeResponse.read(bytes).get()).accepted
     }
 
     /// Waits until the shards are served; returns those still unserved at the deadline. The acceptance is never

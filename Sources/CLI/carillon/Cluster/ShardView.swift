@@ -1,19 +1,12 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import CarillonTerminal
 internal import LiveActivity
 
 /// The newest placement, combined with the state that each node reports for its shards.
 struct ShardView {
-    /// One shard.
-    struct Row: Equatable {
-        var shard: Int64
-        var epoch: Int64
-        var owner: String
-        /// The owner is the first.
-        var replicas: [String]
-        /// The state that the owner reports; empty when the owner did not answer.
-        var state: String
-    }
+    /// One shard, with the state that its owner reports, which is empty if the owner did not answer.
+    typealias Row = ShardsReport.Row
 
     /// A node's share.
     struct Share: Equatable {
@@ -49,25 +42,20 @@ struct ShardView {
 
     /// nil when no document has shards. The newest placement counts: the one with the highest epochs.
     init?(_ responses: [NodeResponse], _ documents: [JSONValue]) {
-        func weight(_ document: JSONValue) -> Int64 {
-            (document["shards"]?.array ?? []).reduce(0) { $0 + ($1["epoch"]?.integer ?? 0) }
-        }
-        let candidates = documents.filter { $0["shards"]?.array != nil }
-        guard let newest = candidates.max(by: { weight($0) < weight($1) }) else { return nil }
+        func weight(_ rows: [Row]) -> Int64 { rows.reduce(0) { $0 + $1.epoch } }
+        let reports: [ShardsReport] = documents.map { ShardsReport(json: $0) }
+        guard let newest = reports.compactMap(\.shards).max(by: { weight($0) < weight($1) }) else { return nil }
         let words = Self.words(responses)
-        rows = (newest["shards"]?.array ?? []).map { Self.row($0, words) }
-        key = candidates.compactMap { $0["key"] }.max { ($0["epoch"]?.integer ?? 0) < ($1["epoch"]?.integer ?? 0) }
-            .map { Self.row($0, words) }
+        rows = newest.map { Self.row($0, words) }
+        key = reports.compactMap(\.key).max { $0.epoch < $1.epoch }.map { Self.row($0, words) }
         shares = Self.shares(rows, words)
-        stuck = candidates.compactMap { $0["stuck"] }.first.map(StuckShards.all)
+        stuck = reports.compactMap(\.stuck).first
     }
 
-    private static func row(_ value: JSONValue, _ words: [String: [Int64: String]]) -> Row {
-        let owner = value["owner"]?.string ?? ""
-        let shard = value["shard"]?.integer ?? 0
-        return Row(
-            shard: shard, epoch: value["epoch"]?.integer ?? 0, owner: owner,
-            replicas: value["replicas"]?.array?.compactMap(\.string) ?? [], state: words[owner]?[shard] ?? "")
+    private static func row(_ reported: Row, _ words: [String: [Int64: String]]) -> Row {
+        var row: Row = reported
+        row.state = words[row.owner]?[row.shard] ?? ""
+        return row
     }
 
     /// The reported shard states, by node name and shard.
@@ -75,11 +63,8 @@ struct ShardView {
         var words: [String: [Int64: String]] = [:]
         for response in responses {
             guard let document = response.document else { continue }
-            let name = document["node"]?.string ?? response.name
-            for row in document["shards"]?.array ?? [] {
-                guard let shard = row["shard"]?.integer else { continue }
-                words[name, default: [:]][shard] = row["state"]?.string ?? ""
-            }
+            let report: ShardsReport = ShardsReport(json: document)
+            for row in report.shards ?? [] { words[report.node ?? response.name, default: [:]][row.shard] = row.state }
         }
         return words
     }

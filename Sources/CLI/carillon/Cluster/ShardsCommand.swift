@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import CarillonTerminal
 internal import Codes

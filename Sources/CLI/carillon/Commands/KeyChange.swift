@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import LiveActivity
 
@@ -40,12 +41,11 @@ struct KeyChange {
     mutating func read(_ responses: [NodeResponse]) {
         sights = responses.map { response in
             guard let document = response.document else { return Sight(node: response.name, known: nil) }
-            var known = Sight.Known(own: document["own_key"]?.string ?? "")
-            for key in document["keys"]?.array ?? [] where key["role"]?.string == role {
-                let connections = Int(clamping: key["connections"]?.integer ?? 0)
-                if key["public_key"]?.string == former { known.former = connections }
-                guard key["public_key"]?.string == next else { continue }
-                (known.letsIn, known.next) = (true, connections)
+            let report: KeysReport = KeysReport(json: document)
+            var known = Sight.Known(own: report.ownKey)
+            for key in report.keys where key.role == role {
+                if key.publicKey == former { known.former = key.connections }
+                if key.publicKey == next { (known.letsIn, known.next) = (true, key.connections) }
             }
             return Sight(node: response.name, known: known)
         }

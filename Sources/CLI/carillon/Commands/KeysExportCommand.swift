@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonClient
 internal import CarillonConfiguration
 internal import CarillonOverview
@@ -83,12 +84,11 @@ enum KeysExportCommand {
         let bytes: [UInt8] = try program.ask(program.connection(settings, Reach(), settings.nodes)) {
             client throws(Refusal) in try await client.nodeStatus()
         }
-        let status: JSONValue = try NodeResponse.read(bytes).get()
+        let document: JSONValue = try NodeResponse.read(bytes).get()
+        let status: StatusReport = StatusReport(json: document)
         var nodes: [JSONValue] = []
-        for name in Roster(status)?.names ?? [] {
-            let namesakes: [JSONValue] = (status["members"]?.array ?? []).filter { $0["name"]?.string == name }
-            let member: JSONValue? = namesakes.first { $0["state"]?.string == "alive" } ?? namesakes.first
-            guard var endpoint = member?["producers"]?.string.flatMap({ Endpoint($0) }) else {
+        for name in Roster(document)?.names ?? [] {
+            guard var endpoint = status.member(named: name).flatMap({ Endpoint($0.producers) }) else {
                 program.console.say(
                     Printable.text("\(name) is left out, because it is down and its address is unknown."))
                 continue
@@ -138,7 +138,7 @@ enum KeysExportCommand {
         let circle: NodeCircle = NodeCircle([(name, try program.connection(settings, Reach(), settings.nodes))])
         defer { circle.close() }
         let deadline: Int64 = Clock.bootMilliseconds() + 10_000
-        while try circle.ask(.keys(of: name)).documents().first?["keys"]?.array?.isEmpty != false {
+        while try circle.ask(.keys(of: name)).documents().allSatisfy({ KeysReport(json: $0).keys.isEmpty }) {
             guard Clock.bootMilliseconds() < deadline else {
                 throw Fault(.noAnswer, "the node has not read the new key of \(name); check its keys.directory")
             }

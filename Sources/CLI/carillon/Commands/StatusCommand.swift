@@ -1,4 +1,5 @@
 internal import CLinux
+internal import CarillonAPI
 internal import CarillonConfiguration
 internal import CarillonOverview
 internal import CarillonTerminal
@@ -98,14 +99,15 @@ enum StatusCommand {
     }
 
     private static func showNode(_ document: JSONValue, _ program: Program) -> ExitStatus {
+        let status: StatusReport = StatusReport(json: document)
         if program.console.format == .json {
             program.console.write(document.pretty + "\n")
         } else {
-            let conditions = ClusterText.lines(ClusterHealth.conditions(toldBy: document))
-            program.console.write(head(document) + conditions.map { Printable.text($0) + "\n" }.joined())
+            let conditions = ClusterText.lines(ClusterHealth.conditions(toldBy: status))
+            program.console.write(head(status) + conditions.map { Printable.text($0) + "\n" }.joined())
             showMetrics(document, program.console)
         }
-        return exitStatus(ofNode: document)
+        return exitStatus(ofNode: status)
     }
 
     private static func showMetrics(_ document: JSONValue, _ console: Console) {
@@ -113,23 +115,21 @@ enum StatusCommand {
     }
 
     /// A node is well when it runs and finds nothing unhealthy.
-    static func exitStatus(ofNode document: JSONValue) -> ExitStatus {
-        let isUnhealthy = ClusterHealth.conditions(toldBy: document).contains(where: \.code.isUnhealthy)
-        return document["phase"]?.string == "running" && !isUnhealthy ? .success : .unhealthy
+    static func exitStatus(ofNode status: StatusReport) -> ExitStatus {
+        let isUnhealthy = ClusterHealth.conditions(toldBy: status).contains(where: \.code.isUnhealthy)
+        return status.isRunning && !isUnhealthy ? .success : .unhealthy
     }
 
-    private static func head(_ document: JSONValue) -> String {
-        func text(_ name: String) -> String { document[name]?.string ?? "" }
-        func time(_ name: String) -> String { Humanised.duration(milliseconds: document[name]?.integer ?? 0) }
-        let cluster = document["cluster"]?["name"]?.string ?? text("cluster")
-        let since = Clock.wallMilliseconds() - (document["configuration"]?["since_ms"]?.integer ?? 0)
-        let isRefused = document["configuration"]?["refused_at_ms"] != nil
+    static func head(_ status: StatusReport) -> String {
+        let age: Int64? = status.configuration.sinceMilliseconds.map { Clock.wallMilliseconds() - $0 }
+        let isRefused: Bool = status.configuration.refusedAtMilliseconds != nil
         let refusal = isRefused ? "; a newer file was rejected (run carillon reload --dry-run)" : ""
         return """
-            \(text("node")) of \(cluster): \(text("phase")), up \(time("uptime_ms")), version \(text("version"))
-            \(text("note"))
-            configuration unchanged for \(Humanised.duration(milliseconds: since))\(refusal)
-            age of the newest unsent state: \(time("age_of_newest_unsent_ms"))
+            \(Reported.text(status.node)) of \(Reported.text(status.cluster?.name)): \(Reported.text(status.phase)), \
+            up \(Reported.duration(status.uptimeMilliseconds)), version \(Reported.text(status.version))
+            \(status.note ?? "")
+            configuration unchanged for \(Reported.duration(age))\(refusal)
+            age of the newest unsent state: \(Reported.duration(status.metrics[.ageOfNewestUnsentMilliseconds]))
 
             """
     }
@@ -214,17 +214,18 @@ private final class StatusWatch {
     }
 }
 
-/// The status document as a table: one row a figure, grouped by stage.
+/// The status document as a table: one row a figure, grouped by stage. It reads the JSON itself, to show the
+/// figures of newer nodes too.
 enum StatusText {
     static func table(_ document: JSONValue) -> Table {
         var table = Table([.text("STAGE"), .text("METRIC"), .number("VALUE")])
         for stage in document["stages"]?.object ?? [] { append(&table, stage.name, stage.value) }
         append(&table, "store", document["store"])
         for app in document["apps"]?.array ?? [] {
-            append(&table, "apns \(app["app"]?.string ?? "")", app)
+            append(&table, "apns \(StatusReport.App(json: app).name)", app)
         }
         for app in document["android"]?.array ?? [] {
-            append(&table, "fcm \(app["app"]?.string ?? "")", app)
+            append(&table, "fcm \(StatusReport.AndroidApp(json: app).name)", app)
         }
         append(&table, "process", document["process"])
         return table

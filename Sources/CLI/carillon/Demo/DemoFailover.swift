@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonAPNsSimulator
 internal import CarillonClient
 internal import CarillonOverview

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonAPNsSimulator
 internal import CarillonSimulatedAPNs
 internal import CarillonTelemetry
@@ -34,7 +35,7 @@ final class DemoView {
         drawnAt = elapsed
         let channel = try control.channel(channelID)
         if screen.isLive {
-            rates.append(watch.state.rate("ingest", "messages"))
+            rates.append(watch.state.rate(\.ingest[.messages]))
             screen.draw(frame(channel, elapsed))
         } else {
             screen.note(line(channel, elapsed))
@@ -61,7 +62,7 @@ final class DemoView {
         return "\(TextWidth.padded("\(elapsed / 1000) s", to: 5, right: true))  "
             + TextWidth.padded(Self.score(channel.shown.newestState), to: 20)
             + "published \(ledger.published), acknowledged \(ledger.acknowledged), "
-            + "conflated \(node.metric("admit", "conflated")), sent \(node.metric("settle", "reports")), "
+            + "conflated \(node.sum(\.admit[.conflated])), sent \(node.sum(\.settle.metrics[.reports])), "
             + "devices up to date \(channel.shown.currentOnline) of \(channel.shown.online), "
             + "ack p50 \(Humanised.duration(nanoseconds: ledger.ackNanoseconds.percentile(0.5)))"
     }
@@ -97,14 +98,16 @@ final class DemoView {
         func row(_ stage: String, _ text: String) -> String {
             TextWidth.cut(TextWidth.padded(stage, to: 11) + text, to: columns)
         }
-        func rate(_ stage: String, _ name: String) -> String { Humanised.rate(node.rate(stage, name)) }
+        func rate(_ metric: (StatusReport.Stages) -> Int64?) -> String { Humanised.rate(node.rate(metric)) }
         return [
-            row("Ingest", "\(rate("ingest", "messages"))  \(Sparkline.text(rates, columns: 20))"),
-            row("Route", "\(node.metric("route", "keys")) keys, \(node.metric("route", "tokens")) tokens"),
-            row("Replicate", "\(rate("replicate", "accepted")) on disk before the ack"),
-            row("Admit", "\(rate("admit", "released")) released, \(node.metric("admit", "conflated")) conflated"),
-            row("Dispatch", "\(rate("dispatch", "offered")) to APNs, \(node.metric("dispatch", "lanes")) queues"),
-            row("Settle", "\(rate("settle", "reports")) outcomes, \(node.metric("settle", "receipts")) receipts"),
+            row("Ingest", "\(rate(\.ingest[.messages]))  \(Sparkline.text(rates, columns: 20))"),
+            row("Route", "\(node.sum(\.route[.keys])) keys, \(node.sum(\.route[.tokens])) tokens"),
+            row("Replicate", "\(rate(\.replicate[.accepted])) on disk before the ack"),
+            row("Admit", "\(rate(\.admit[.released])) released, \(node.sum(\.admit[.conflated])) conflated"),
+            row("Dispatch", "\(rate(\.dispatch[.offered])) to APNs, \(node.sum(\.dispatch[.lanes])) queues"),
+            row(
+                "Settle",
+                "\(rate(\.settle.metrics[.reports])) outcomes, \(node.sum(\.settle.metrics[.receipts])) receipts"),
         ]
     }
 
@@ -121,9 +124,9 @@ final class DemoView {
                 + "\(shown.offline) offline",
             "latency  publish to ack p50 \(time(ack.percentile(0.5))) p99 \(time(ack.percentile(0.99))), "
                 + "to APNs p50 \(time(apns.percentile(0.5))) p99 \(time(apns.percentile(0.99)))",
-            "deferred by pacing \(node.metric("admit", "deferred_by_key")), by channel rate limit "
-                + "\(node.metric("admit", "deferred_by_channel")), by app rate limit "
-                + "\(node.metric("admit", "deferred_by_app"))",
+            "deferred by pacing \(node.sum(\.admit[.deferredByKey])), by channel rate limit "
+                + "\(node.sum(\.admit[.deferredByChannel])), by app rate limit "
+                + "\(node.sum(\.admit[.deferredByApp]))",
             "match    \(Bar.text(Double(elapsed) / Double(plan.seconds * 1000), columns: 24))  "
                 + "ball \(ledger.published)",
         ].map { TextWidth.cut($0, to: columns) }

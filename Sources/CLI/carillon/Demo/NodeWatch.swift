@@ -1,7 +1,7 @@
+internal import CarillonAPI
 internal import CarillonClient
 internal import CarillonOverview
 internal import Codes
-internal import LiveActivity
 internal import Loops
 internal import Wire
 
@@ -9,29 +9,23 @@ internal import Wire
 final class NodeWatch: Sendable {
     /// Two readings and the time between them. A node that does not answer keeps its last document.
     struct Readings: Sendable {
-        var former: [String: JSONValue] = [:]
-        var newest: [String: JSONValue] = [:]
+        var former: [String: StatusReport.Stages] = [:]
+        var newest: [String: StatusReport.Stages] = [:]
         var seconds = 1.0
 
-        /// A metric of a stage, over all nodes.
-        func metric(_ stage: String, _ name: String) -> Int64 { Self.sum(newest, stage, name) }
+        /// A metric of a stage over all nodes, as text.
+        func sum(_ metric: (StatusReport.Stages) -> Int64?) -> String {
+            Reported.number(newest.values.map(metric).total)
+        }
 
-        /// A counter's growth per second over all nodes. A restarted node counts from 0.
-        func rate(_ stage: String, _ name: String) -> Double {
+        /// A counter's growth per second over the nodes that report it. A restarted node counts from 0.
+        func rate(_ metric: (StatusReport.Stages) -> Int64?) -> Double {
             let growth = newest.reduce(Int64(0)) { sum, node in
-                let now = Self.value(node.value, stage, name)
-                let before = former[node.key].map { Self.value($0, stage, name) } ?? 0
+                guard let now = metric(node.value) else { return sum }
+                let before: Int64 = former[node.key].flatMap(metric) ?? 0
                 return sum + (now < before ? now : now - before)
             }
             return Double(growth) / seconds
-        }
-
-        private static func sum(_ documents: [String: JSONValue], _ stage: String, _ name: String) -> Int64 {
-            documents.values.reduce(0) { $0 + value($1, stage, name) }
-        }
-
-        private static func value(_ document: JSONValue, _ stage: String, _ name: String) -> Int64 {
-            document["stages"]?[stage]?[name]?.integer ?? 0
         }
     }
 
@@ -54,7 +48,7 @@ final class NodeWatch: Sendable {
 
     /// The coordinator's name; empty when no node reports one.
     var coordinator: String {
-        shared.withLock { $0.responses }.compactMap { $0.document?["cluster"]?["coordinator"]?.string }.first ?? ""
+        shared.withLock { $0.responses }.compactMap { $0.status?.cluster?.coordinator }.first ?? ""
     }
 
     func start() {
@@ -76,7 +70,7 @@ final class NodeWatch: Sendable {
         state.readings.former = state.readings.newest
         state.readings.seconds = max(0.001, seconds)
         for response in responses {
-            if let document = response.document { state.readings.newest[response.name] = document }
+            if let status = response.status { state.readings.newest[response.name] = status.stages }
         }
     }
 

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonClient
 internal import CarillonConfiguration
 internal import CarillonTerminal
@@ -55,7 +56,7 @@ extension Program {
     }
 
     private static func apps(in document: [UInt8]) -> [String] {
-        let entries: [JSONValue] = (try? JSONValue(parsing: document.span, limits: .nodeReport))?["apps"]?.array ?? []
-        return Set(entries.compactMap { $0["app"]?.string }).sorted()
+        guard let json = try? JSONValue(parsing: document.span, limits: .nodeReport) else { return [] }
+        return Set(StatusReport(json: json).apps.map(\.name)).sorted()
     }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 import CarillonActivityTypes
 import Codes
 import LiveActivity
@@ -42,7 +43,7 @@ extension GatewayMessage {
             self = .registered(
                 Registered(
                     sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed))
-        case .placement(let report): self = .nodeStatus(sequence: sequence, document: report.document)
+        case .placement(let report): self = .nodeStatus(sequence: sequence, document: report.bytes)
         case .appPause(let pause): self = .nodeStatus(sequence: sequence, document: Array(pause.json.line.utf8))
         case .activity(let activity): self = .activity(ActivityReport(activity, sequence: sequence))
         case .channel, .channelDeleted, .channels, .compared: self = Self.channels(reply, to: request)

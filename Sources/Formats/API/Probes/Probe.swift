@@ -32,8 +32,8 @@ public enum Probe: String, Sendable, CaseIterable {
     /// or failing, and has status 503 if any fails.
     public static func health(_ document: JSONValue) -> HTTPResponse {
         var counts: [String: Int] = [:]
-        for condition in document["cluster"]?["troubles"]?.array ?? [] {
-            counts[condition["code"]?.string ?? "", default: 0] += 1
+        for condition in StatusReport(json: document).cluster?.conditions ?? [] {
+            counts[condition.codeID, default: 0] += 1
         }
         let found = Code.troubles.filter { counts[$0.id] != nil }
         let fails = found.contains(where: \.isUnhealthy)

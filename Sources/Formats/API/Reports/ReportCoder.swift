@@ -53,14 +53,16 @@ package struct ReportCoder {
         if source != nil { value = min(max(0, value), Self.countMax) }
     }
 
-    /// Fields whose names are data. Reading collects every field of the object that is a `Value`.
-    package mutating func inline<Value: ReportValue>(_ map: inout ReportMap<Value>) {
+    /// Fields whose names are data. Reading collects every field of the object that is a wanted `Value`.
+    package mutating func inline<Value: ReportValue>(
+        _ map: inout ReportMap<Value>, isWanted: (String) -> Bool = { _ in true }
+    ) {
         guard let source else {
             for entry in map.entries { write(entry.name, entry.value) }
             return
         }
         map.entries = (source.object ?? []).compactMap { member in
-            Value(reported: member.value).map { (member.name, $0) }
+            isWanted(member.name) ? Value(reported: member.value).map { (member.name, $0) } : nil
         }
     }
 

@@ -1,9 +1,7 @@
-import LiveActivity
-
 /// How the shards are spread over the nodes now, compared with the target toward which the coordinator is moving them.
 package struct PlacementReport: Hashable, Sendable {
     package struct Node: Hashable, Sendable {
-        package let name: String
+        package var name: String
         package var isAlive: Bool = false
         package var isVoter: Bool = false
         package var isDrained: Bool = false
@@ -19,13 +17,6 @@ package struct PlacementReport: Hashable, Sendable {
 
         package var state: String { !isDrained ? "active" : replicas > 0 ? "draining" : "drained" }
 
-        fileprivate var json: JSONValue {
-            [
-                "name": .string(name), "state": .string(state), "is_alive": .bool(isAlive), "is_voter": .bool(isVoter),
-                "weight": .count(weight), "owned": .count(owned), "replicas": .count(replicas),
-                "target_owned": .count(targetOwned), "target_replicas": .count(targetReplicas),
-            ]
-        }
     }
 
     package var isDryRun: Bool = false
@@ -43,12 +34,4 @@ package struct PlacementReport: Hashable, Sendable {
         isPaused ? "paused" : shardsRemaining > 0 ? "rebalancing" : obstacles.isEmpty ? "balanced" : "waiting"
     }
 
-    package var document: [UInt8] {
-        let json: JSONValue = [
-            "state": .string(state), "dry_run": .bool(isDryRun), "shards_remaining": .count(shardsRemaining),
-            "replica_moves": .count(replicaMoves), "owner_moves": .count(ownerMoves),
-            "obstacles": .array(obstacles.map { .string($0) }), "nodes": .array(nodes.map(\.json)),
-        ]
-        return Array(json.line.utf8)
-    }
 }

@@ -19,7 +19,7 @@ enum ClusterReport {
     func response(_ statuses: [NodeResponse], _ responses: [Question: Knowledge.Response]) -> HTTPResponse {
         let document: JSONValue
         switch self {
-        case .budget: document = BudgetReport.document(statuses)
+        case .budget: document = BudgetReport(statuses).json
         case .log(let query):
             let logs: [(node: String, result: Knowledge.Response)] = statuses.map {
                 ($0.name, responses[Question(log: query, of: $0.name)] ?? .failure(Fault(.noAnswer)))

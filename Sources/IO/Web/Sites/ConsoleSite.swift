@@ -231,12 +231,12 @@ final class ConsoleSite {
     /// that the page needs.
     private func meet(_ document: JSONValue, _ exchange: HTTPExchange, _ visit: Visit) {
         visit.own = document
-        ownName = document["node"]?.string ?? ""
-        let members = (document["members"]?.array ?? []).filter { !["left"].contains($0["state"]?.string) }
-        let others = members.compactMap { $0["name"]?.string }.filter { $0 != ownName }
+        let status: StatusReport = StatusReport(json: document)
+        ownName = status.node ?? ""
+        let others: [String] = status.members.filter { $0.state != "left" && $0.name != ownName }.map(\.name)
         visit.names = [ownName] + Set(others).sorted()
-        let living = members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string }
-        let apps: [String] = ["apps", "android"].flatMap { document[$0]?.array ?? [] }.compactMap { $0["app"]?.string }
+        let living: [String] = status.members.filter(\.isAlive).map(\.name)
+        let apps: [String] = status.apps.map(\.name) + (status.android ?? []).map(\.name)
         let nodes: [String] = [ownName] + Set(living).subtracting([ownName]).sorted()
         let questions: [Question] =
             visit.page?.questions(nodes, apps: Array(Set(apps)), phones: visit.phones, now: Clock.wallMilliseconds())

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonOverview
 internal import CarillonWeb

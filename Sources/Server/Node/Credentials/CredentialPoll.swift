@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonCoordination
 internal import CarillonOverview
@@ -53,8 +54,8 @@ struct CredentialPoll {
 
     mutating func receive(_ response: Forwarded, from peer: NodeID, now: Moment) {
         guard case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
-            let status = try? JSONValue(parsing: bytes.span, limits: .nodeReport),
-            status["cluster"]?["identity"]?.string == core.cluster.map({ "\($0)" })
+            let status = try? StatusReport(json: JSONValue(parsing: bytes.span, limits: .nodeReport)),
+            status.cluster?.identity == core.cluster.map({ "\($0)" })
         else { return }
         reports[peer] = CredentialReport(status: status)
         decide(now: now)

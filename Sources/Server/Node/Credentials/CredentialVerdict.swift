@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonOverview
 
 /// What the peers' reports say about a credential that a new node has derived.

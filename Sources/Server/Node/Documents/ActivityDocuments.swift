@@ -164,13 +164,8 @@ struct ActivityDocuments {
         DeviceDocuments(topics: inspector.topics, settings: settings, nodeName: nodeName)
     }
 
-    private func shardCounts(now: Moment) -> ReportMap<Int64>? {
-        var json: JSONWriter = JSONWriter()
-        json.beginObject()
-        Metrics.shards.writeMembers(ClusterView(core, settings, nodeName, now: now), &json)
-        json.endObject()
-        let bytes: [UInt8] = json.bytes
-        return (try? JSONValue(parsing: bytes.span)).map { ReportMap(json: $0) }
+    private func shardCounts(now: Moment) -> MetricValues<ShardMetric> {
+        Metrics.shards.values(ClusterView(core, settings, nodeName, now: now))
     }
 
     private func listed(_ row: KeyRow) -> KeyReport { KeyReport(row, settings) }

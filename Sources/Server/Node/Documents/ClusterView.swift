@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonConsensus
@@ -6,7 +7,6 @@ internal import CarillonCoreTypes
 import CarillonPrimitives
 internal import CarillonReplication
 internal import Codes
-internal import LiveActivity
 internal import Loops
 internal import Wire
 
@@ -33,7 +33,7 @@ struct ClusterView {
     private(set) var epochMax: UInt64 = 0
     let rows: Int
     private var replicas: ReplicaCount
-    private var rebalance: RebalanceView
+    private var rebalance: StatusReport.Rebalance
     /// How many of the shards that this node owns are not being served because of a planned move.
     private var inTransit: Int = 0
 
@@ -42,7 +42,7 @@ struct ClusterView {
         self.nodeName = nodeName
         self.now = now
         rows = core.rowCount
-        rebalance = RebalanceView(core, now: now)
+        rebalance = StatusReport.Rebalance(core, now: now)
         replicas = ReplicaCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
         for row in core.members where !row.member.zone.isEmpty { replicas.zones[row.member.id] = row.member.zone }
         let up: [NodeID] = core.members.filter { $0.state == .alive }.map(\.member.id).filter(core.isPresent)
@@ -56,7 +56,7 @@ struct ClusterView {
         for node in entry.replicas { shares[node, default: Share()].replicas += 1 }
         epochMax = max(epochMax, entry.epoch)
         let activeBefore = active
-        switch ShardsDocument.State(core, shard) {
+        switch ReportedShardState(core, shard) {
         case .elsewhere, .replica: break
         case .behind: behind += 1
         // Without a lease this node refuses requests for the shard, and another node may own it by now.
@@ -129,120 +129,78 @@ struct ClusterView {
         return facts
     }
 
-    func write(_ core: NodeCore, _ conditions: [HealthCondition], _ peers: MeshPeers, _ json: inout JSONWriter) {
-        let channels = core.state.channelCount
-        // Only 40 bits of the cluster's random ID are used, because readers of the status document clamp larger
-        // numbers.
-        let fingerprint: UInt64 = core.cluster.map { $0.low >> 24 } ?? 0
-        let metrics = (
-            fingerprint: fingerprint, term: core.term, stateIndex: core.stateIndex, channels: channels,
-            conditions: conditions
-        )
-        Metrics.cluster.write(metrics, &json) { json in writeCluster(core, conditions, &json) }
-        json.name("members")
-        json.beginArray()
-        for row in members(core) {
-            write(core, row, row.member.id == core.id ? .current : peers.release(of: row.member), &json)
+    // MARK: The report
+
+    func add(to status: inout StatusReport, _ core: NodeCore, _ conditions: [HealthCondition], _ peers: MeshPeers) {
+        status.cluster = cluster(core, conditions)
+        status.members = members(core).map {
+            report(core, $0, $0.member.id == core.id ? .current : peers.release(of: $0.member))
         }
-        json.endArray()
-        Metrics.shards.write(self, &json)
-        Metrics.replicas.write(replicas, &json) { json in
-            write(core, replicas.lacking, "lacking", &json)
-            write(core, replicas.needed, "needed", &json)
-            json.name("needed_zones")
-            json.beginArray()
-            for (zone, count) in replicas.neededZones.sorted(by: { $0.key < $1.key }) {
-                json.beginObject()
-                json.member("zone", zone)
-                json.count("shards", count)
-                json.endObject()
-            }
-            json.endArray()
+        status.shards = Metrics.shards.values(self)
+        status.replicas.metrics = Metrics.replicas.values(replicas)
+        status.replicas.lacking = report(core, replicas.lacking)
+        status.replicas.needed = report(core, replicas.needed)
+        status.replicas.neededZones = replicas.neededZones.sorted { $0.key < $1.key }.map {
+            StatusReport.ZoneShards(zone: $0.key, shards: Int64($0.value))
         }
     }
 
-    /// Writes the field `name` as an array with each node in `shards` and its number of shards.
-    private func write(_ core: NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter) {
-        json.name(name)
-        json.beginArray()
-        for (node, count) in shards.sorted(by: { $0.key < $1.key }) {
-            json.beginObject()
-            json.member("node", core.knownName(of: node) ?? "\(node)")
-            json.member("is_removed", !core.isPresent(node))
-            json.count("shards", count)
-            json.endObject()
+    private func report(_ core: NodeCore, _ shards: [NodeID: Int]) -> [StatusReport.NodeShards] {
+        shards.sorted { $0.key < $1.key }.map { node, count in
+            .init(node: core.knownName(of: node) ?? "\(node)", isRemoved: !core.isPresent(node), shards: Int64(count))
         }
-        json.endArray()
     }
 
     private static let enrolledShown = 1_000
 
-    private func writeCluster(_ core: NodeCore, _ conditions: [HealthCondition], _ json: inout JSONWriter) {
-        json.member("name", settings.cluster.name)
-        json.member("identity", core.cluster.map { "\($0)" } ?? "")
-        json.object("node") { json in
-            json.member("name", nodeName)
-            json.member("id", core.id.map { "\($0)" } ?? "")
-            json.count("generation", core.generation)
-            json.member("zone", core.zone)
+    private func cluster(_ core: NodeCore, _ conditions: [HealthCondition]) -> StatusReport.Cluster {
+        // Only 40 bits of the cluster's random ID are used, because readers of the status clamp larger numbers.
+        let fingerprint: UInt64 = core.cluster.map { $0.low >> 24 } ?? 0
+        var cluster: StatusReport.Cluster = StatusReport.Cluster()
+        cluster.metrics = Metrics.cluster.values((fingerprint, core.term, core.stateIndex, core.state.channelCount))
+        cluster.conditions = conditions.map {
+            StatusReport.Condition(
+                codeID: $0.code.id, about: $0.about, text: $0.text, action: $0.remedy, isUnhealthy: $0.code.isUnhealthy)
         }
-        json.name("coordinator")
-        if let name = core.coordinatorID.flatMap({ core.knownName(of: $0) }) { json.string(name) } else { json.null() }
-        json.name("voters")
-        json.beginArray()
-        for voter in core.voters { json.string(core.knownName(of: voter) ?? "\(voter)") }
-        json.endArray()
-        // `enrolled` lists the nodes in the coordinator's state. It includes stopped ones, which `members` may omit.
-        json.name("enrolled")
-        json.beginArray()
-        for enrolled in core.state.present.prefix(Self.enrolledShown) { json.string(enrolled.member.name) }
-        json.endArray()
-        if core.cluster == nil {
-            json.name("founders")
-            json.beginArray()
-            for name in founders { json.string(name) }
-            json.endArray()
-        }
-        rebalance.write(&json)
-        json.member("is_single", settings.isClusterOfOne)
-        let left = max(0, core.leaseUntil > now.bootMilliseconds ? core.leaseUntil - now.bootMilliseconds : 0)
-        Metrics.lease.write(left, &json)
-        json.member("healthy", !conditions.contains { $0.code.isUnhealthy })
-        // Deprecated fields of 0.1. Their replacements are `nodes` and `cluster.troubles`.
-        json.count("nodes_expected", settings.nodes.count)
-        json.name("reasons")
-        json.beginArray()
-        for condition in conditions where condition.code.isUnhealthy { json.string(condition.text) }
-        json.endArray()
+        cluster.name = settings.cluster.name
+        cluster.identity = core.cluster.map { "\($0)" } ?? ""
+        cluster.node = StatusReport.Identity(
+            name: nodeName, id: core.id.map { "\($0)" } ?? "", generation: Int64(clamping: core.generation),
+            zone: core.zone)
+        cluster.coordinator = core.coordinatorID.flatMap { core.knownName(of: $0) }
+        cluster.voters = core.voters.map { core.knownName(of: $0) ?? "\($0)" }
+        cluster.enrolled = core.state.present.prefix(Self.enrolledShown).map(\.member.name)
+        if core.cluster == nil { cluster.founders = founders }
+        cluster.rebalance = rebalance
+        cluster.isSingle = settings.isClusterOfOne
+        cluster.lease = Metrics.lease.values(max(core.leaseUntil, now.bootMilliseconds) - now.bootMilliseconds)
+        cluster.reasons = conditions.filter(\.code.isUnhealthy).map(\.text)
+        cluster.isHealthy = cluster.reasons.isEmpty
+        cluster.nodesExpected = settings.nodes.count
+        return cluster
     }
 
-    private func write(_ core: NodeCore, _ row: MemberRow, _ release: ProgramVersion?, _ json: inout JSONWriter) {
+    private func report(_ core: NodeCore, _ row: MemberRow, _ release: ProgramVersion?) -> StatusReport.Member {
         let member = row.member
-        let share = shares[member.id] ?? Share()
-        json.beginObject()
-        json.member("name", member.name)
-        json.member("id", "\(member.id)")
-        json.member("state", row.state.name)
-        json.member("zone", member.zone)
+        let share: Share = shares[member.id] ?? Share()
         let assigned = core.state.members[member.id]?.override
-        json.count("weight", assigned?.weight ?? member.weight)
-        json.member("is_drained", assigned?.isDrained ?? false)
-        json.count("generation", member.incarnation.generation)
-        if let release { json.member("version", release.description) }
-        json.member("mesh_protocol", "\(MeshHeader.major).\(member.minor)")
-        json.member("control", member.control)
-        json.member("data", member.data)
-        json.member("producers", member.producers)
-        json.count("owned", share.owned)
-        json.count("copies", share.replicas)
-        if let offset = core.clockOffset(of: member.id) { json.member("clock_offset_ms", offset) }
-        if let time = core.roundTrip(to: member.id) { json.member("round_trip_ms", time) }
-        if let left = core.flapPenalty(of: member.id, now: now) { json.member("flap_penalty_ms", left) }
-        json.member("is_voter", core.voters.contains(member.id))
-        json.member("is_draining", member.isDraining)
-        json.member("is_cut_off", member.isCutOff)
-        json.member("is_stranded", member.isStranded)
-        json.member("disk", member.disk.name)
-        json.endObject()
+        var report: StatusReport.Member = StatusReport.Member()
+        (report.name, report.id, report.state, report.zone) = (member.name, "\(member.id)", row.state.name, member.zone)
+        report.weight = Int64(assigned?.weight ?? member.weight)
+        report.isDrained = assigned?.isDrained ?? false
+        report.generation = Int64(clamping: member.incarnation.generation)
+        report.version = release?.description
+        report.meshProtocol = "\(MeshHeader.major).\(member.minor)"
+        (report.control, report.data, report.producers) = (member.control, member.data, member.producers)
+        (report.owned, report.replicas) = (Int64(share.owned), Int64(share.replicas))
+        report.clockOffsetMilliseconds = core.clockOffset(of: member.id)
+        report.roundTripMilliseconds = core.roundTrip(to: member.id)
+        report.flapPenaltyMilliseconds = core.flapPenalty(of: member.id, now: now)
+        report.isVoter = core.voters.contains(member.id)
+        report.isDraining = member.isDraining
+        report.isCutOff = member.isCutOff
+        report.isStranded = member.isStranded
+        report.disk = member.disk.name
+        return report
     }
 }

@@ -9,7 +9,6 @@ import CarillonOwner
 import CarillonPrimitives
 internal import CarillonReplication
 import CarillonTransfer
-internal import LiveActivity
 internal import Loops
 internal import Wire
 
@@ -81,42 +80,32 @@ final class Documents {
     private func shardsDocument(of target: Target?, now: Moment) -> [UInt8] {
         let rows = (0...Shard.registry).map { shard in
             let entry = core.state.placement[shard]
-            return ShardsDocument.Row(
-                shard: shard, epoch: entry.epoch, owner: entry.owner.map(core.displayName) ?? "",
-                replicas: entry.replicas.map(core.displayName), state: ShardsDocument.State(core, shard))
+            return ShardsReport.Row(
+                shard: Int64(shard), epoch: Int64(clamping: entry.epoch),
+                owner: entry.owner.map(core.displayName) ?? "",
+                replicas: entry.replicas.map(core.displayName), state: ReportedShardState(core, shard).rawValue)
         }
-        let stuck = StuckGroup.groups(core.stuckShards(now: now), core.describe)
-        let document = ShardsDocument(
-            node: nodeName, seedIsKnown: core.bootstrapConfig != nil, rows: rows,
-            stuck: core.coordinatorID == core.identity?.id ? stuck : nil)
-        return document.bytes(keyShard: target.flatMap { core.shard(of: $0.name) })
+        var report: ShardsReport = ShardsReport()
+        (report.node, report.isSeedKnown, report.shards) = (nodeName, core.bootstrapConfig != nil, rows)
+        report.key = target.flatMap { core.shard(of: $0.name) }.map { rows[Int($0)] }
+        if core.coordinatorID == core.identity?.id {
+            report.stuck = StuckShards.groups(core.stuckShards(now: now), core.describe)
+        }
+        return report.bytes
     }
 
     /// The JSON response to `carillon shard recover`: the stuck shards for which the operator accepted data loss.
     func document(of accepted: [StuckShard]) -> [UInt8] {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("node", nodeName)
-        json.name("accepted")
-        json.beginArray()
-        for group in StuckGroup.groups(accepted, core.describe) { group.write(&json) }
-        json.endArray()
-        json.endObject()
-        return json.bytes
+        LossReport(node: nodeName, accepted: StuckShards.groups(accepted, core.describe)).bytes
     }
 
     /// The JSON response to `carillon node remove`, which names the node that is being removed.
     func document(ofRemoved name: String) -> [UInt8] {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("node", nodeName)
-        json.member("removed", name)
-        json.endObject()
-        return json.bytes
+        RemovalReport(node: nodeName, removed: name).bytes
     }
 }
 
-extension ShardsDocument.State {
+extension ReportedShardState {
     init(_ core: NodeCore, _ shard: UInt16) {
         switch core.role(of: shard) {
         case .none: self = .elsewhere

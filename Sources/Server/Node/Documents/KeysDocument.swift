@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import CarillonGateway
-internal import LiveActivity
 internal import Loops
 internal import Messaging
 
@@ -26,23 +26,16 @@ struct KeysDocument {
             guard let connection = load.connection, connection.number != asker else { continue }
             connections[connection.userID, default: 0] += 1
         }
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("node", nodeName)
-        json.member("own_key", ownKey?.description ?? "")
-        json.name("keys")
-        json.beginArray()
+        var report: KeysReport = KeysReport()
+        (report.node, report.ownKey) = (nodeName, ownKey?.description ?? "")
         for certificate in allowLists.flatMap({ $0.snapshot.certificates(of: name) }) {
-            json.beginObject()
-            json.member("role", certificate.role.rawValue)
-            json.member("public_key", certificate.publicKey.description)
             // Also count connections that have sent no message, because revoking the key would close them too.
             let silent = book.withLock { $0.silentCount(of: name, as: certificate.userID) }
-            json.count("connections", (connections[certificate.userID] ?? 0) + silent)
-            json.endObject()
+            report.keys.append(
+                KeysReport.Entry(
+                    role: certificate.role.rawValue, publicKey: certificate.publicKey.description,
+                    connections: (connections[certificate.userID] ?? 0) + silent))
         }
-        json.endArray()
-        json.endObject()
-        return json.bytes
+        return report.bytes
     }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonAPNs
 internal import CarillonActivityTypes
 internal import CarillonCluster
@@ -10,14 +11,11 @@ internal import CarillonPipeline
 import CarillonPrimitives
 internal import CarillonTelemetry
 import CarillonTransfer
-internal import LiveActivity
 internal import Loops
 internal import Messaging
 internal import Wire
 
-/// The document that `carillon status` shows: one JSON object with `format` 1. Fields may be added but never removed.
-///
-/// Its numbers come from the table in `Metrics`. This type arranges the sections and adds the other fields.
+/// Collects this node's `StatusReport`. Its metrics come from the table in `Metrics`.
 struct StatusDocument {
     /// The maximum number of producers listed, because the document's size is limited.
     private static let producersShown = 1000
@@ -64,143 +62,127 @@ struct StatusDocument {
     private var settings: Settings { reloader.settings }
 
     func bytes(_ gateway: Gateway, now: Moment) -> [UInt8] {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("format", 1)
-        json.member("node", reloader.nodeName)
-        json.count("nodes", settings.nodes.count)
-        if settings.isClusterOfOne {
-            json.member("note", "single-node cluster: data is not replicated")
-        }
-        json.member("version", CarillonNode.version)
-        json.member("phase", gateway.stage == .serving ? "running" : "draining")
-        json.member("time_ms", now.wallMilliseconds)
-        json.member("uptime_ms", now.bootMilliseconds - startedAtMilliseconds)
-        let readings = readings(gateway, now: now)
-        Metrics.top.writeMembers(readings, &json)
-        reloader.configuration.write(settings, level: core.featureLevel, gaps: core.settingsGaps, &json)
-        credentials.report.write(&json)
-        let view = ClusterView(core, settings, reloader.nodeName, now: now)
-        view.write(core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers, &json)
-        writeMesh(readings, &json)
-        json.object("stages") { json in writeStages(readings, &json) }
-        writeStore(readings, &json, now: now)
-        writeApps(readings, &json)
-        writeBudgets(readings, &json, now: now)
-        write(producers.reports, as: Metrics.producers, &json)
-        Metrics.webhooks.write(each: webhooks.readings, &json) { $1.member("name", $0.name) }
-        Metrics.listeners.write(each: producers.httpListeners, &json) { $1.member("name", $0.name) }
+        let readings: Readings = readings(gateway, now: now)
+        var status: StatusReport = StatusReport()
+        (status.format, status.node, status.nodeCount) = (1, reloader.nodeName, settings.nodes.count)
+        if settings.isClusterOfOne { status.note = "single-node cluster: data is not replicated" }
+        status.version = CarillonNode.version
+        status.phase = gateway.stage == .serving ? "running" : "draining"
+        status.timeMilliseconds = now.wallMilliseconds
+        status.uptimeMilliseconds = now.bootMilliseconds - startedAtMilliseconds
+        status.metrics = Metrics.top.values(readings)
+        status.configuration = reloader.configuration.report(
+            settings, level: core.featureLevel, gaps: core.settingsGaps)
+        status.credentials = credentials.report.byKind
+        let view: ClusterView = ClusterView(core, settings, reloader.nodeName, now: now)
+        view.add(to: &status, core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers)
+        status.mesh.metrics = Metrics.mesh.values(readings)
+        mesh.addMetrics(to: &status.mesh)
+        status.mesh.refused = callers(mesh.refusals, as: Metrics.meshRefusals)
+        status.stages = stages(readings)
+        status.store.metrics = Metrics.store.values(readings)
+        status.store.disk = (core.diskProblem?.state ?? .well).name
+        status.store.diskSinceMilliseconds = core.diskProblem.map { now.bootMilliseconds - $0.since }
+        status.apps = apps(readings)
+        status.android = androidApps(readings)
+        status.budgets = budgets(readings, now: now)
+        status.producers = callers(producers.reports, as: Metrics.producers)
+        status.webhooks = webhooks.readings.map { .init(name: $0.name, metrics: Metrics.webhooks.values($0)) }
+        status.listeners = producers.httpListeners.map { .init(name: $0.name, metrics: Metrics.listeners.values($0)) }
         // Rows that hold nothing would only lengthen the document, by six for each producer.
-        Metrics.limits.write(each: health.fillings(gateway).filter { $0.count > 0 || $0.holder.isEmpty }, &json) {
-            $1.member("name", $0.capacity.rawValue)
-            $1.member("holder", $0.holder)
+        status.limits = health.fillings(gateway).filter { $0.count > 0 || $0.holder.isEmpty }.map {
+            StatusReport.Limit(name: $0.capacity.rawValue, holder: $0.holder, metrics: Metrics.limits.values($0))
         }
-        Metrics.eventLog.write(eventLog, &json)
-        Metrics.process.write(ProcessUsage.current(), &json)
-        Metrics.memory.write(core.memory.own, &json)
-        json.endObject()
-        return json.bytes
+        status.eventLog = Metrics.eventLog.values(eventLog)
+        status.process = Metrics.process.values(ProcessUsage.current())
+        status.memory = Metrics.memory.values(core.memory.own)
+        return status.bytes
     }
 
-    private func writeMesh(_ readings: Readings, _ json: inout JSONWriter) {
-        Metrics.mesh.write(readings, &json) { json in
-            mesh.writeMetrics(&json)
-            write(mesh.refusals, as: Metrics.meshRefusals, &json)
+    private func stages(_ readings: Readings) -> StatusReport.Stages {
+        var stages: StatusReport.Stages = StatusReport.Stages()
+        stages.ingest = Metrics.ingest.values(readings)
+        stages.route = Metrics.route.values(readings)
+        stages.replicate = Metrics.replicate.values(readings)
+        stages.admit = Metrics.admit.values(readings)
+        stages.dispatch = Metrics.dispatch.values(readings)
+        stages.settle.metrics = Metrics.settle.values(readings)
+        stages.settle.startsByType = readings.owner.startsByType.counts.map { starts in
+            StatusReport.Starts(
+                app: settings.apps[Int(starts.kind.app)].name,
+                type: String(decoding: starts.kind.attributesType, as: UTF8.self),
+                metrics: Metrics.startsByType.values(starts))
         }
+        return stages
     }
 
-    private func writeStages(_ readings: Readings, _ json: inout JSONWriter) {
-        for stage in [Metrics.ingest, Metrics.route, Metrics.replicate, Metrics.admit, Metrics.dispatch] {
-            stage.write(readings, &json)
-        }
-        Metrics.settle.write(readings, &json) { json in
-            Metrics.startsByType.write(each: readings.owner.startsByType.counts, &json) { starts, json in
-                json.member("app", settings.apps[Int(starts.kind.app)].name)
-                json.member("type", String(decoding: starts.kind.attributesType, as: UTF8.self))
+    private func apps(_ readings: Readings) -> [StatusReport.App] {
+        let channels: [String: Int] = core.owner.status.channelCounts
+        return zip(settings.apps, readings.apns.apps).map { app, apns in
+            var report: StatusReport.App = StatusReport.App()
+            (report.name, report.environment) = (app.name, app.environment.rawValue)
+            report.failingReason = apns.problem?.reason
+            report.refused = refusals(apns.refused, as: Metrics.appRefusals)
+            report.lastReplaced = apns.lastReplaced.map {
+                .init(connection: Int64(clamping: $0.connection), reason: $0.reason, atMilliseconds: $0.atMilliseconds)
             }
+            report.metrics = Metrics.apps.values((channels[app.name] ?? 0, apns))
+            return report
         }
     }
 
-    private func writeStore(_ readings: Readings, _ json: inout JSONWriter, now: Moment) {
-        let problem = core.diskProblem
-        Metrics.store.write(readings, &json) { json in
-            json.count("journal_rows", 0)  // Deprecated field of 0.1: the store has no journal table.
-            json.member("disk", (problem?.state ?? .well).name)
-            if let problem { json.member("disk_since_ms", now.bootMilliseconds - problem.since) }
+    private func androidApps(_ readings: Readings) -> [StatusReport.AndroidApp]? {
+        let apps: [StatusReport.AndroidApp] = settings.apps.enumerated().compactMap { index, app in
+            guard let fcm = readings.apns.android[UInt16(index)] else { return nil }
+            var report: StatusReport.AndroidApp = StatusReport.AndroidApp()
+            (report.name, report.project, report.failingReason) = (app.name, fcm.project, fcm.failure)
+            report.refused = refusals(fcm.sending.refused, as: Metrics.androidRefusals)
+            report.metrics = Metrics.android.values(fcm)
+            return report
         }
+        return apps.isEmpty ? nil : apps
     }
 
-    private func writeApps(_ readings: Readings, _ json: inout JSONWriter) {
-        let channels = core.owner.status.channelCounts
-        let apps = zip(settings.apps, readings.apns.apps).map { app, apns in
-            (name: app.name, environment: app.environment.rawValue, channels: channels[app.name] ?? 0, apns: apns)
-        }
-        Metrics.apps.write(each: apps, &json) { app, json in
-            json.member("app", app.name)
-            json.member("environment", app.environment)
-            writeProblem(of: app.apns, &json)
-        }
-        Metrics.writeAndroid(
-            settings.apps.enumerated().compactMap { index, app in
-                readings.apns.android[UInt16(index)].map { (app.name, $0) }
-            }, &json)
+    private func refusals(
+        _ counts: [ProviderStatistics.ResponseCount], as section: MetricSection<ProviderStatistics.ResponseCount>
+    ) -> [StatusReport.Refused] {
+        counts.map { .init(status: Int64($0.status), reason: $0.reason, metrics: section.values($0)) }
     }
 
-    private func writeBudgets(_ readings: Readings, _ json: inout JSONWriter, now: Moment) {
+    private func budgets(_ readings: Readings, now: Moment) -> [StatusReport.Budget] {
         let starts: [UInt16: Int] = core.owner.status.waitingStarts(now: now)
-        let indices: [String: Int] = Dictionary(uniqueKeysWithValues: zip(settings.apps.map(\.name), 0...))
-        let budgets = zip(settings.apps, readings.apns.apps).enumerated().map { index, app in
-            BudgetReading(
-                app: app.0.name, perSecond: settings.budgets.app.perSecond,
-                clusterPerSecond: settings.clusterPerSecond(of: app.0), usage: app.1.budget,
-                waitingKeys: core.owner.status.keysWaitingForBudget(app: UInt16(index)),
-                waitingStarts: starts[UInt16(index)] ?? 0,
-                priority: core.owner.status.priorityUse(app: UInt16(index), now: now))
-        }
-        Metrics.budgets.write(each: budgets, &json) { budget, json in
-            json.member("app", budget.app)
-            if budget.priority.busiestCount > 0 { json.member("priority_10_key", budget.priority.busiestName) }
-            guard let index = indices[budget.app],
-                let fcm = readings.apns.android[UInt16(index)]
-            else { return }
-            json.object("android") { json in write(fcm, perMinute: settings.apps[index].fcmPerMinute, &json) }
+        let settings: Settings = settings
+        return zip(settings.apps.indices, readings.apns.apps).map { index, apns in
+            let (app, number): (AppSettings, UInt16) = (settings.apps[index], UInt16(index))
+            let reading: BudgetReading = BudgetReading(
+                perSecond: settings.budgets.app.perSecond, clusterPerSecond: settings.clusterPerSecond(of: app),
+                usage: apns.budget, waitingKeys: core.owner.status.keysWaitingForBudget(app: number),
+                waitingStarts: starts[number] ?? 0, priority: core.owner.status.priorityUse(app: number, now: now))
+            var budget: StatusReport.Budget = StatusReport.Budget()
+            (budget.app, budget.metrics) = (app.name, Metrics.budgets.values(reading))
+            if reading.priority.busiestCount > 0 { budget.priority10Key = reading.priority.busiestName }
+            budget.android = readings.apns.android[number].map { quota($0, perMinute: app.fcmPerMinute) }
+            return budget
         }
     }
 
-    /// Writes the JSON fields that show a Firebase project's quota, this node's share of it, and its current use.
-    private func write(_ fcm: FCMStatistics, perMinute: Int, _ json: inout JSONWriter) {
+    private func quota(_ fcm: FCMStatistics, perMinute: Int) -> StatusReport.Quota {
         let usage: BudgetUsage = fcm.sending.budget
-        json.member("project", fcm.project)
-        json.count("per_minute", perMinute)
-        json.count("share_per_second", Int((usage.sharePerSecond ?? 0).rounded()))
-        json.count("throttled_per_second", Int((usage.throttledPerSecond ?? 0).rounded()))
-        json.count("limit_per_second", Int(usage.limitPerSecond.rounded()))
-        json.count("used_per_second", usage.usedPerSecond)
-        json.count("waiting_requests", usage.waiting)
+        var quota: StatusReport.Quota = StatusReport.Quota()
+        (quota.project, quota.perMinute) = (fcm.project, Int64(perMinute))
+        quota.sharePerSecond = Int64((usage.sharePerSecond ?? 0).rounded())
+        quota.throttledPerSecond = Int64((usage.throttledPerSecond ?? 0).rounded())
+        quota.limitPerSecond = Int64(usage.limitPerSecond.rounded())
+        quota.usedPerSecond = Int64(clamping: usage.usedPerSecond)
+        quota.waitingRequests = Int64(clamping: usage.waiting)
+        return quota
     }
 
-    /// Writes the JSON fields that say why the app's pushes fail, what APNs has refused, and which connection to APNs
-    /// was replaced last.
-    private func writeProblem(of app: ProviderStatistics.App, _ json: inout JSONWriter) {
-        if let problem = app.problem { json.member("failing_reason", problem.reason) }
-        Metrics.appRefusals.write(each: app.refused, &json) { response, json in
-            json.count("status", response.status)
-            json.member("reason", response.reason)
-        }
-        guard let last = app.lastReplaced else { return }
-        json.object("last_replaced") { json in
-            json.count("connection", last.connection)
-            json.member("reason", last.reason)
-            json.member("at_ms", last.atMilliseconds)
-        }
-    }
-
-    /// Writes a JSON list of callers by certificate name, each with its connections and the limits that it has
-    /// exceeded.
-    private func write(
-        _ reports: [ProducerBook.Report], as section: MetricSection<ProducerBook.Report>, _ json: inout JSONWriter
-    ) {
-        section.write(each: Array(reports.prefix(Self.producersShown)), &json) { $1.member("name", $0.name) }
+    /// Callers by certificate name, each with its connections and the limits that it has exceeded.
+    private func callers(_ reports: [ProducerBook.Report], as section: MetricSection<ProducerBook.Report>)
+        -> [StatusReport.Named]
+    {
+        reports.prefix(Self.producersShown).map { .init(name: $0.name, metrics: section.values($0)) }
     }
 
     private func readings(_ gateway: Gateway, now: Moment) -> Readings {
@@ -217,33 +199,5 @@ struct StatusDocument {
             consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
             ackNanoseconds: history.responseNanoseconds, apns: senders.statistics(), store: store.statistics(),
             lostLogLines: log.droppedLines)
-    }
-}
-
-extension JSONWriter {
-    @inline(never)
-    mutating func count(_ name: String, _ value: some BinaryInteger) {
-        member(name, Int64(clamping: value))
-    }
-
-    /// Writes a histogram as pairs of an upper bound in microseconds and the count in that bucket alone. The bounds in
-    /// `buckets` are divided by `perMicrosecond` to get microseconds.
-    mutating func counts(_ name: String, _ buckets: [(upTo: Int64, times: UInt64)], perMicrosecond: Int64 = 1000) {
-        self.name(name)
-        beginArray()
-        for (upTo, times) in buckets {
-            beginArray()
-            integer((upTo + (perMicrosecond - 1)) / perMicrosecond)
-            integer(Int64(clamping: times))
-            endArray()
-        }
-        endArray()
-    }
-
-    mutating func object(_ name: String, _ body: (inout JSONWriter) -> Void) {
-        self.name(name)
-        beginObject()
-        body(&self)
-        endObject()
     }
 }

@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import CarillonDelivery
-internal import LiveActivity
 
 /// The last 15 minutes of this node's traffic, for the console's charts. Intervals are aligned to the wall clock, so
 /// that those of different nodes can be added.
@@ -14,8 +14,8 @@ struct TrafficHistory {
     private static let intervalMilliseconds: Int64 = 5_000
     private static let lagEveryMilliseconds: Int64 = 200
 
-    /// The completed 5-second intervals, each as [start time, events, pushes, highest lag in milliseconds, errors].
-    private(set) var intervals: Ring<[Int64]> = Ring(capacity: 180)
+    /// The completed 5-second intervals.
+    private(set) var intervals: Ring<TrafficInterval> = Ring(capacity: 180)
     private var sampledAt: Int64?
     private var before: Totals = Totals()
     private var highestLag: Int64 = 0
@@ -30,21 +30,13 @@ struct TrafficHistory {
         guard !(start..<start + Self.intervalMilliseconds).contains(now) else { return }
         let after = totals()
         func growth(_ old: UInt64, _ new: UInt64) -> Int64 { Int64(clamping: new - min(old, new)) }
-        intervals.append([
-            start, growth(before.events, after.events), growth(before.pushes, after.pushes), highestLag,
-            growth(before.errors, after.errors),
-        ])
+        var interval: TrafficInterval = TrafficInterval()
+        (interval.start, interval.lagMilliseconds) = (start, highestLag)
+        interval.events = growth(before.events, after.events)
+        interval.pushes = growth(before.pushes, after.pushes)
+        interval.errors = growth(before.errors, after.errors)
+        intervals.append(interval)
         (before, highestLag) = (after, 0)
     }
 
-    func write(_ json: inout JSONWriter) {
-        json.name("traffic")
-        json.beginArray()
-        for interval in intervals {
-            json.beginArray()
-            for value in interval { json.integer(value) }
-            json.endArray()
-        }
-        json.endArray()
-    }
 }

@@ -107,7 +107,7 @@ final class HealthMonitor {
             let name = facts.members[index].name
             facts.members[index].isConnected = !gateway.gaps.contains(name, now: now.bootMilliseconds)
         }
-        facts.stuck = StuckGroup.groups(core.stuckShards(now: now), core.describe).map { group in
+        facts.stuck = StuckShards.groups(core.stuckShards(now: now), core.describe).map { group in
             (group.shards.count, group.missing)
         }
         mesh.addFacts(to: &facts, now: now)

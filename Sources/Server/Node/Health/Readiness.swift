@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonCoordination
 internal import CarillonCoreTypes
@@ -61,21 +62,20 @@ struct Readiness {
     mutating func take(_ response: Forwarded, from peer: NodeID, generation: UInt64) {
         guard !hasCaughtUp, case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
             let status = try? JSONValue(parsing: bytes.span, limits: .nodeReport),
-            isConfirmed(by: status, generation: generation)
+            isConfirmed(by: StatusReport(json: status), generation: generation)
         else { return }
         confirmedBy.insert(peer)
     }
 
     /// Whether a peer's status lists this run of the node as alive and in sync, and not as a voter that cannot vote
     /// yet.
-    func isConfirmed(by status: JSONValue, generation: UInt64) -> Bool {
-        let isAlive: Bool = (status["members"]?.array ?? []).contains { (member: JSONValue) in
-            guard member["name"]?.string == name, member["state"]?.string == "alive" else { return false }
-            return member["generation"]?.integer == Int64(clamping: generation)
+    func isConfirmed(by status: StatusReport, generation: UInt64) -> Bool {
+        let isAlive: Bool = status.members.contains {
+            $0.name == name && $0.isAlive && $0.generation == Int64(clamping: generation)
         }
-        let isBehind: Bool = (status["copies"]?["lacking"]?.array ?? []).contains { $0["node"]?.string == name }
-        let lacksVote: Bool = (status["cluster"]?["troubles"]?.array ?? []).contains { (condition: JSONValue) in
-            condition["code"]?.string == Code.votersMissing.id && condition["about"]?.string == name
+        let isBehind: Bool = status.replicas.lacking.contains { $0.node == name }
+        let lacksVote: Bool = (status.cluster?.conditions ?? []).contains {
+            $0.codeID == Code.votersMissing.id && $0.about == name
         }
         return isAlive && !isBehind && !lacksVote
     }

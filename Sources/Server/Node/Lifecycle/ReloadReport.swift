@@ -1,3 +1,4 @@
+internal import CarillonAPI
 package import CarillonConfiguration
 import CarillonCoreTypes
 package import Codes
@@ -26,17 +27,12 @@ package struct ReloadReport: Sendable, Hashable {
 
     /// The JSON response to a `reload` command.
     func document(node: String) -> [UInt8] {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("node", node)
-        json.member("taken", isTaken)
-        json.member("trial", isTrial)
-        json.strings("changed", changed)
-        json.strings("needs_restart", waiting)
-        json.faults("errors", faults)
-        json.faults("warnings", warnings)
-        json.endObject()
-        return json.bytes
+        var response: ReloadResponse = ReloadResponse()
+        (response.node, response.isTaken, response.isTrial) = (node, isTaken, isTrial)
+        (response.changed, response.needsRestart) = (changed.capped, waiting.capped)
+        response.errors = faults.capped.map { ReportedFault($0) }
+        response.warnings = warnings.capped.map { ReportedFault($0) }
+        return response.bytes
     }
 }
 
@@ -55,58 +51,26 @@ struct ConfigurationState {
     var readingsBegun: UInt64 = 0
     var readingTaken: UInt64 = 0
 
-    /// Writes the `configuration` object of the status document. `settings` are the ones in effect.
-    func write(_ settings: Settings, level: FeatureLevel, gaps: [String], _ json: inout JSONWriter) {
+    /// The `configuration` object of the status document. `settings` are the ones in effect.
+    func report(_ settings: Settings, level: FeatureLevel, gaps: [String]) -> StatusReport.Configuration {
         let marks: [(String, String)] = settings.marks
         let fieldsMax: Int = JSONLimits.nodeReport.keysPerObjectMax
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
-        Metrics.configuration.write(Settings.fingerprint(of: marks + values), &json) { json in
-            json.member("since_ms", sinceMilliseconds)
-            json.strings("needs_restart", waiting)
-            if !gaps.isEmpty { json.strings("differing", gaps) }
-            json.object("sections") { json in
-                for (section, mark) in marks.prefix(fieldsMax) { json.member(section, mark) }
-            }
-            // `values` is separate from `sections` because nodes compare them differently. A section that one node
-            // lacks is a difference, but a value that it does not report is not.
-            json.object("values") { json in
-                // Release 0.2 has lower default limits, so `limits.*` is reported only once the whole cluster is
-                // upgraded.
-                let hasLimits: Bool = level.supports(.raisedLimits)
-                for (key, value) in values.prefix(fieldsMax) where hasLimits || !key.hasPrefix("limits.") {
-                    json.member(key, value)
-                }
-            }
-            guard let refusal else { return }
-            json.member("refused_at_ms", refusal.atMilliseconds)
-            json.faults("errors", refusal.faults)
-        }
+        var report: StatusReport.Configuration = StatusReport.Configuration()
+        report.metrics = Metrics.configuration.values(Settings.fingerprint(of: marks + values))
+        report.sinceMilliseconds = sinceMilliseconds
+        (report.needsRestart, report.differing) = (waiting.capped, gaps.capped)
+        report.sections = ReportMap(marks.prefix(fieldsMax).map { ($0.0, $0.1) })
+        // Release 0.2 has lower default limits, so `limits.*` is reported only once the whole cluster is upgraded.
+        let hasLimits: Bool = level.supports(.raisedLimits)
+        report.values = ReportMap(values.prefix(fieldsMax).filter { hasLimits || !$0.0.hasPrefix("limits.") })
+        report.refusedAtMilliseconds = refusal?.atMilliseconds
+        report.errors = refusal?.faults.capped.map { ReportedFault($0) }
+        return report
     }
 }
 
-extension JSONWriter {
-    /// The most entries written for one list, which keeps a JSON document within the protocol's size limit.
-    fileprivate static let listMax = 1000
-
-    fileprivate mutating func strings(_ name: String, _ texts: [String]) {
-        self.name(name)
-        beginArray()
-        for text in texts.prefix(Self.listMax) { string(text) }
-        endArray()
-    }
-
-    fileprivate mutating func faults(_ name: String, _ faults: [Fault]) {
-        self.name(name)
-        beginArray()
-        for fault in faults.prefix(Self.listMax) {
-            beginObject()
-            member("code", fault.code.id)
-            member("slug", fault.code.slug)
-            member("place", fault.place)
-            member("text", fault.detail.isEmpty ? fault.code.meaning : fault.detail)
-            member("action", fault.code.action)
-            endObject()
-        }
-        endArray()
-    }
+extension Array {
+    /// At most as many entries as keep a report within the protocol's size limit.
+    fileprivate var capped: [Element] { Array(prefix(1000)) }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonGateway
@@ -295,11 +296,11 @@ final class MeshTransport {
         facts.refusingSeeds = secrets?.refusingSeeds ?? []
     }
 
-    func writeMetrics(_ json: inout JSONWriter) {
+    func addMetrics(to report: inout StatusReport.Mesh) {
         if let mesh {
-            Metrics.controlPlane.write(mesh.statistics(.control), &json)
-            Metrics.dataPlane.write(mesh.statistics(.data), &json)
+            report.control = Metrics.controlPlane.values(mesh.statistics(.control))
+            report.data = Metrics.dataPlane.values(mesh.statistics(.data))
         }
-        Metrics.pings.write(pingTimes, &json)
+        report.pings = Metrics.pings.values(pingTimes)
     }
 }

@@ -1,8 +1,7 @@
+internal import CarillonAPI
 internal import Codes
-internal import LiveActivity
 
-/// A group of metrics, each with a closure that reads its value from a `Source`. It writes them into the status
-/// document.
+/// A group of metrics, each with a closure that reads its value from a `Source`.
 struct MetricSection<Source>: Sendable {
     let group: MetricGroup
     private let rows: [MetricRow<Source>]
@@ -12,75 +11,56 @@ struct MetricSection<Source>: Sendable {
         self.rows = rows
     }
 
-    /// Writes the metrics into the JSON object that is currently open.
-    func writeMembers(_ source: Source, _ json: inout JSONWriter) {
-        for row in rows { row.write(source, &json) }
-    }
-
-    /// Writes the section as an object. `rest` adds the fields that are not metrics, and nested sections.
-    @inline(never)
-    func write(_ source: Source, _ json: inout JSONWriter, rest: (inout JSONWriter) -> Void = { _ in }) {
-        json.object(group.path.last?.member ?? "") { json in
-            writeMembers(source, &json)
-            rest(&json)
+    /// The current values, for the field of `StatusReport` at the section's path.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+    func values<Key: MetricKey>(_ source: Source) -> MetricValues<Key> {
+        var values: [(name: String, value: MetricValue)] = []
+        values.reserveCapacity(rows.count)
+        for row in rows {
+            if let value = row.read(source) { values.append((row.metric.member, value)) }
         }
-    }
-
-    /// Writes the section as a list. `rest` writes the fields that identify each element.
-    @inline(never)
-    func write(each sources: [Source], _ json: inout JSONWriter, rest: (Source, inout JSONWriter) -> Void) {
-        json.name(group.path.last?.member ?? "")
-        json.beginArray()
-        for source in sources {
-            json.beginObject()
-            rest(source, &json)
-            writeMembers(source, &json)
-            json.endObject()
-        }
-        json.endArray()
+        return MetricValues(values)
     }
 }
 
-/// A metric, with a closure that reads its value from a `Source` and writes it as JSON.
+/// A metric, with a closure that reads its value from a `Source`.
 struct MetricRow<Source>: Sendable {
     let metric: Metric
-    let write: @Sendable (Source, inout JSONWriter) -> Void
+    let read: @Sendable (Source) -> MetricValue?
 
     private init(
         _ member: String, _ kind: Metric.Kind, _ help: String, _ metric: Series?,
-        write: @escaping @Sendable (Source, inout JSONWriter) -> Void
+        read: @escaping @Sendable (Source) -> MetricValue?
     ) {
         self.metric = Metric(member: member, kind: kind, help: help, series: metric)
-        self.write = write
+        self.read = read
     }
 
     @inline(never)
     static func counter<Number: BinaryInteger & SendableMetatype>(
         _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Number
     ) -> Self {
-        Self(member, .counter, help, metric) { $1.count(member, read($0)) }
+        Self(member, .counter, help, metric) { .number(Int64(clamping: read($0))) }
     }
 
     @inline(never)
     static func gauge<Number: BinaryInteger & SendableMetatype>(
         _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Number
     ) -> Self {
-        Self(member, .gauge, help, metric) { $1.count(member, read($0)) }
+        Self(member, .gauge, help, metric) { .number(Int64(clamping: read($0))) }
     }
 
     /// A duration in milliseconds. The field is left out when `read` returns nil.
     static func age(
         _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Int64?
     ) -> Self {
-        Self(member, .age, help, metric) { source, json in
-            if let milliseconds = read(source) { json.member(member, milliseconds) }
-        }
+        Self(member, .age, help, metric) { read($0).map(MetricValue.number) }
     }
 
     static func flag(
         _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Bool
     ) -> Self {
-        Self(member, .flag, help, metric) { $1.member(member, read($0)) }
+        Self(member, .flag, help, metric) { .flag(read($0)) }
     }
 
     /// A histogram. The bounds that `read` returns are divided by `perMicrosecond` to get microseconds.
@@ -88,36 +68,23 @@ struct MetricRow<Source>: Sendable {
         _ member: String, _ help: String, metric: Series? = nil, perMicrosecond: Int64 = 1000,
         read: @escaping @Sendable (Source) -> [(upTo: Int64, times: UInt64)]
     ) -> Self {
-        Self(member, .histogram, help, metric) { $1.counts(member, read($0), perMicrosecond: perMicrosecond) }
+        Self(member, .histogram, help, metric) { source in
+            .histogram(
+                read(source).map { [($0.upTo + (perMicrosecond - 1)) / perMicrosecond, Int64(clamping: $0.times)] })
+        }
     }
 
     static func counters<Number: BinaryInteger & SendableMetatype>(
         _ member: String, by label: String, _ help: String, metric: Series? = nil,
         read: @escaping @Sendable (Source) -> [(String, Number)]
     ) -> Self {
-        Self(member, .counters(label: label), help, metric) { source, json in
-            json.object(member) { json in
-                for (name, count) in read(source) { json.count(name, count) }
-            }
+        Self(member, .counters(label: label), help, metric) { source in
+            .counts(ReportMap(read(source).map { ($0.0, Int64(clamping: $0.1)) }))
         }
     }
 
-    static func conditions(
-        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> [HealthCondition]
-    ) -> Self {
-        Self(member, .conditions, help, metric) { source, json in
-            json.name(member)
-            json.beginArray()
-            for condition in read(source) {
-                json.beginObject()
-                json.member("code", condition.code.id)
-                json.member("about", condition.about)
-                json.member("text", condition.text)
-                if let remedy = condition.remedy { json.member("action", remedy) }
-                json.member("unhealthy", condition.code.isUnhealthy)
-                json.endObject()
-            }
-            json.endArray()
-        }
+    /// Describes `StatusReport.Cluster.conditions`, which is a field of its own and gets no value from here.
+    static func conditions(_ member: String, _ help: String, metric: Series) -> Self {
+        Self(member, .conditions, help, metric) { _ in nil }
     }
 }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonAPNs
 internal import CarillonDelivery
 internal import CarillonGateway
@@ -11,18 +12,19 @@ extension Metrics {
         Series("carillon_apns_requests_total", help: "APNs requests by response status and reason.", labels)
     }
 
-    static let apps = MetricSection<(name: String, environment: String, channels: Int, apns: ProviderStatistics.App)>(
+    static let apps = MetricSection<(channels: Int, apns: ProviderStatistics.App)>(
         [eachApp],
         [
-            .gauge("channels", "Channels of the app.") { $0.channels },
+            .gauge(APNsMetric.channels.rawValue, "Channels of the app.") { $0.channels },
             .gauge(
-                "connections", "Open connections to APNs.", metric: "carillon_apns_connections"
+                APNsMetric.connections.rawValue, "Open connections to APNs.", metric: "carillon_apns_connections"
             ) { $0.apns.connections.count },
             .gauge(
-                "streams", "Requests in flight.", metric: "carillon_apns_streams_in_use"
+                APNsMetric.streams.rawValue, "Requests in flight.", metric: "carillon_apns_streams_in_use"
             ) { $0.apns.connections.map(\.streamsInUse).reduce(0, +) },
             .gauge(
-                "streams_limit", "Maximum concurrent HTTP/2 streams to APNs.", metric: "carillon_apns_streams_limit"
+                APNsMetric.streamsLimit.rawValue, "Maximum concurrent HTTP/2 streams to APNs.",
+                metric: "carillon_apns_streams_limit"
             ) { $0.apns.connections.map(\.streamsAllowed).reduce(0, +) },
             .gauge(
                 "bulk_window", "Limit on requests in flight for large audiences while they yield; 0 if there is none.",
@@ -39,30 +41,32 @@ extension Metrics {
             },
             .counter("requests", "Requests submitted to APNs connections.") { $0.apns.requests },
             .counter(
-                "accepted", "Requests that APNs accepted.",
+                APNsMetric.accepted.rawValue, "Requests that APNs accepted.",
                 metric: responses(MetricLabel("status", "200"), MetricLabel("reason", ""))
             ) { $0.apns.accepted },
             .counter("goaways", "GOAWAY frames received.", metric: "carillon_apns_goaways_total") { $0.apns.goAways },
             .counter(
                 "timeouts", "APNs requests that timed out.", metric: "carillon_apns_timeouts_total"
             ) { $0.apns.timeouts },
-            .counter("answers_lost", "Requests with no response, including timeouts.") { $0.apns.responsesLost },
+            .counter(APNsMetric.answersLost.rawValue, "Requests with no response, including timeouts.") {
+                $0.apns.responsesLost
+            },
             .gauge("latency_p50_us", "APNs request latency, p50.") { $0.apns.latencyNanosecondsP50 / 1000 },
             .gauge("latency_p99_us", "APNs request latency, p99.") { $0.apns.latencyNanosecondsP99 / 1000 },
             .histogram(
-                "latency_counts", "APNs request latency.",
+                APNsMetric.latencyCounts.rawValue, "APNs request latency.",
                 metric: "carillon_apns_request_seconds"
             ) { $0.apns.latencyNanosecondCounts },
             .age(
-                "token_age_ms", "Age of the provider token. APNs rejects it after one hour.",
+                APNsMetric.tokenAgeMilliseconds.rawValue, "Age of the provider token. APNs rejects it after one hour.",
                 metric: "carillon_provider_token_age_seconds"
             ) { $0.apns.tokenAgeMilliseconds },
             .age(
-                "failing_ms", "How long all APNs requests have been failing; 0 if healthy.",
+                APNsMetric.failingMilliseconds.rawValue, "How long all APNs requests have been failing; 0 if healthy.",
                 metric: "carillon_apns_failing_seconds"
             ) { $0.apns.problem?.milliseconds ?? 0 },
             .counters(
-                "replaced", by: "reason", "Connections replaced because they served no requests.",
+                APNsMetric.replaced.rawValue, by: "reason", "Connections replaced because they served no requests.",
                 metric: "carillon_apns_connections_replaced_total"
             ) { replacements($0.apns) },
         ])
@@ -74,7 +78,10 @@ extension Metrics {
     static let appRefusals = MetricSection<ProviderStatistics.ResponseCount>(
         [eachApp, MetricStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
         [
-            .counter("count", "Requests that APNs rejected with this status and reason.", metric: responses()) {
+            .counter(
+                RefusalMetric.count.rawValue, "Requests that APNs rejected with this status and reason.",
+                metric: responses()
+            ) {
                 $0.count
             }
         ])

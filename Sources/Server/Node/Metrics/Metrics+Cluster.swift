@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonCluster
 internal import CarillonConsensus
 internal import CarillonGateway
@@ -9,24 +10,24 @@ internal import Messaging
 
 /// The metrics of the cluster as this node sees it, and of what happens between the nodes.
 extension Metrics {
-    static let cluster = MetricSection<
-        (fingerprint: UInt64, term: UInt64, stateIndex: UInt64, channels: Int, conditions: [HealthCondition])
-    >(
+    static let cluster = MetricSection<(fingerprint: UInt64, term: UInt64, stateIndex: UInt64, channels: Int)>(
         ["cluster"],
         [
             .gauge(
                 "fingerprint", "Changes when the nodes found a new cluster; 0 until this node has joined one.",
                 metric: "carillon_cluster_fingerprint"
             ) { $0.fingerprint },
-            .gauge("term", "The coordinator's term.", metric: "carillon_cluster_term") { $0.term },
-            .gauge("state_index", "Index of the last coordinator log entry applied on this node.") { $0.stateIndex },
+            .gauge(ClusterMetric.term.rawValue, "The coordinator's term.", metric: "carillon_cluster_term") { $0.term },
+            .gauge(ClusterMetric.stateIndex.rawValue, "Index of the last coordinator log entry applied on this node.") {
+                $0.stateIndex
+            },
             .gauge(
                 "channels", "Channels in the cluster. APNs allows 10,000 per app.", metric: "carillon_channels"
             ) { $0.channels },
             .conditions(
                 "troubles", "1 for each active health condition; see carillon errors REASON.",
                 metric: "carillon_trouble"
-            ) { $0.conditions },
+            ),
         ])
 
     /// The lease's metrics, whose source is its remaining time in milliseconds.
@@ -34,30 +35,40 @@ extension Metrics {
         ["cluster", "lease"],
         [
             .flag("held", "1 while the node holds its lease to send.", metric: "carillon_lease_held") { $0 > 0 },
-            .gauge("remaining_ms", "Time until the lease expires.") { $0 },
+            .gauge(LeaseMetric.remainingMilliseconds.rawValue, "Time until the lease expires.") { $0 },
         ])
 
     static let shards = MetricSection<ClusterView>(
         ["shards"],
         [
-            .gauge("total", "Shards in the cluster, including the registry.") { _ in ClusterView.total },
-            .gauge("owned", "Shards that this node owns.", metric: "carillon_cluster_shards_owned") { $0.owned },
-            .gauge("active", "Shards that this node serves.", metric: "carillon_cluster_shards_active") { $0.active },
-            .gauge("opening", "Shards in failover or handoff to this node.") { $0.opening },
+            .gauge(ShardMetric.total.rawValue, "Shards in the cluster, including the registry.") { _ in
+                ClusterView.total
+            },
+            .gauge(ShardMetric.owned.rawValue, "Shards that this node owns.", metric: "carillon_cluster_shards_owned") {
+                $0.owned
+            },
+            .gauge(
+                ShardMetric.active.rawValue, "Shards that this node serves.", metric: "carillon_cluster_shards_active"
+            ) { $0.active },
+            .gauge(ShardMetric.opening.rawValue, "Shards in failover or handoff to this node.") { $0.opening },
             .gauge("closed", "Owned shards that are not accepting requests.") { $0.closed },
-            .gauge("behind", "Replicas on this node that are out of sync.", metric: "carillon_cluster_shards_behind") {
+            .gauge(
+                ShardMetric.behind.rawValue, "Replicas on this node that are out of sync.",
+                metric: "carillon_cluster_shards_behind"
+            ) {
                 $0.behind
             },
             .gauge("epoch_max", "The highest epoch of any shard.") { $0.epochMax },
-            .gauge("rows", "Rows in this node's replicas, including tombstones.") { $0.rows },
+            .gauge(ShardMetric.rows.rawValue, "Rows in this node's replicas, including tombstones.") { $0.rows },
         ])
 
     static let replicas = MetricSection<ReplicaCount>(
         ["copies"],
         [
-            .gauge("wanted", "Target number of replicas per shard.") { $0.wanted },
+            .gauge(ReplicaMetric.wanted.rawValue, "Target number of replicas per shard.") { $0.wanted },
             .gauge(
-                "short", "Under-replicated shards that this node serves.", metric: "carillon_cluster_copies_short"
+                ReplicaMetric.short.rawValue, "Under-replicated shards that this node serves.",
+                metric: "carillon_cluster_copies_short"
             ) { $0.short },
         ])
 
@@ -164,7 +175,9 @@ extension Metrics {
                 metric: "carillon_cluster_pings_unanswered_total"
             ) { $0.unanswered },
             .gauge("p50_us", "Ping round-trip time, p50.") { $0.roundTrips.percentile(0.5) },
-            .gauge("p99_us", "Ping round-trip time, p99.") { $0.roundTrips.percentile(0.99) },
+            .gauge(PingMetric.p99Microseconds.rawValue, "Ping round-trip time, p99.") {
+                $0.roundTrips.percentile(0.99)
+            },
             .gauge("max_us", "Ping round-trip time, maximum.") { $0.roundTrips.maximum },
             .histogram(
                 "counts", "Ping round-trip time between nodes, including processing.",

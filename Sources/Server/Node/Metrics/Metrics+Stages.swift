@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonAPNs
 internal import CarillonActivityTypes
 internal import CarillonDelivery
@@ -23,8 +24,8 @@ extension Metrics {
     static let ingest = MetricSection<Readings>(
         ["stages", "ingest"],
         [
-            .counter("messages", "Messages received from clients.") { $0.gateway.messages },
-            .counter("events", "Events received, singly or in batches.") { $0.gateway.events },
+            .counter(IngestMetric.messages.rawValue, "Messages received from clients.") { $0.gateway.messages },
+            .counter(IngestMetric.events.rawValue, "Events received, singly or in batches.") { $0.gateway.events },
             .gauge("producers", "Open producer sessions.", metric: "carillon_producers") { $0.sessions },
             .counter("batches", "Batches received.") { $0.gateway.batches },
             .counter(
@@ -53,13 +54,15 @@ extension Metrics {
         ["stages", "route"],
         [
             .counter(
-                "events", "Events accepted as shard owner, including duplicates."
+                RouteMetric.events.rawValue, "Events accepted as shard owner, including duplicates."
             ) { $0.owner.accepted + $0.owner.repeated },
-            .gauge("keys", "Channels and activities in memory.", metric: "carillon_keys") { $0.held.keys },
-            .gauge("tokens", "Registered tokens.", metric: "carillon_tokens") { $0.held.tokens },
+            .gauge(RouteMetric.keys.rawValue, "Channels and activities in memory.", metric: "carillon_keys") {
+                $0.held.keys
+            },
+            .gauge(RouteMetric.tokens.rawValue, "Registered tokens.", metric: "carillon_tokens") { $0.held.tokens },
             .gauge("device_tokens", "Push-to-start and ordinary tokens of devices.") { $0.held.deviceTokens },
             .gauge(
-                "tokens_quarantined", "Tokens quarantined after APNs rejected them.",
+                RouteMetric.tokensQuarantined.rawValue, "Tokens quarantined after APNs rejected them.",
                 metric: "carillon_tokens_quarantined"
             ) { $0.held.quarantined },
             .gauge(
@@ -73,7 +76,9 @@ extension Metrics {
     static let replicate = MetricSection<Readings>(
         ["stages", "replicate"],
         [
-            .counter("accepted", "Events accepted.", metric: ingested("accepted")) { $0.owner.accepted },
+            .counter(ReplicateMetric.accepted.rawValue, "Events accepted.", metric: ingested("accepted")) {
+                $0.owner.accepted
+            },
             .counter("repeated", "Duplicate events, recognized by event ID.", metric: ingested("repeated")) {
                 $0.owner.repeated
             },
@@ -93,7 +98,8 @@ extension Metrics {
             .gauge("ack_p50_us", "Acknowledgment latency, p50.") { $0.ackNanoseconds.percentile(0.5) / 1000 },
             .gauge("ack_p99_us", "Acknowledgment latency, p99.") { $0.ackNanoseconds.percentile(0.99) / 1000 },
             .histogram(
-                "ack_counts", "Acknowledgment latency: from receiving an event until it is durably replicated.",
+                ReplicateMetric.ackCounts.rawValue,
+                "Acknowledgment latency: from receiving an event until it is durably replicated.",
                 metric: "carillon_ack_seconds"
             ) { $0.ackNanoseconds.counts },
         ])
@@ -104,34 +110,38 @@ extension Metrics {
             .gauge("waiting", "Channels and activities waiting for pacing or a rate limit.", metric: queue(.admit)) {
                 $0.held.waiting
             },
-            .counter("released", "Updates released for sending.") { $0.owner.released },
+            .counter(AdmitMetric.released.rawValue, "Updates released for sending.") { $0.owner.released },
             .counter(
-                "conflated", "Events replaced by a newer one.", metric: "carillon_events_conflated_total"
+                AdmitMetric.conflated.rawValue, "Events replaced by a newer one.",
+                metric: "carillon_events_conflated_total"
             ) { $0.owner.conflated },
             .counter(
-                "deferred_by_key", "Updates deferred by per-key pacing.", metric: deferred("key")
+                AdmitMetric.deferredByKey.rawValue, "Updates deferred by per-key pacing.", metric: deferred("key")
             ) { $0.admission.deferredByKey },
             .counter(
-                "deferred_by_channel", "Updates deferred by a channel's rate limit.", metric: deferred("channel")
+                AdmitMetric.deferredByChannel.rawValue, "Updates deferred by a channel's rate limit.",
+                metric: deferred("channel")
             ) { $0.admission.deferredByChannel },
             .counter(
-                "deferred_by_app", "Updates deferred by an app's rate limit.", metric: deferred("app")
+                AdmitMetric.deferredByApp.rawValue, "Updates deferred by an app's rate limit.", metric: deferred("app")
             ) { $0.admission.deferredByApp },
         ])
 
     static let dispatch = MetricSection<Readings>(
         ["stages", "dispatch"],
         [
-            .counter("offered", "Pushes queued, one per destination.") { $0.owner.offered },
-            .gauge("lanes", "Per-destination send queues in memory.") { $0.apns.loops.map(\.lanes).reduce(0, +) },
+            .counter(DispatchMetric.offered.rawValue, "Pushes queued, one per destination.") { $0.owner.offered },
+            .gauge(DispatchMetric.lanes.rawValue, "Per-destination send queues in memory.") {
+                $0.apns.loops.map(\.lanes).reduce(0, +)
+            },
             .counter("queue_full", "Times an APNs sender thread's queue was full.") { $0.loop.dispatchFull },
         ])
 
     static let settle = MetricSection<Readings>(
         ["stages", "settle"],
         [
-            .counter("reports", "Push outcomes reported by the senders.") { $0.owner.reports },
-            .counter("receipts", "Receipts for producers.") { $0.loop.receipts },
+            .counter(SettleMetric.reports.rawValue, "Push outcomes reported by the senders.") { $0.owner.reports },
+            .counter(SettleMetric.receipts.rawValue, "Receipts for producers.") { $0.loop.receipts },
             .counter(
                 "receipts_dropped", "Receipts that could not be delivered to a producer.",
                 metric: "carillon_receipts_dropped_total"
@@ -153,7 +163,7 @@ extension Metrics {
                 $0.owner.tokensReplaced
             },
             .counter(
-                "starts_sent", "Starts sent to APNs.", metric: "carillon_starts_sent_total"
+                SettleMetric.startsSent.rawValue, "Starts sent to APNs.", metric: "carillon_starts_sent_total"
             ) { $0.owner.startsSent },
             .counter("renewals", "Quiet starts that renew a card.", metric: "carillon_renewals_total") {
                 $0.owner.renewals
@@ -163,7 +173,7 @@ extension Metrics {
             },
             .counter("starts_limited", "Starts not sent because of a device's limit.") { $0.owner.startsLimited },
             .counter(
-                "starts_overdue", "Starts that timed out waiting for an update token.",
+                SettleMetric.startsOverdue.rawValue, "Starts that timed out waiting for an update token.",
                 metric: "carillon_starts_overdue_total"
             ) { $0.owner.startsOverdue },
             .counter("starts_dropped", "Starts and dismissals dropped at a limit.") { $0.owner.startsDropped },
@@ -174,10 +184,11 @@ extension Metrics {
         ["stages", "settle", MetricStep(each: "starts_by_type", by: [("app", "app"), ("type", "type")])],
         [
             .counter(
-                "sent", "Starts sent that expect an update token.", metric: "carillon_starts_awaited_total"
+                StartMetric.sent.rawValue, "Starts sent that expect an update token.",
+                metric: "carillon_starts_awaited_total"
             ) { $0.counts.sent },
             .counter(
-                "overdue", "Starts that timed out waiting for an update token, by type.",
+                StartMetric.overdue.rawValue, "Starts that timed out waiting for an update token, by type.",
                 metric: "carillon_starts_silent_total"
             ) { $0.counts.overdue },
         ])

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 import CarillonActivityTypes
 internal import CarillonStorage
 internal import CarillonTelemetry
@@ -21,7 +22,7 @@ enum Metrics {
         [],
         [
             .age(
-                "age_of_newest_unsent_ms",
+                NodeMetric.ageOfNewestUnsentMilliseconds.rawValue,
                 "Delivery lag: the longest wait of any key for APNs to accept its latest state.",
                 metric: "carillon_newest_unsent_age_seconds"
             ) { $0.ageOfNewestUnsent },
@@ -72,7 +73,8 @@ enum Metrics {
         [
             .counter("cpu_us", "CPU time of all threads.") { $0.cpuMicroseconds },
             .gauge(
-                "resident_bytes", "Resident memory of the process.", metric: "carillon_resident_bytes"
+                ProcessMetric.residentBytes.rawValue, "Resident memory of the process.",
+                metric: "carillon_resident_bytes"
             ) { $0.residentBytes },
             .gauge(
                 "open_fds", "Open file descriptors; an estimate before Linux 6.2.", metric: "carillon_open_fds"

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonTelemetry
 internal import Codes
 package import LiveActivity
@@ -52,11 +53,11 @@ package enum NodeMetrics {
                 page.count(name, help, member.value.integer ?? 0, labels + [MetricLabel(label, member.name)])
             }
         case .conditions:
-            for condition in value?.array ?? [] {
-                guard let code = condition["code"]?.string.flatMap(Code.named) else { continue }
+            for condition in value.flatMap([StatusReport.Condition].init(reported:)) ?? [] {
+                guard let code = Code.named(condition.codeID) else { continue }
                 let severity = MetricLabel("severity", code.isUnhealthy ? "unhealthy" : "warning")
                 page.add(
-                    name, help, 1, [MetricLabel("reason", code.slug), .name("about", condition["about"]), severity])
+                    name, help, 1, [MetricLabel("reason", code.slug), MetricLabel("about", condition.about), severity])
             }
         }
     }

@@ -43,17 +43,18 @@ struct WebhookMessage: Sendable {
         json.beginObject()
         json.member("type", type.rawValue)
         json.member("timestamp", Timestamp.text(wallMilliseconds))
-        json.object("data") { json in
-            json.member("app", app)
-            switch feedback {
-            case .eventFailed(let receipt): write(receipt, &json)
-            case .tokenDead(let refused), .tokenQuarantined(let refused): write(refused, &json)
-            case .dismissed(let key, let device, let provider):
-                write(key, &json)
-                write(device, &json)
-                json.member("platform", provider.platform)
-            }
+        json.name("data")
+        json.beginObject()
+        json.member("app", app)
+        switch feedback {
+        case .eventFailed(let receipt): write(receipt, &json)
+        case .tokenDead(let refused), .tokenQuarantined(let refused): write(refused, &json)
+        case .dismissed(let key, let device, let provider):
+            write(key, &json)
+            write(device, &json)
+            json.member("platform", provider.platform)
         }
+        json.endObject()
         json.endObject()
         return json.bytes
     }
@@ -63,7 +64,7 @@ struct WebhookMessage: Sendable {
         json.member("id", String(decoding: receipt.eventID, as: UTF8.self))
         json.member("outcome", receipt.outcome.name)
         if !receipt.outcome.reason.isEmpty { json.member("reason", receipt.outcome.reason) }
-        if receipt.tally.fallbacks > 0 { json.count("fallbacks", receipt.tally.fallbacks) }
+        if receipt.tally.fallbacks > 0 { json.member("fallbacks", Int64(clamping: receipt.tally.fallbacks)) }
     }
 
     private func write(_ refused: Feedback.RefusedToken, _ json: inout JSONWriter) {
@@ -79,7 +80,7 @@ struct WebhookMessage: Sendable {
 
     private func write(_ key: Key, _ json: inout JSONWriter) {
         json.member(key.kind.name, key.name)
-        json.count("instance", key.instance)
+        json.member("instance", Int64(key.instance))
     }
 
     private func write(_ name: DeviceName, _ json: inout JSONWriter) {

@@ -1,6 +1,7 @@
+internal import CarillonAPI
 internal import CarillonOverview
 internal import Codes
-internal import LiveActivity
+internal import Wire
 
 /// The cluster page: nodes, their shards and replicas, the links between them, and which are safe to stop.
 struct ClusterPage {
@@ -15,15 +16,15 @@ struct ClusterPage {
     }
 
     var body: HTML {
-        let cluster = known.documents.first { $0["cluster"]?["coordinator"]?.string != nil }?["cluster"]
-        let coordinator = cluster?.text("coordinator") ?? ""
+        let cluster = known.statuses.compactMap(\.cluster).first { $0.coordinator != nil }
+        let coordinator = cluster?.coordinator ?? ""
         let word: HTML = health.isHealthy ? "The cluster is healthy" : "The cluster is unhealthy"
-        let single = cluster?["is_single"]?.bool == true
+        let single = cluster?.isSingle == true
         let lead: HTML =
             single
             ? "This is a single node. Data is not replicated."
             : coordinator.isEmpty ? "There is no coordinator." : "\(coordinator) is the coordinator. \(stops)"
-        let name: HTML = "\(cluster?.text("name") ?? "")"
+        let name: HTML = "\(cluster?.name ?? "")"
         return """
             \(.answer(health.isHealthy ? "good" : "bad", about: name, word, lead))
             \(single ? "" : ring)
@@ -52,7 +53,7 @@ struct ClusterPage {
     }
 
     private var ring: HTML {
-        let total: Int64 = known.documents.map { $0.metric("shards", "total") }.max() ?? 0
+        let total: Int64 = known.statuses.compactMap { $0.shards[.total] }.max() ?? 0
         let ring: ShardRing = ShardRing(nodes: nodes, total: total)
         return .section(
             "Shards by owner",
@@ -61,17 +62,17 @@ struct ClusterPage {
 
     private func progress(of total: Int64) -> HTML {
         guard let report = known.placement else { return "<p>The coordinator has not reported its plan.</p>" }
-        let remaining: Int64 = report.metric("shards_remaining")
-        let obstacles: [HTML] = (report["obstacles"]?.array ?? []).map { "<small>Waiting: \($0.string ?? "").</small>" }
-        let isPaused: Bool = report.text("state") == "paused"
+        let remaining: Int64 = Int64(report.shardsRemaining)
+        let obstacles: [HTML] = report.obstacles.map { "<small>Waiting: \($0).</small>" }
+        let isPaused: Bool = report.isPaused
         guard remaining > 0 || isPaused else {
             return "<p>\(obstacles.isEmpty ? "The cluster is balanced." : "No shards are moving.")\(obstacles)</p>"
         }
         return """
             <p class="gauge"><strong>Rebalancing\(isPaused ? " is paused" : ""):</strong> \
             \(Format.count(remaining, "shard")) to move.\(Bar.share(total - remaining, of: total))\
-            <small>\(Format.count(report.metric("replica_moves"), "replica")) to copy, \
-            \(Format.count(report.metric("owner_moves"), "owner")) to change</small>\(obstacles)</p>
+            <small>\(Format.count(Int64(report.replicaMoves), "replica")) to copy, \
+            \(Format.count(Int64(report.ownerMoves), "owner")) to change</small>\(obstacles)</p>
             """
     }
 
@@ -84,7 +85,7 @@ struct ClusterPage {
     }
 
     private func row(_ node: ClusterNode) -> HTML {
-        guard let document = node.status else {
+        guard let status = node.status else {
             return """
                 <tr><th scope="row"><bdi>\(node.name)</bdi></th>
                 <td colspan="7"><mark>\(node.state)</mark></td></tr>
@@ -92,23 +93,25 @@ struct ClusterPage {
         }
         let why: String? = nodes.count == 1 ? "it is the only node" : obstacle(toStop: node.name)
         let stop: HTML = why.map { "No<small>\($0)</small>" } ?? "Yes"
+        let ping: String? = status.mesh.pings[.p99Microseconds].map { Format.duration(microseconds: $0) }
+        let memory: String? = status.process[.residentBytes].map { "\($0 / 1_048_576) MiB" }
         return """
             <tr><th scope="row"><bdi>\(node.name)</bdi><small>\(node.state), version \(node.version), up \
-            <span class="time">\(Format.duration(document.metric("uptime_ms")))</span>\
-            \(Self.moving(document))</small></th>
+            <span class="time">\(status.uptimeMilliseconds.map { Format.duration($0) } ?? "unknown")</span>\
+            \(Self.moving(status))</small></th>
             <td>\(stop)</td>
-            <td class="number">\(Format.count(node.replicas))</td>
-            <td class="number wide">\(Format.count(document.metric("copies", "short")))</td>
-            <td class="number wide">\(node.weight)</td>
-            <td class="number wide">\(Format.duration(microseconds: document.metric("mesh", "pings", "p99_us")))</td>
-            <td class="number wide">\(document.metric("process", "resident_bytes") / 1_048_576) MiB</td>
-            <td class="wide">\(document["store"]?.text("disk") ?? "")</td></tr>
+            <td class="number">\(Format.count(reported: node.replicas))</td>
+            <td class="number wide">\(Format.count(reported: status.replicas.metrics[.short]))</td>
+            <td class="number wide">\(Format.count(reported: node.weight))</td>
+            <td class="number wide">\(ping ?? "unknown")</td>
+            <td class="number wide">\(memory ?? "unknown")</td>
+            <td class="wide">\(status.store.disk ?? "unknown")</td></tr>
             """
     }
 
     /// Text such as ", opening 3 shards" for the shards that the node is acquiring; empty when there are none.
-    private static func moving(_ document: JSONValue) -> String {
-        let count = document.metric("shards", "opening")
+    private static func moving(_ status: StatusReport) -> String {
+        let count = status.shards[.opening] ?? 0
         return count > 0 ? ", opening \(Format.count(count, "shard"))" : ""
     }
 
@@ -118,18 +121,18 @@ struct ClusterPage {
         guard nodes.count > 1, nodes.count <= 32 else { return "" }
         let heads = nodes.map { "<th scope=\"col\"><bdi>\($0.name)</bdi></th>" as HTML }
         let rows = responding.map { node -> HTML in
-            let members = node.status?["members"]?.array ?? []
+            let members = node.status?.members ?? []
             let cells = nodes.map { other -> HTML in
                 guard other.name != node.name else { return "<td class=\"none\">–</td>" }
-                let member = members.first { $0.text("name") == other.name }
-                let state = member?.text("state") ?? "unknown"
-                let clock = state == "alive" ? member?["clock_offset_ms"]?.integer : nil
+                let member = members.first { $0.name == other.name }
+                let state = member?.state ?? "unknown"
+                let clock = state == "alive" ? member?.clockOffsetMilliseconds : nil
                 let offset =
                     clock.map {
                         "<small>clock \($0 > 0 ? "+" : "")\($0)&nbsp;ms</small>" as HTML
                     } ?? ""
                 var heard: HTML = "reachable"
-                if let trip = member?["round_trip_ms"]?.integer {
+                if let trip = member?.roundTripMilliseconds {
                     let time: String = trip < 1 ? "< 1 ms" : Format.duration(trip)
                     heard = "ping <span class=\"time\">\(time)</span>"
                 }

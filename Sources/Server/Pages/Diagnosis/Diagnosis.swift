@@ -44,9 +44,9 @@ struct Diagnosis {
         let rows: [SearchReport.Match] = documents.flatMap(\.matches)
         silence = known.absence(of: known.silent { $0.subject == .phone(text) })
         // A node of an older release does not report how many shards it serves, and then none counts as unsearched.
-        let shards: [ReportMap<Int64>] = documents.compactMap(\.shards)
-        let total: Int64 = shards.count == responses.count ? shards.map { $0["total"] ?? 0 }.max() ?? 0 : 0
-        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1["active"] ?? 0)) }
+        let shards: [MetricValues<ShardMetric>] = documents.compactMap(\.shards)
+        let total: Int64 = shards.count == responses.count ? shards.map { $0[.total] ?? 0 }.max() ?? 0 : 0
+        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1[.active] ?? 0)) }
         let keyRows: [KeyRow] = responses.flatMap { node, document in
             document.keys.map { KeyRow($0, node: node) }
         }

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 public import CarillonOverview
 public import Codes
 public import LiveActivity
@@ -15,7 +16,7 @@ public struct Knowledge: Sendable {
     /// The responses to the queries that `Page.questions` listed for this page.
     let responses: [Question: Response]
     /// Earlier status documents by node name, for computing rates.
-    let earlier: [String: JSONValue]
+    let earlier: [String: StatusReport]
     /// The time at which the page is rendered, in milliseconds since 1970.
     let now: Int64
     private(set) var traffic: Traffic = Traffic()
@@ -29,7 +30,7 @@ public struct Knowledge: Sendable {
         self.own = own
         self.nodes = nodes
         self.responses = responses
-        self.earlier = earlier
+        self.earlier = earlier.mapValues { StatusReport(json: $0) }
         self.now = now
     }
 
@@ -43,12 +44,11 @@ public struct Knowledge: Sendable {
     }
 
     /// The status documents of the nodes that have responded.
-    var documents: [JSONValue] { nodes.compactMap(\.document) }
+    var statuses: [StatusReport] { nodes.compactMap(\.status) }
 
     /// `.either` if the app sends to Android as well, otherwise `.ios`. With a nil `app`, `.either` if any app does.
     func platform(ofApp app: String? = nil) -> Platform {
-        let android: [JSONValue] = documents.flatMap { $0["android"]?.array ?? [] }
-        return android.contains { app == nil || $0.text("app") == app } ? .either : .ios
+        statuses.flatMap { $0.android ?? [] }.contains { app == nil || $0.name == app } ? .either : .ios
     }
 
     /// The documents that the nodes returned for the queries that `isMeant` selects, sorted by node name.
@@ -78,32 +78,27 @@ public struct Knowledge: Sendable {
         nodes.sorted().map { isBusy($0) ? "\($0) is too busy for this query. " : "\($0) is not responding. " }.joined()
     }
 
-    /// The sum of a metric over all nodes.
-    func sum(_ path: String...) -> Int64 { documents.reduce(0) { $0 + $1.metric(path) } }
+    /// The sum of a metric over the responding nodes; nil if one of them does not report it.
+    func sum(_ metric: (StatusReport.Stages) -> Int64?) -> Int64? { statuses.map { metric($0.stages) }.total }
+
+    /// The milliseconds between a node's earlier status and its current one; nil without two samples.
+    func interval(of node: NodeResponse) -> Int64? {
+        guard let end = node.status?.uptimeMilliseconds, let start = earlier[node.name]?.uptimeMilliseconds else {
+            return nil
+        }
+        return end > start ? end - start : nil
+    }
 
     /// A counter's growth per second, summed over all nodes; nil until there are two samples.
-    func rate(_ path: String...) -> Double? {
+    func rate(_ metric: (StatusReport.Stages) -> Int64?) -> Double? {
         var total: Double?
         for response in nodes {
-            guard let document = response.document, let before = earlier[response.name] else { continue }
-            let milliseconds = document.metric(["uptime_ms"]) - before.metric(["uptime_ms"])
-            guard milliseconds > 0 else { continue }
-            let growth = max(0, document.metric(path) - before.metric(path))
+            guard let milliseconds = interval(of: response), let count = response.status.flatMap({ metric($0.stages) }),
+                let before = earlier[response.name].flatMap({ metric($0.stages) })
+            else { continue }
+            let growth: Int64 = max(0, count - before)
             total = (total ?? 0) + Double(growth) * 1000 / Double(milliseconds)
         }
         return total
     }
-}
-
-extension JSONValue {
-    /// The integer that is reached by following these field names through nested objects; 0 if there is none.
-    @inline(never)
-    func metric(_ path: [String]) -> Int64 { path.reduce(Optional(self)) { $0?[$1] }?.integer ?? 0 }
-
-    @inline(never)
-    func metric(_ path: String...) -> Int64 { metric(path) }
-
-    /// The string in a field; empty when there is none.
-    @inline(never)
-    func text(_ name: String) -> String { self[name]?.string ?? "" }
 }

@@ -1,23 +1,15 @@
-internal import LiveActivity
-
 /// A latency histogram, merged from the nodes' pairs of upper bound (microseconds) and count.
 struct Times: Sendable {
     private var counts: [Int64: Int64] = [:]
 
-    /// Adds one node's histogram, a JSON array of [upper bound in microseconds, count] pairs.
-    mutating func add(_ pairs: JSONValue?) {
-        for pair in pairs?.array ?? [] {
-            guard let upTo = pair[0]?.integer, let times = pair[1]?.integer, times > 0 else { continue }
-            counts[upTo, default: 0] += times
-        }
+    /// Adds one node's histogram, a list of [upper bound in microseconds, count] pairs.
+    mutating func add(_ pairs: [[Int64]]?) {
+        for pair in pairs ?? [] where pair.count > 1 && pair[1] > 0 { counts[pair[0], default: 0] += pair[1] }
     }
 
     /// Subtracts an earlier sample, leaving only the recent counts.
-    mutating func subtract(_ pairs: JSONValue?) {
-        for pair in pairs?.array ?? [] {
-            guard let upTo = pair[0]?.integer, let times = pair[1]?.integer else { continue }
-            counts[upTo] = max(0, (counts[upTo] ?? 0) - times)
-        }
+    mutating func subtract(_ pairs: [[Int64]]?) {
+        for pair in pairs ?? [] where pair.count > 1 { counts[pair[0]] = max(0, counts[pair[0], default: 0] - pair[1]) }
     }
 
     var total: Int64 { counts.values.reduce(0, +) }

@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import CarillonOverview
-internal import LiveActivity
 
 /// The page about the connections to APNs and FCM, and their responses.
 struct APNsPage {
@@ -10,33 +10,33 @@ struct APNsPage {
 
     init(_ known: Knowledge) { self.known = known }
 
-    private var apps: [(node: String, app: JSONValue)] {
-        known.nodes.flatMap { node in (node.document?["apps"]?.array ?? []).map { (node.name, $0) } }
-            .sorted { ($0.app.text("app"), $0.node) < ($1.app.text("app"), $1.node) }
+    private var apps: [(node: String, app: StatusReport.App)] {
+        known.nodes.flatMap { node in (node.status?.apps ?? []).map { (node.name, $0) } }
+            .sorted { ($0.app.name, $0.node) < ($1.app.name, $1.node) }
     }
 
-    private var androidApps: [(node: String, app: JSONValue)] {
-        known.nodes.flatMap { node in (node.document?["android"]?.array ?? []).map { (node.name, $0) } }
-            .sorted { ($0.app.text("app"), $0.node) < ($1.app.text("app"), $1.node) }
+    private var androidApps: [(node: String, app: StatusReport.AndroidApp)] {
+        known.nodes.flatMap { node in (node.status?.android ?? []).map { (node.name, $0) } }
+            .sorted { ($0.app.name, $0.node) < ($1.app.name, $1.node) }
     }
 
     var body: HTML {
-        let failing = apps.filter { $0.app.metric("failing_ms") > 0 }
+        let failing = apps.filter { $0.app.metrics[.failingMilliseconds] ?? 0 > 0 }
         let about: HTML = "Apple Push Notification service\(androidApps.isEmpty ? "" : " and Firebase Cloud Messaging")"
         let verdict: HTML
         if let (node, app) = failing.first {
             let words: HTML = """
-                Requests from \(node) for the app \(app.text("app")) have been failing for \
-                \(Format.duration(app.metric("failing_ms"))): \
-                \(.prose(app.text("failing_reason"))).
+                Requests from \(node) for the app \(app.name) have been failing for \
+                \(Format.duration(app.metrics[.failingMilliseconds] ?? 0)): \
+                \(.prose(app.failingReason ?? "unknown")).
                 """
             verdict = .answer("bad", about: about, "Requests are failing", words)
-        } else if let (node, app) = androidApps.first(where: { !$0.app.text("failing_reason").isEmpty }) {
-            let words: HTML = "On \(node), for the app \(app.text("app")): \(.prose(app.text("failing_reason")))."
+        } else if let (node, app) = androidApps.first(where: { $0.app.failingReason?.isEmpty == false }) {
+            let words: HTML = "On \(node), for the app \(app.name): \(.prose(app.failingReason ?? "unknown"))."
             verdict = .answer("bad", about: about, "Requests to FCM are failing", words)
         } else {
-            let streams = apps.reduce(0) { $0 + $1.app.metric("streams") }
-            let words: HTML = "\(Format.count(streams, "request")) in flight."
+            let streams = apps.map { $0.app.metrics[.streams] }.total
+            let words: HTML = "\(Format.count(reported: streams, "request").capitalisedFirst) in flight."
             verdict = .answer("good", about: about, "No ongoing failures", words)
         }
         return """
@@ -53,9 +53,9 @@ struct APNsPage {
     private var fcm: HTML {
         let rows = androidApps.map { node, app -> HTML in
             """
-            <tr><th scope="row">\(app.text("app"))<small>\(node), \(app.text("project"))</small></th>
-            <td class="number">\(app.metric("connections"))</td>
-            <td class="number">\(Format.count(app.metric("waiting")))</td></tr>
+            <tr><th scope="row">\(app.name)<small>\(node), \(app.project ?? "unknown")</small></th>
+            <td class="number">\(Format.count(reported: app.metrics[.connections]))</td>
+            <td class="number">\(Format.count(reported: app.metrics[.waiting]))</td></tr>
             """
         }
         guard !rows.isEmpty else { return "" }
@@ -66,13 +66,16 @@ struct APNsPage {
 
     private var connections: HTML {
         let rows = apps.map { node, app -> HTML in
-            let replaced = (app["replaced"]?.object ?? []).filter { ($0.value.integer ?? 0) > 0 }
-                .map { "\($0.name) \($0.value.integer ?? 0)" }.joined(separator: ", ")
-            let token = app["token_age_ms"]?.integer.map { Format.duration($0) } ?? "–"
+            let reasons: [String]? = app.metrics.counts(.replaced)?.entries.filter { $0.value > 0 }.map {
+                "\($0.name) \($0.value)"
+            }
+            let replaced: String = reasons?.joined(separator: ", ") ?? "unknown"
+            let token = app.metrics[.tokenAgeMilliseconds].map { Format.duration($0) } ?? "–"
             return """
-                <tr><th scope="row">\(app.text("app"))<small>\(node), \(app.text("environment"))</small></th>
-                <td class="number">\(app.metric("connections"))</td>
-                <td class="number">\(app.metric("streams")) of \(Format.count(app.metric("streams_limit")))</td>
+                <tr><th scope="row">\(app.name)<small>\(node), \(app.environment ?? "unknown")</small></th>
+                <td class="number">\(Format.count(reported: app.metrics[.connections]))</td>
+                <td class="number">\(Format.count(reported: app.metrics[.streams])) of \
+                \(Format.count(reported: app.metrics[.streamsLimit]))</td>
                 <td class="number wide">\(token)</td><td class="wide">\(replaced.isEmpty ? "none" : replaced)</td></tr>
                 """
         }
@@ -86,14 +89,14 @@ struct APNsPage {
     /// The Starts section: how many starts were sent, and how many led to no update token. It reveals push-to-start
     /// tokens that died silently in an iOS upgrade, where APNs accepts the starts but no phone shows them.
     private var starts: HTML {
-        let sent = known.sum("stages", "settle", "starts_sent")
-        guard sent > 0 else { return "" }
-        let overdue = known.sum("stages", "settle", "starts_overdue")
+        guard let sent = known.sum(\.settle.metrics[.startsSent]), sent > 0 else { return "" }
+        let overdue = known.sum(\.settle.metrics[.startsOverdue])
         let words: HTML =
             overdue == 0
             ? "No update token is overdue."
             : """
-            <mark>Update tokens overdue: \(Format.count(overdue)).</mark> \(.prose(Words.start("overdue").advice))
+            <mark>Update tokens overdue: \(Format.count(reported: overdue)).</mark> \
+            \(.prose(Words.start("overdue").advice))
             """
         let count: HTML = "<strong>\(Format.count(sent))</strong> sent, including rejected starts."
         return .section("Starts", "<p>\(count) \(words)</p>\(startsByType)")
@@ -101,21 +104,14 @@ struct APNsPage {
 
     /// A table of the starts that expect an update token, by app and attributes type, summed over all nodes.
     private var startsByType: HTML {
-        var counts: [[String]: (sent: Int64, overdue: Int64)] = [:]
-        for document in known.documents {
-            for row in document["stages"]?["settle"]?["starts_by_type"]?.array ?? [] {
-                let before = counts[[row.text("app"), row.text("type")]] ?? (0, 0)
-                counts[[row.text("app"), row.text("type")]] = (
-                    before.sent + row.metric("sent"), before.overdue + row.metric("overdue")
-                )
-            }
-        }
+        let all: [StatusReport.Starts] = known.statuses.flatMap(\.stages.settle.startsByType)
+        let counts: [[String]: [StatusReport.Starts]] = Dictionary(grouping: all) { [$0.app, $0.type] }
         guard !counts.isEmpty else { return "" }
-        let rows = counts.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { key, count -> HTML in
+        let rows = counts.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { key, parts -> HTML in
             """
             <tr><th scope="row">\(key[1].isEmpty ? "unknown" : key[1])<small>\(key[0])</small></th>
-            <td class="number">\(Format.count(count.sent))</td>
-            <td class="number">\(Format.count(count.overdue))</td></tr>
+            <td class="number">\(Format.count(reported: parts.map { $0.metrics[.sent] }.total))</td>
+            <td class="number">\(Format.count(reported: parts.map { $0.metrics[.overdue] }.total))</td></tr>
             """
         }
         return .table([.text("Type"), .number("Expected a token"), .number("No update token")], rows)
@@ -125,8 +121,7 @@ struct APNsPage {
         // Every node knows all channels, so the nodes' counts are not added up.
         var counts: [String: Int64] = [:]
         for (_, app) in apps {
-            let name = app.text("app")
-            counts[name] = max(counts[name] ?? 0, app.metric("channels"))
+            if let count = app.metrics[.channels] { counts[app.name] = max(counts[app.name] ?? 0, count) }
         }
         let gauges = counts.sorted { $0.key < $1.key }.map { app, count -> HTML in
             """

@@ -21,7 +21,7 @@ struct DevicesPage {
     }
 
     private var scope: HTML {
-        guard known.documents.first?["apps"]?.array?.count ?? 0 > Self.appsMax else { return "" }
+        guard known.statuses.first?.apps.count ?? 0 > Self.appsMax else { return "" }
         return "<p>This list covers the first \(Int64(Self.appsMax)) apps. A search covers all.</p>"
     }
 

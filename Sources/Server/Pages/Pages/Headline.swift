@@ -25,8 +25,8 @@ struct Headline {
 
     init(_ known: Knowledge, _ waiting: [KeyRow], _ health: ClusterHealth) {
         let worst = waiting.first(where: \.isLate)
-        let used = known.sum("stages", "route", "tokens")
-        let refused = known.sum("stages", "route", "tokens_quarantined")
+        let used = known.sum(\.route[.tokens])
+        let refused = known.sum(\.route[.tokensQuarantined])
         let silent = known.silent { $0.subject == .waiting }
         let unserved = health.conditions.first { [.shardsUnserved, .shardsStuck, .clusterUnmade].contains($0.code) }
         let missed: Undelivered = Undelivered(known, .missed)
@@ -51,7 +51,7 @@ struct Headline {
         } else if let reason = health.reasons.first {
             (mood, word) = (.late, "The cluster needs attention")
             sentence = "No updates are delayed, but \(.prose(reason))."
-        } else if refused > used {
+        } else if let refused, let used, refused > used {
             (mood, word) = (.late, "\(known.platform().service) rejects most tokens")
             let project: HTML =
                 known.platform() == .ios ? "" : ", and the Firebase project of its <code>fcm_key_file</code>"
@@ -64,7 +64,7 @@ struct Headline {
             (mood, word, sentence) = (.plain, "A few updates failed", failures)
         } else if let tokenless = Undelivered(known, .tokenless).sentence {
             (mood, word, sentence) = (.plain, "Some events reached no phone", tokenless)
-        } else if known.sum("stages", "route", "keys") == 0 {
+        } else if known.sum(\.route[.keys]) == 0 {
             let phones: HTML = "<a href=\"/console/phones\">Add a simulated phone and start a sample card</a>"
             let step: HTML = known.phones == nil ? "<a href=\"/console/publish\">Publish an event</a>" : phones
             (mood, word, sentence) = (.good, Self.unused, "\(step) to see its delivery here.")
@@ -86,18 +86,17 @@ struct Headline {
     }
 
     private static func upToDate(_ known: Knowledge) -> (String, HTML) {
-        let apps: [JSONValue] = known.documents.flatMap { $0["apps"]?.array ?? [] }
+        let apps: [StatusReport.App] = known.statuses.flatMap(\.apps)
         let earlier: Int64 = known.waiting.reduce(0) { $0 + $1.report.missedEarlierCount }
         var words: HTML = "No update is more than 3 s late."
-        let lost: Int64 = apps.reduce(0) { $0 + $1.metric("answers_lost") }
+        let lost: Int64 = apps.compactMap { $0.metrics[.answersLost] }.reduce(0, +)
         if lost > 0 { words += " \(Format.count(lost, "request")) got no response from APNs." }
         if earlier > 0 { words += " \(Format.count(earlier, "update")) failed more than 15 minutes ago." }
-        func hasAccepted(_ section: String) -> Bool {
-            known.documents.flatMap { $0[section]?.array ?? [] }.contains { $0.metric("accepted") > 0 }
-        }
-        let used: Platform = !hasAccepted("android") ? .ios : hasAccepted("apps") ? .either : .android
+        let usesAPNs: Bool = apps.contains { $0.metrics[.accepted] ?? 0 > 0 }
+        let usesFCM: Bool = known.statuses.flatMap { $0.android ?? [] }.contains { $0.metrics[.accepted] ?? 0 > 0 }
+        let used: Platform = !usesFCM ? .ios : usesAPNs ? .either : .android
         words += " \(used.services) \(used == .either ? "do" : "does") not confirm delivery to the phone."
-        let isAccepted: Bool = earlier == 0 && (hasAccepted("apps") || hasAccepted("android"))
+        let isAccepted: Bool = earlier == 0 && (usesAPNs || usesFCM)
         let accepted: String = "\(used.services) \(used == .either ? "have" : "has") accepted the latest state"
         return (isAccepted ? accepted : "No updates are delayed", words)
     }

@@ -1,5 +1,5 @@
+internal import CarillonAPI
 internal import CarillonOverview
-internal import LiveActivity
 
 /// The "Shards per node" section of the overview page: one bar for each node's share of the served shards.
 struct NodeStrip {
@@ -8,17 +8,17 @@ struct NodeStrip {
     init(_ known: Knowledge) { self.known = known }
 
     var body: HTML {
-        let total = known.documents.map { $0.metric("shards", "total") }.max() ?? 0
+        let total = known.statuses.compactMap { $0.shards[.total] }.max() ?? 0
         let nodes = known.nodes.sorted { $0.name < $1.name }.map { node -> HTML in
-            guard let document = node.document else {
+            guard let status = node.status else {
                 return "<li class=\"bad\"><strong><bdi>\(node.name)</bdi></strong> <span>not responding</span></li>"
             }
-            let active = document.metric("shards", "active")
-            let phase = document.text("phase")
-            let part = total > 0 ? "\(active * 100 / total)%" : ""
+            let active: Int64? = status.shards[.active]
+            let part: String? = total > 0 ? active.map { "\($0 * 100 / total)%" } : nil
+            let label: String = (status.isRunning ? part : status.phase) ?? "unknown"
             return """
-                <li><strong><bdi>\(node.name)</bdi></strong> <span>\(phase == "running" ? part : phase)</span>
-                \(Bar.share(active, of: total))</li>
+                <li><strong><bdi>\(node.name)</bdi></strong> <span>\(label)</span>
+                \(Bar.share(active ?? 0, of: total))</li>
                 """
         }
         return """

@@ -1,7 +1,6 @@
 internal import CarillonAPI
 internal import CarillonOverview
 internal import Codes
-internal import LiveActivity
 internal import Wire
 
 /// The console's overview page: delivery status, charts, the busiest keys and the pipeline.
@@ -16,12 +15,12 @@ struct NowPage {
     init(_ known: Knowledge) {
         self.known = known
         health = ClusterHealth(known.nodes)
-        let responses = known.responses { $0.subject == .waiting }
-        waiting = known.waiting.flatMap { node, report in
+        let reports: [(node: String, report: WaitingReport)] = known.waiting
+        waiting = reports.flatMap { node, report in
             report.delayed.map { KeyRow($0, node: node).listed(in: known) }
         }.sorted { ($0.unsent ?? 0, $1.name) > ($1.unsent ?? 0, $0.name) }
         var stages: [String: Times] = [:]
-        for stage in responses.flatMap({ $0.document["stages"]?.object ?? [] }) {
+        for stage in reports.flatMap(\.report.stages.entries) {
             stages[stage.name, default: Times()].add(stage.value)
         }
         self.stages = stages
@@ -58,18 +57,19 @@ struct NowPage {
     private var metrics: HTML {
         var (ack, apns) = (Times(), Times())
         for node in known.nodes {
-            guard let document = node.document else { continue }
-            let before = known.earlier[node.name]
-            ack.add(document["stages"]?["replicate"]?["ack_counts"])
-            ack.subtract(before?["stages"]?["replicate"]?["ack_counts"])
-            for app in document["apps"]?.array ?? [] { apns.add(app["latency_counts"]) }
-            for app in before?["apps"]?.array ?? [] { apns.subtract(app["latency_counts"]) }
+            guard let status = node.status else { continue }
+            let before: StatusReport? = known.earlier[node.name]
+            ack.add(status.stages.replicate.histogram(.ackCounts))
+            ack.subtract(before?.stages.replicate.histogram(.ackCounts))
+            for app in status.apps { apns.add(app.metrics.histogram(.latencyCounts)) }
+            for app in before?.apps ?? [] { apns.subtract(app.metrics.histogram(.latencyCounts)) }
         }
+        func count(_ metric: RouteMetric) -> String { Format.count(reported: known.sum { $0.route[metric] }) }
         return """
             <dl class="figures">
-            <div><dt>Channels and activities</dt><dd>\(Format.count(known.sum("stages", "route", "keys")))</dd></div>
-            <div><dt>Update tokens</dt><dd>\(Format.count(known.sum("stages", "route", "tokens")))</dd>
-            <dd class="more">\(Format.count(known.sum("stages", "route", "tokens_quarantined"))) rejected</dd></div>
+            <div><dt>Channels and activities</dt><dd>\(count(.keys))</dd></div>
+            <div><dt>Update tokens</dt><dd>\(count(.tokens))</dd>
+            <dd class="more">\(count(.tokensQuarantined)) rejected</dd></div>
             <div><dt>Ack latency, p50</dt>\(Self.spread(ack))</div>
             <div><dt>APNs latency, p50</dt>\(Self.spread(apns))</div>
             </dl>
@@ -102,20 +102,22 @@ struct NowPage {
         return .section("Delayed updates", .table([.text("Name"), .text("Reason"), .number("Pending for")], rows))
     }
 
-    private static let stageWords: [(stage: String, meaning: String, path: [String])] = [
-        ("ingest", "validated", ["stages", "ingest", "events"]),
-        ("route", "at the owner", ["stages", "route", "events"]),
-        ("replicate", "stored", ["stages", "replicate", "accepted"]),
-        ("admit", "paced", ["stages", "admit", "released"]),
-        ("dispatch", "queued", ["stages", "dispatch", "offered"]),
-        ("settle", "responded", ["stages", "settle", "reports"]),
+    private typealias Stage = (name: String, meaning: String, counter: @Sendable (StatusReport.Stages) -> Int64?)
+
+    private static let stageWords: [Stage] = [
+        ("ingest", "validated", { $0.ingest[.events] }),
+        ("route", "at the owner", { $0.route[.events] }),
+        ("replicate", "stored", { $0.replicate[.accepted] }),
+        ("admit", "paced", { $0.admit[.released] }),
+        ("dispatch", "queued", { $0.dispatch[.offered] }),
+        ("settle", "responded", { $0.settle.metrics[.reports] }),
     ]
 
     /// The Pipeline table: for each of the six stages, its rate and the p50 and p99 time since an event's arrival.
     private var way: HTML {
         let longest = stages.values.compactMap { $0.percentile(0.99) }.max() ?? 0
-        let rows = Self.stageWords.map { stage, meaning, path -> HTML in
-            let rate = known.documents.isEmpty ? nil : rate(path)
+        let rows = Self.stageWords.map { stage, meaning, counter -> HTML in
+            let rate = known.rate(counter)
             let subject: String = stage == "settle" ? known.platform().service + " " : ""
             let half = stages[stage]?.percentile(0.5)
             let most = stages[stage]?.percentile(0.99)
@@ -131,10 +133,6 @@ struct NowPage {
             .text("Stage"), .number("Per second"), .number("p50"), .number("p99"), .picture,
         ]
         return .section("Pipeline: time since arrival", .table(columns, rows, kind: "stages"))
-    }
-
-    private func rate(_ path: [String]) -> Double? {
-        known.rate(path[0], path[1], path[2])
     }
 
     private var answers: HTML {

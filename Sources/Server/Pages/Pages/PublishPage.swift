@@ -9,7 +9,7 @@ struct PublishPage {
     init(_ known: Knowledge) { self.known = known }
 
     var body: HTML {
-        let apps = Set(known.documents.flatMap { $0["apps"]?.array ?? [] }.map { $0.text("app") }).sorted()
+        let apps = Set(known.statuses.flatMap(\.apps).map(\.name)).sorted()
         // With the simulator, the form is ready to start a card on the phone that the Phones page suggests.
         let app: String = known.phones?.apps.first { $0.linter != nil }?.name ?? ""
         var phone: SimulatedPhoneReport = SimulatedPhoneReport()

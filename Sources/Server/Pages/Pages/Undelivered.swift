@@ -27,7 +27,7 @@ struct Undelivered {
             found += keys.map { KeyRow($0, node: node).listed(in: known) }
         }
         count = total
-        keyCount = max(total, known.sum("stages", "route", "keys"))
+        keyCount = max(total, known.sum(\.route[.keys]) ?? 0)
         rows = found.sorted { (Self.isLarge($0) ? 0 : 1, $0.name) < (Self.isLarge($1) ? 0 : 1, $1.name) }
     }
 

@@ -41,7 +41,7 @@ package struct SearchReport: TypedReport {
     package var time: Int64 = 0
     package var isWhole: Bool = false
     /// A node searches only the shards that it serves, so the reader must see whether any were left out.
-    package var shards: ReportMap<Int64>?
+    package var shards: MetricValues<ShardMetric>?
     package var keys: [KeyReport] = []
     package var devices: [ProfileReport] = []
     /// Topics in use whose names resemble those that `devices` follow.

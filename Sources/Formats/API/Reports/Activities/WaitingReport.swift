@@ -23,8 +23,7 @@ package struct WaitingReport: TypedReport {
     package var tokenlessCount: Int64?
     package var tokenless: [KeyReport] = []
     package var busiest: [BusyKey] = []
-    /// Intervals as [start time, events, pushes, highest lag in milliseconds, errors].
-    package var traffic: [[Int64]]?
+    package var traffic: [TrafficInterval]?
     /// By stage, the times since an event's arrival, as pairs of an upper bound in microseconds and a count.
     package var stages: ReportMap<[[Int64]]> = ReportMap()
 

@@ -1,27 +1,10 @@
+internal import CarillonAPI
 internal import CarillonTerminal
 internal import LiveActivity
 internal import Wire
 
-/// A group of shards that cannot be served because the same replicas are missing, with the replicas that are left.
-struct StuckShards: Equatable {
-    let shards: [Int64]
-    let living: [String]
-    let missing: [String]
-
-    init(shards: [Int64], living: [String], missing: [String]) {
-        (self.shards, self.living, self.missing) = (shards, living, missing)
-    }
-
-    /// Parses the groups from an array in a node's document.
-    static func all(_ value: JSONValue?) -> [StuckShards] {
-        (value?.array ?? []).map { group in
-            func names(_ member: String) -> [String] { group[member]?.array?.compactMap(\.string) ?? [] }
-            return StuckShards(
-                shards: group["shards"]?.array?.compactMap(\.integer) ?? [], living: names("living"),
-                missing: names("missing"))
-        }
-    }
-
+/// Describes stuck shards to the operator.
+extension StuckShards {
     /// This group narrowed to one shard; nil when the shard is not in it.
     func only(_ shard: Int64) -> StuckShards? {
         shards.contains(shard) ? StuckShards(shards: [shard], living: living, missing: missing) : nil

@@ -1,0 +1,122 @@
+/// The metrics of a node's own parts.
+extension StatusReport {
+    package struct Mesh: TypedReport {
+        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+        package var control: MetricValues<UnreadMetric>?
+        package var data: MetricValues<UnreadMetric>?
+        package var pings: MetricValues<PingMetric> = MetricValues()
+        package var refused: [Named] = []
+
+        package init() {}
+
+        package mutating func code(_ fields: inout ReportCoder) {
+            metrics.code(&fields)
+            fields.field("control", &control)
+            fields.field("data", &data)
+            fields.field("pings", &pings)
+            fields.field("refused", &refused)
+        }
+    }
+
+    package struct Stages: TypedReport {
+        package var ingest: MetricValues<IngestMetric> = MetricValues()
+        package var route: MetricValues<RouteMetric> = MetricValues()
+        package var replicate: MetricValues<ReplicateMetric> = MetricValues()
+        package var admit: MetricValues<AdmitMetric> = MetricValues()
+        package var dispatch: MetricValues<DispatchMetric> = MetricValues()
+        package var settle: Settle = Settle()
+
+        package init() {}
+
+        package mutating func code(_ fields: inout ReportCoder) {
+            fields.field("ingest", &ingest)
+            fields.field("route", &route)
+            fields.field("replicate", &replicate)
+            fields.field("admit", &admit)
+            fields.field("dispatch", &dispatch)
+            fields.field("settle", &settle)
+        }
+    }
+
+    package struct Settle: TypedReport {
+        package var metrics: MetricValues<SettleMetric> = MetricValues()
+        package var startsByType: [Starts] = []
+
+        package init() {}
+
+        package mutating func code(_ fields: inout ReportCoder) {
+            metrics.code(&fields)
+            fields.field("starts_by_type", &startsByType)
+        }
+    }
+
+    package struct Starts: TypedReport {
+        package var app: String = ""
+        package var type: String = ""
+        package var metrics: MetricValues<StartMetric> = MetricValues()
+
+        package init() {}
+
+        package init(app: String, type: String, metrics: MetricValues<StartMetric>) {
+            (self.app, self.type, self.metrics) = (app, type, metrics)
+        }
+
+        package mutating func code(_ fields: inout ReportCoder) {
+            fields.field("app", &app)
+            fields.field("type", &type)
+            metrics.code(&fields)
+        }
+    }
+
+    package struct Store: TypedReport {
+        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+        /// Deprecated and always 0: the store has no journal table.
+        package var journalRows: Int = 0
+        package var disk: String?
+        package var diskSinceMilliseconds: Int64?
+
+        package init() {}
+
+        package mutating func code(_ fields: inout ReportCoder) {
+            metrics.code(&fields)
+            fields.field("journal_rows", &journalRows)
+            fields.field("disk", &disk)
+            fields.field("disk_since_ms", &diskSinceMilliseconds)
+        }
+    }
+
+    /// A producer, peer, webhook or listener.
+    package struct Named: TypedReport {
+        package var name: String = ""
+        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+
+        package init() {}
+
+        package init(name: String, metrics: MetricValues<UnreadMetric>) {
+            (self.name, self.metrics) = (name, metrics)
+        }
+
+        package mutating func code(_ fields: inout ReportCoder) {
+            fields.field("name", &name)
+            metrics.code(&fields)
+        }
+    }
+
+    package struct Limit: TypedReport {
+        package var name: String = ""
+        package var holder: String = ""
+        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+
+        package init() {}
+
+        package init(name: String, holder: String, metrics: MetricValues<UnreadMetric>) {
+            (self.name, self.holder, self.metrics) = (name, holder, metrics)
+        }
+
+        package mutating func code(_ fields: inout ReportCoder) {
+            fields.field("name", &name)
+            fields.field("holder", &holder)
+            metrics.code(&fields)
+        }
+    }
+}
