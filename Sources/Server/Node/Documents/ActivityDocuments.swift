@@ -134,7 +134,7 @@ struct ActivityDocuments {
         }
         var report: SearchReport = SearchReport()
         (report.node, report.time, report.isWhole) = (nodeName, now.wallMilliseconds, found.isWhole)
-        report.shards = shardCounts(now: now)
+        report.shards = Metrics.shards.values(ClusterView(core, settings, nodeName, now: now))
         report.keys = inspector.keyRows(called: text, now: now).map(described)
         report.devices = found.devices.map(devices.profile)
         report.similarTopics = devices.similarTopics(to: found.devices)
@@ -162,10 +162,6 @@ struct ActivityDocuments {
 
     private var devices: DeviceDocuments {
         DeviceDocuments(topics: inspector.topics, settings: settings, nodeName: nodeName)
-    }
-
-    private func shardCounts(now: Moment) -> MetricValues<ShardMetric> {
-        Metrics.shards.values(ClusterView(core, settings, nodeName, now: now))
     }
 
     private func listed(_ row: KeyRow) -> KeyReport { KeyReport(row, settings) }

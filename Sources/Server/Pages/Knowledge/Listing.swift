@@ -28,10 +28,7 @@ struct Listing<Document: ListReport> {
     var isWhole: Bool { responses.allSatisfy(\.document.isWhole) }
 
     /// The entries of all nodes, listed or not; nil if a node has not counted its own.
-    var total: Int64? {
-        let totals: [Int64] = responses.compactMap(\.document.total)
-        return totals.count == responses.count ? totals.reduce(0, +) : nil
-    }
+    var total: Int64? { responses.map(\.document.total).total }
 
     /// The top of a list page: its title, `result` as a one-line summary, and the search form. `filter` is an extra
     /// field for that form.

@@ -44,8 +44,7 @@ struct TopicsPage {
         guard !listing.responses.isEmpty else { return "No node has listed its topics." }
         let exact: [TopicReport] = (followed + unfollowed).filter { $0.name == text }
         guard exact.isEmpty else {
-            let counts: [Int64] = exact.compactMap(\.followerCount)
-            let count: Int64? = counts.count == exact.count ? counts.reduce(0, +) : nil
+            let count: Int64? = exact.map(\.followerCount).total
             return "<bdi>\(text)</bdi> has \(Format.count(reported: count, "follower"))."
         }
         var words: HTML = "Devices follow \(Format.count(reported: registry.total, "topic"))."
